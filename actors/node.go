@@ -70,6 +70,10 @@ type Config struct {
 	UserMessageBytes quota.Limit
 	// RoomEvents are the kinds of persistent rooms whose entries are events; "*" selects all.
 	RoomEvents []string
+	// OccupancyEvents are the kinds of rooms whose arrivals and departures are events; "*" selects all.
+	OccupancyEvents []string
+	// MaxEphemeralOccupants lets an ephemeral room grow beyond the occupants that it can list.
+	MaxEphemeralOccupants int
 	// ListedRooms are the kinds whose open rooms users can list; "*" selects all.
 	ListedRooms []string
 	// Bots are the users whose unanswered messages workers can claim.
@@ -156,7 +160,7 @@ func New(cfg Config) (_ *Node, err error) {
 		Linger: cmp.Or(cfg.Linger, 10*time.Second), Graph: cfg.Graph, Audit: cfg.Audit}
 	roomConfig := &occupancyhost.Config{
 		Room: cfg.Room, Channels: cfg.Channels, Webhooks: cfg.ChannelWebhooks, UserInfo: cfg.ChannelUserInfo,
-		Active: &stats.Rooms}
+		Active: &stats.Rooms, Events: cfg.OccupancyEvents, MaxEphemeral: cfg.MaxEphemeralOccupants}
 	quotas := cfg.Quotas.WithDefaults()
 	reportLimits := cfg.Reports.WithDefaults()
 	chatConfig := &chathost.Config{

@@ -16,9 +16,11 @@ import (
 func TestConnectAnnouncesLimits(t *testing.T) {
 	for want, limits := range map[string]edge.Limits{
 		`{"commands":{"interval_us":50000,"burst":50},"casts":{"interval_us":8334,"burst":300},` +
-			`"acks":{"interval_us":5000,"burst":500},"typing_ms":3000,"watches":5000}`: {},
+			`"acks":{"interval_us":5000,"burst":500},"typing_ms":3000,"watches":5000,` +
+			`"away_ms":300000,"info_ms":25}`: {},
 		`{"commands":{"interval_us":200000,"burst":10},"casts":{"interval_us":33334,"burst":60},` +
-			`"acks":{"interval_us":1000,"burst":500},"typing_ms":3000,"watches":7}`: {
+			`"acks":{"interval_us":1000,"burst":500},"typing_ms":3000,"watches":7,` +
+			`"away_ms":300000,"info_ms":100}`: {
 			ConnRate: 100, UserRate: 5, MaxWatches: 7,
 		},
 		`{"commands":{"interval_us":1,"burst":1000000000},"casts":{"interval_us":1,"burst":2147483647}`: {

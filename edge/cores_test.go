@@ -112,6 +112,8 @@ func (c *cluster) route(shard uint32, m *link.Up) error {
 
 // faults stand between the edge and each core.
 type faults struct {
+	occupancyEvents []string
+
 	edge func(link.Edge) link.Edge
 	core func(link.Core) link.Core
 
@@ -135,6 +137,7 @@ func newCluster(t *testing.T, n int, far bool, f faults, change ...func(*edge.Co
 		m := &member{store: &store{rows: all}, name: fmt.Sprint("n", i)}
 		cfg := actors.Config{Presence: f.rules, Config: shard.Config{Name: m.name, Store: m.store, Route: c.route}}
 		cfg.Bots = f.bots
+		cfg.OccupancyEvents = f.occupancyEvents
 		if m.node, err = actors.New(cfg); err != nil {
 			t.Fatal(err)
 		}

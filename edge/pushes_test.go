@@ -32,6 +32,7 @@ const (
 // of the last message, and $sent its client_id. $launch, $claim and $tickets come from the last replies.
 var pushSteps = []pushStep{
 	{"ann", `"status":{"state":"dnd"}`, `self"`, `presence"`},
+	{"ann", `"status.update":{"text":"lunch"}`, `self"`, `presence"`},
 	{"ann", `"claim":{"id":"c","source":"game","activity":{"map":1}}`, `self"`, `presence"`},
 	{"ann", `"claim.end":{"id":"c"}`, `self"`, `presence"`},
 	{"ann", `"audience":{"state":{"rule":"nobody"}}`, `self"`, `presence"`},

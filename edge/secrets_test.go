@@ -27,6 +27,7 @@ type secret struct {
 var (
 	textActions = []string{
 		`"status":{"text":"t$n"}`, `"status":{"emoji":"$n","ttl_ms":10500}`,
+		`"status.update":{"text":"u$n","ttl_ms":10500}`,
 		`"claim":{"id":"c","text":"c$n"}`, `"claim.end":{"id":"c"}`,
 	}
 	activityActions = []string{`"claim":{"id":"g","activity":{"level":$n}}`, `"claim.end":{"id":"g"}`}
@@ -43,6 +44,7 @@ var (
 		`"room.enter":{"room":"team:a"}`, `"cast":{"room":"page","body":$n}`,
 	}
 	readActions     = []string{`"read":{"room":"team:a","offset":$head}`}
+	profileActions  = []string{`"profile.set":{"name":"Ann $n"}`, `"profile.set":{}`}
 	presenceActions = slices.Concat(textActions, activityActions, deviceActions)
 )
 
@@ -63,12 +65,13 @@ var secrets = []secret{
 	{name: "devices", hide: hideFromStrangers("devices"), present: true, actions: deviceActions},
 	{name: "typing", hide: hideFromStrangers("typing"), present: true, actions: typingActions},
 	{name: "receipts", hide: hideFromStrangers("receipts"), present: true, actions: readActions},
+	{name: "profile", hide: hideFromStrangers("profile"), present: true, actions: profileActions},
 	{name: "rules for others", hide: `"ping":{}`, present: true, actions: []string{
 		`"block":{"add":["cat"]}`, `"block":{"remove":["cat"]}`, hideFromStrangers("add"),
 		`"audience":{"grant":[{"to":"cat","fields":["devices"],"ttl_ms":10500}]}`,
 	}},
-	{name: "existence", hide: hideFromStrangers("state"), unknown: true,
-		actions: slices.Concat(presenceActions, stateActions)},
+	{name: "existence", hide: hideFromStrangers("state", "profile"), unknown: true,
+		actions: slices.Concat(presenceActions, stateActions, profileActions)},
 }
 
 // probes are all the ways in which Bob can ask about Ann.
@@ -78,6 +81,7 @@ var probes = []string{
 	`"room.enter":{"room":"page"}`, `"room.members":{"room":"team:a"}`, `"room.get":{"room":"team:a"}`,
 	`"receipts":{"room":"team:a","offset":2}`, `"conversations":{}`, `"contacts":{}`,
 	`"profiles":{"users":["ann"]}`, `"room.join":{"friend":"ann"}`,
+	`"contact":{"user":"ann","action":"subscribe"}`, `"contact":{"user":"ann","action":"unsubscribe"}`,
 }
 
 func TestSecretsChangeNoByte(t *testing.T) {

@@ -191,7 +191,12 @@ func (c *Config) checkHooks() error {
 				"least 24 random bytes in base64")
 		}
 	}
-	c.Events = c.Events || c.Webhook != "" || len(c.RoomEvents) > 0 || c.Push
+	c.Events = c.Events || c.Webhook != "" || len(c.RoomEvents)+len(c.OccupancyEvents) > 0 || c.Push
+	for _, kind := range c.OccupancyEvents {
+		if kind != "*" && !wire.ValidRoom(kind+":x") {
+			return fmt.Errorf("occupancy-events: %q is not a room kind; use a kind such as team, ephemeral or *", kind)
+		}
+	}
 	for _, kind := range slices.AppendSeq(slices.Concat(c.RoomEvents, c.ListedRooms), maps.Keys(c.checkedKinds())) {
 		if kind != "*" && !wire.ValidRoom(kind+":x") {
 			return fmt.Errorf("listed-rooms, room-events, check-rooms: %q is not a room kind; use a kind such as "+

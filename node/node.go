@@ -286,7 +286,10 @@ func (n *Node) startCore() error {
 		},
 		RoomEvents: n.cfg.RoomEvents, Channels: n.cfg.Pusher, ChannelUserInfo: n.cfg.PusherMaxUserInfo,
 		Push: n.cfg.Push, PushBadgeOmitsSilenced: n.cfg.PushBadgeOmitsSilenced, SendTestPush: n.sendTestPush,
-		Ledger: n.ledger(), Bots: n.cfg.bots(),
+		Ledger: n.ledger(), Bots: n.cfg.bots(), OccupancyEvents: n.cfg.OccupancyEvents,
+	}
+	if n.cfg.LargeEphemeralRooms {
+		cfg.MaxEphemeralOccupants = wire.MaxEphemeralOccupants
 	}
 	messageBytes, _ := ParseBytes("", n.cfg.MaxUserMessageBytes) // Check has validated it
 	cfg.UserMessageBytes = quota.Limit(messageBytes)

@@ -668,6 +668,7 @@ type Down struct {
 	//	*Down_Following
 	//	*Down_Admission
 	//	*Down_Profile
+	//	*Down_Input
 	//	*Down_Cast
 	//	*Down_BotNews
 	//	*Down_ChannelEvent
@@ -927,6 +928,15 @@ func (x *Down) GetProfile() *ProfileChange {
 	return nil
 }
 
+func (x *Down) GetInput() *RelayedInput {
+	if x != nil {
+		if x, ok := x.Body.(*Down_Input); ok {
+			return x.Input
+		}
+	}
+	return nil
+}
+
 func (x *Down) GetCast() *EphemeralCast {
 	if x != nil {
 		if x, ok := x.Body.(*Down_Cast); ok {
@@ -1043,6 +1053,10 @@ type Down_Profile struct {
 	Profile *ProfileChange `protobuf:"bytes,155,opt,name=profile,proto3,oneof"`
 }
 
+type Down_Input struct {
+	Input *RelayedInput `protobuf:"bytes,400,opt,name=input,proto3,oneof"`
+}
+
 type Down_Cast struct {
 	Cast *EphemeralCast `protobuf:"bytes,156,opt,name=cast,proto3,oneof"`
 }
@@ -1096,6 +1110,8 @@ func (*Down_Following) isDown_Body() {}
 func (*Down_Admission) isDown_Body() {}
 
 func (*Down_Profile) isDown_Body() {}
+
+func (*Down_Input) isDown_Body() {}
 
 func (*Down_Cast) isDown_Body() {}
 
@@ -1835,6 +1851,144 @@ func (x *Report) GetRows() []*Active {
 	return nil
 }
 
+// StatusUpdate changes the parts of the manual status that are present.
+type StatusUpdate struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	State         *uint32                `protobuf:"varint,1,opt,name=state,proto3,oneof" json:"state,omitempty"` // presence.State
+	Text          *string                `protobuf:"bytes,2,opt,name=text,proto3,oneof" json:"text,omitempty"`
+	Emoji         *string                `protobuf:"bytes,3,opt,name=emoji,proto3,oneof" json:"emoji,omitempty"`
+	TtlMs         int64                  `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"` // 0 for a permanent change
+	Invisible     *bool                  `protobuf:"varint,5,opt,name=invisible,proto3,oneof" json:"invisible,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StatusUpdate) Reset() {
+	*x = StatusUpdate{}
+	mi := &file_actors_link_link_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StatusUpdate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StatusUpdate) ProtoMessage() {}
+
+func (x *StatusUpdate) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StatusUpdate.ProtoReflect.Descriptor instead.
+func (*StatusUpdate) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *StatusUpdate) GetState() uint32 {
+	if x != nil && x.State != nil {
+		return *x.State
+	}
+	return 0
+}
+
+func (x *StatusUpdate) GetText() string {
+	if x != nil && x.Text != nil {
+		return *x.Text
+	}
+	return ""
+}
+
+func (x *StatusUpdate) GetEmoji() string {
+	if x != nil && x.Emoji != nil {
+		return *x.Emoji
+	}
+	return ""
+}
+
+func (x *StatusUpdate) GetTtlMs() int64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *StatusUpdate) GetInvisible() bool {
+	if x != nil && x.Invisible != nil {
+		return *x.Invisible
+	}
+	return false
+}
+
+// RelayedInput restarts the idle timer of a connection; see Act.relay_input.
+type RelayedInput struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Conn          uint64                 `protobuf:"varint,3,opt,name=conn,proto3" json:"conn,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RelayedInput) Reset() {
+	*x = RelayedInput{}
+	mi := &file_actors_link_link_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RelayedInput) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RelayedInput) ProtoMessage() {}
+
+func (x *RelayedInput) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RelayedInput.ProtoReflect.Descriptor instead.
+func (*RelayedInput) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *RelayedInput) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *RelayedInput) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *RelayedInput) GetConn() uint64 {
+	if x != nil {
+		return x.Conn
+	}
+	return 0
+}
+
 type Active struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -1850,7 +2004,7 @@ type Active struct {
 
 func (x *Active) Reset() {
 	*x = Active{}
-	mi := &file_actors_link_link_proto_msgTypes[9]
+	mi := &file_actors_link_link_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1862,7 +2016,7 @@ func (x *Active) String() string {
 func (*Active) ProtoMessage() {}
 
 func (x *Active) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[9]
+	mi := &file_actors_link_link_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1875,7 +2029,7 @@ func (x *Active) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Active.ProtoReflect.Descriptor instead.
 func (*Active) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{9}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Active) GetApp() string {
@@ -1958,6 +2112,8 @@ type Act struct {
 	//	*Act_ImportBatch
 	//	*Act_Restrict
 	//	*Act_ClearStatus
+	//	*Act_StatusUpdate
+	//	*Act_RelayInput
 	//	*Act_Veto
 	What             isAct_What        `protobuf_oneof:"what"`
 	Id               []byte            `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // the command's client_id, 16 bytes
@@ -1992,7 +2148,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_actors_link_link_proto_msgTypes[10]
+	mi := &file_actors_link_link_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2004,7 +2160,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[10]
+	mi := &file_actors_link_link_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2017,7 +2173,7 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Act.ProtoReflect.Descriptor instead.
 func (*Act) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{10}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Act) GetCall() uint64 {
@@ -2240,6 +2396,24 @@ func (x *Act) GetClearStatus() bool {
 		}
 	}
 	return false
+}
+
+func (x *Act) GetStatusUpdate() *StatusUpdate {
+	if x != nil {
+		if x, ok := x.What.(*Act_StatusUpdate); ok {
+			return x.StatusUpdate
+		}
+	}
+	return nil
+}
+
+func (x *Act) GetRelayInput() string {
+	if x != nil {
+		if x, ok := x.What.(*Act_RelayInput); ok {
+			return x.RelayInput
+		}
+	}
+	return ""
 }
 
 func (x *Act) GetVeto() *Veto {
@@ -2517,6 +2691,14 @@ type Act_ClearStatus struct {
 	ClearStatus bool `protobuf:"varint,231,opt,name=clear_status,json=clearStatus,proto3,oneof"` // remove the text, emoji and activity from all of the user's claims
 }
 
+type Act_StatusUpdate struct {
+	StatusUpdate *StatusUpdate `protobuf:"bytes,400,opt,name=status_update,json=statusUpdate,proto3,oneof"`
+}
+
+type Act_RelayInput struct {
+	RelayInput string `protobuf:"bytes,401,opt,name=relay_input,json=relayInput,proto3,oneof"` // the backend has seen input of the user on this device, or on any if it is empty
+}
+
 type Act_Veto struct {
 	Veto *Veto `protobuf:"bytes,80,opt,name=veto,proto3,oneof"` // a command that the edge node has rejected
 }
@@ -2561,6 +2743,10 @@ func (*Act_Restrict) isAct_What() {}
 
 func (*Act_ClearStatus) isAct_What() {}
 
+func (*Act_StatusUpdate) isAct_What() {}
+
+func (*Act_RelayInput) isAct_What() {}
+
 func (*Act_Veto) isAct_What() {}
 
 // Veto is a command that the edge node rejects. Its owner records that, unless it has already applied another copy.
@@ -2575,7 +2761,7 @@ type Veto struct {
 
 func (x *Veto) Reset() {
 	*x = Veto{}
-	mi := &file_actors_link_link_proto_msgTypes[11]
+	mi := &file_actors_link_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2587,7 +2773,7 @@ func (x *Veto) String() string {
 func (*Veto) ProtoMessage() {}
 
 func (x *Veto) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[11]
+	mi := &file_actors_link_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2600,7 +2786,7 @@ func (x *Veto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Veto.ProtoReflect.Descriptor instead.
 func (*Veto) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{11}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Veto) GetCommand() *wire.Command {
@@ -2635,7 +2821,7 @@ type BotRooms struct {
 
 func (x *BotRooms) Reset() {
 	*x = BotRooms{}
-	mi := &file_actors_link_link_proto_msgTypes[12]
+	mi := &file_actors_link_link_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2647,7 +2833,7 @@ func (x *BotRooms) String() string {
 func (*BotRooms) ProtoMessage() {}
 
 func (x *BotRooms) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[12]
+	mi := &file_actors_link_link_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2660,7 +2846,7 @@ func (x *BotRooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotRooms.ProtoReflect.Descriptor instead.
 func (*BotRooms) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{12}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *BotRooms) GetBot() string {
@@ -2690,7 +2876,7 @@ type BotNews struct {
 
 func (x *BotNews) Reset() {
 	*x = BotNews{}
-	mi := &file_actors_link_link_proto_msgTypes[13]
+	mi := &file_actors_link_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2702,7 +2888,7 @@ func (x *BotNews) String() string {
 func (*BotNews) ProtoMessage() {}
 
 func (x *BotNews) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[13]
+	mi := &file_actors_link_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2715,7 +2901,7 @@ func (x *BotNews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotNews.ProtoReflect.Descriptor instead.
 func (*BotNews) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{13}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *BotNews) GetApp() string {
@@ -2758,7 +2944,7 @@ type TextCheck struct {
 
 func (x *TextCheck) Reset() {
 	*x = TextCheck{}
-	mi := &file_actors_link_link_proto_msgTypes[14]
+	mi := &file_actors_link_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2770,7 +2956,7 @@ func (x *TextCheck) String() string {
 func (*TextCheck) ProtoMessage() {}
 
 func (x *TextCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[14]
+	mi := &file_actors_link_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2783,7 +2969,7 @@ func (x *TextCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TextCheck.ProtoReflect.Descriptor instead.
 func (*TextCheck) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{14}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *TextCheck) GetRequired() bool {
@@ -2818,7 +3004,7 @@ type Resender struct {
 
 func (x *Resender) Reset() {
 	*x = Resender{}
-	mi := &file_actors_link_link_proto_msgTypes[15]
+	mi := &file_actors_link_link_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2830,7 +3016,7 @@ func (x *Resender) String() string {
 func (*Resender) ProtoMessage() {}
 
 func (x *Resender) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[15]
+	mi := &file_actors_link_link_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2843,7 +3029,7 @@ func (x *Resender) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resender.ProtoReflect.Descriptor instead.
 func (*Resender) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{15}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Resender) GetDevice() uint32 {
@@ -2882,7 +3068,7 @@ type Result struct {
 
 func (x *Result) Reset() {
 	*x = Result{}
-	mi := &file_actors_link_link_proto_msgTypes[16]
+	mi := &file_actors_link_link_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2894,7 +3080,7 @@ func (x *Result) String() string {
 func (*Result) ProtoMessage() {}
 
 func (x *Result) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[16]
+	mi := &file_actors_link_link_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2907,7 +3093,7 @@ func (x *Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Result.ProtoReflect.Descriptor instead.
 func (*Result) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{16}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Result) GetCall() uint64 {
@@ -3018,7 +3204,7 @@ type ContactAct struct {
 
 func (x *ContactAct) Reset() {
 	*x = ContactAct{}
-	mi := &file_actors_link_link_proto_msgTypes[17]
+	mi := &file_actors_link_link_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3030,7 +3216,7 @@ func (x *ContactAct) String() string {
 func (*ContactAct) ProtoMessage() {}
 
 func (x *ContactAct) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[17]
+	mi := &file_actors_link_link_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3043,7 +3229,7 @@ func (x *ContactAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactAct.ProtoReflect.Descriptor instead.
 func (*ContactAct) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{17}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ContactAct) GetUser() string {
@@ -3074,7 +3260,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_actors_link_link_proto_msgTypes[18]
+	mi := &file_actors_link_link_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3086,7 +3272,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[18]
+	mi := &file_actors_link_link_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3099,7 +3285,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{18}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Import) GetReplace() bool {
@@ -3152,7 +3338,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_actors_link_link_proto_msgTypes[19]
+	mi := &file_actors_link_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3164,7 +3350,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[19]
+	mi := &file_actors_link_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3177,7 +3363,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{19}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -3241,7 +3427,7 @@ type ContactsChanged struct {
 
 func (x *ContactsChanged) Reset() {
 	*x = ContactsChanged{}
-	mi := &file_actors_link_link_proto_msgTypes[20]
+	mi := &file_actors_link_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3253,7 +3439,7 @@ func (x *ContactsChanged) String() string {
 func (*ContactsChanged) ProtoMessage() {}
 
 func (x *ContactsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[20]
+	mi := &file_actors_link_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3266,7 +3452,7 @@ func (x *ContactsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsChanged.ProtoReflect.Descriptor instead.
 func (*ContactsChanged) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{20}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ContactsChanged) GetApp() string {
@@ -3308,7 +3494,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_actors_link_link_proto_msgTypes[21]
+	mi := &file_actors_link_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3320,7 +3506,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[21]
+	mi := &file_actors_link_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3333,7 +3519,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{21}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Publish) GetSender() string {
@@ -3418,7 +3604,7 @@ type Published struct {
 
 func (x *Published) Reset() {
 	*x = Published{}
-	mi := &file_actors_link_link_proto_msgTypes[22]
+	mi := &file_actors_link_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3430,7 +3616,7 @@ func (x *Published) String() string {
 func (*Published) ProtoMessage() {}
 
 func (x *Published) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[22]
+	mi := &file_actors_link_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3443,7 +3629,7 @@ func (x *Published) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Published.ProtoReflect.Descriptor instead.
 func (*Published) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{22}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Published) GetEpoch() uint64 {
@@ -3487,7 +3673,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_actors_link_link_proto_msgTypes[23]
+	mi := &file_actors_link_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3499,7 +3685,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[23]
+	mi := &file_actors_link_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3512,7 +3698,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{23}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -3563,7 +3749,7 @@ type DeviceSet struct {
 
 func (x *DeviceSet) Reset() {
 	*x = DeviceSet{}
-	mi := &file_actors_link_link_proto_msgTypes[24]
+	mi := &file_actors_link_link_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3575,7 +3761,7 @@ func (x *DeviceSet) String() string {
 func (*DeviceSet) ProtoMessage() {}
 
 func (x *DeviceSet) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[24]
+	mi := &file_actors_link_link_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3588,7 +3774,7 @@ func (x *DeviceSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceSet.ProtoReflect.Descriptor instead.
 func (*DeviceSet) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{24}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *DeviceSet) GetDevice() string {
@@ -3640,7 +3826,7 @@ type OutboxAck struct {
 
 func (x *OutboxAck) Reset() {
 	*x = OutboxAck{}
-	mi := &file_actors_link_link_proto_msgTypes[25]
+	mi := &file_actors_link_link_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3652,7 +3838,7 @@ func (x *OutboxAck) String() string {
 func (*OutboxAck) ProtoMessage() {}
 
 func (x *OutboxAck) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[25]
+	mi := &file_actors_link_link_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3665,7 +3851,7 @@ func (x *OutboxAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxAck.ProtoReflect.Descriptor instead.
 func (*OutboxAck) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{25}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *OutboxAck) GetApp() string {
@@ -3722,7 +3908,7 @@ type DeviceAck struct {
 
 func (x *DeviceAck) Reset() {
 	*x = DeviceAck{}
-	mi := &file_actors_link_link_proto_msgTypes[26]
+	mi := &file_actors_link_link_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3734,7 +3920,7 @@ func (x *DeviceAck) String() string {
 func (*DeviceAck) ProtoMessage() {}
 
 func (x *DeviceAck) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[26]
+	mi := &file_actors_link_link_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3747,7 +3933,7 @@ func (x *DeviceAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAck.ProtoReflect.Descriptor instead.
 func (*DeviceAck) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{26}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *DeviceAck) GetDevice() string {
@@ -3788,7 +3974,7 @@ type OutboxBatch struct {
 
 func (x *OutboxBatch) Reset() {
 	*x = OutboxBatch{}
-	mi := &file_actors_link_link_proto_msgTypes[27]
+	mi := &file_actors_link_link_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3800,7 +3986,7 @@ func (x *OutboxBatch) String() string {
 func (*OutboxBatch) ProtoMessage() {}
 
 func (x *OutboxBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[27]
+	mi := &file_actors_link_link_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3813,7 +3999,7 @@ func (x *OutboxBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxBatch.ProtoReflect.Descriptor instead.
 func (*OutboxBatch) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{27}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *OutboxBatch) GetApp() string {
@@ -3883,7 +4069,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_actors_link_link_proto_msgTypes[28]
+	mi := &file_actors_link_link_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3895,7 +4081,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[28]
+	mi := &file_actors_link_link_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3908,7 +4094,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{28}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -3949,7 +4135,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_actors_link_link_proto_msgTypes[29]
+	mi := &file_actors_link_link_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3961,7 +4147,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[29]
+	mi := &file_actors_link_link_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3974,7 +4160,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{29}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -4074,7 +4260,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_actors_link_link_proto_msgTypes[30]
+	mi := &file_actors_link_link_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4086,7 +4272,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[30]
+	mi := &file_actors_link_link_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4099,7 +4285,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{30}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Transfer) GetSource() uint32 {
@@ -4313,7 +4499,7 @@ type TransferDone struct {
 
 func (x *TransferDone) Reset() {
 	*x = TransferDone{}
-	mi := &file_actors_link_link_proto_msgTypes[31]
+	mi := &file_actors_link_link_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4325,7 +4511,7 @@ func (x *TransferDone) String() string {
 func (*TransferDone) ProtoMessage() {}
 
 func (x *TransferDone) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[31]
+	mi := &file_actors_link_link_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4338,7 +4524,7 @@ func (x *TransferDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferDone.ProtoReflect.Descriptor instead.
 func (*TransferDone) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{31}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TransferDone) GetSource() uint32 {
@@ -4382,7 +4568,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_actors_link_link_proto_msgTypes[32]
+	mi := &file_actors_link_link_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4394,7 +4580,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[32]
+	mi := &file_actors_link_link_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4407,7 +4593,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{32}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Handover) GetTerm() uint64 {
@@ -4443,7 +4629,7 @@ type HandedUser struct {
 
 func (x *HandedUser) Reset() {
 	*x = HandedUser{}
-	mi := &file_actors_link_link_proto_msgTypes[33]
+	mi := &file_actors_link_link_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4455,7 +4641,7 @@ func (x *HandedUser) String() string {
 func (*HandedUser) ProtoMessage() {}
 
 func (x *HandedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[33]
+	mi := &file_actors_link_link_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4468,7 +4654,7 @@ func (x *HandedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedUser.ProtoReflect.Descriptor instead.
 func (*HandedUser) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{33}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *HandedUser) GetApp() string {
@@ -4513,7 +4699,7 @@ type HandedSession struct {
 
 func (x *HandedSession) Reset() {
 	*x = HandedSession{}
-	mi := &file_actors_link_link_proto_msgTypes[34]
+	mi := &file_actors_link_link_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4525,7 +4711,7 @@ func (x *HandedSession) String() string {
 func (*HandedSession) ProtoMessage() {}
 
 func (x *HandedSession) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[34]
+	mi := &file_actors_link_link_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4538,7 +4724,7 @@ func (x *HandedSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedSession.ProtoReflect.Descriptor instead.
 func (*HandedSession) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{34}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *HandedSession) GetAttach() *Attach {
@@ -4597,7 +4783,7 @@ type HandedPlace struct {
 
 func (x *HandedPlace) Reset() {
 	*x = HandedPlace{}
-	mi := &file_actors_link_link_proto_msgTypes[35]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4609,7 +4795,7 @@ func (x *HandedPlace) String() string {
 func (*HandedPlace) ProtoMessage() {}
 
 func (x *HandedPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[35]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4622,7 +4808,7 @@ func (x *HandedPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedPlace.ProtoReflect.Descriptor instead.
 func (*HandedPlace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{35}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *HandedPlace) GetEnter() *RoomCommand {
@@ -4678,7 +4864,7 @@ type StoredPlace struct {
 
 func (x *StoredPlace) Reset() {
 	*x = StoredPlace{}
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4690,7 +4876,7 @@ func (x *StoredPlace) String() string {
 func (*StoredPlace) ProtoMessage() {}
 
 func (x *StoredPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4703,7 +4889,7 @@ func (x *StoredPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoredPlace.ProtoReflect.Descriptor instead.
 func (*StoredPlace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *StoredPlace) GetPlace() *HandedPlace {
@@ -4738,7 +4924,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4750,7 +4936,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4763,7 +4949,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Claim) GetId() string {
@@ -4847,7 +5033,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4859,7 +5045,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4872,7 +5058,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Rule) GetField() uint32 {
@@ -4907,7 +5093,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4919,7 +5105,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4932,7 +5118,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Grant) GetTo() string {
@@ -4966,7 +5152,7 @@ type Audience struct {
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4978,7 +5164,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4991,7 +5177,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Audience) GetRules() []*Rule {
@@ -5024,7 +5210,7 @@ type Relations struct {
 
 func (x *Relations) Reset() {
 	*x = Relations{}
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5036,7 +5222,7 @@ func (x *Relations) String() string {
 func (*Relations) ProtoMessage() {}
 
 func (x *Relations) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5049,7 +5235,7 @@ func (x *Relations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relations.ProtoReflect.Descriptor instead.
 func (*Relations) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Relations) GetContactsAdd() []string {
@@ -5113,7 +5299,7 @@ type Kick struct {
 
 func (x *Kick) Reset() {
 	*x = Kick{}
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5125,7 +5311,7 @@ func (x *Kick) String() string {
 func (*Kick) ProtoMessage() {}
 
 func (x *Kick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5138,7 +5324,7 @@ func (x *Kick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Kick.ProtoReflect.Descriptor instead.
 func (*Kick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Kick) GetDevice() string {
@@ -5180,7 +5366,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5192,7 +5378,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5205,7 +5391,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Revoke) GetBefore() int64 {
@@ -5240,7 +5426,7 @@ type Restrict struct {
 
 func (x *Restrict) Reset() {
 	*x = Restrict{}
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5252,7 +5438,7 @@ func (x *Restrict) String() string {
 func (*Restrict) ProtoMessage() {}
 
 func (x *Restrict) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5265,7 +5451,7 @@ func (x *Restrict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Restrict.ProtoReflect.Descriptor instead.
 func (*Restrict) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Restrict) GetBannedUntil() int64 {
@@ -5294,7 +5480,7 @@ type Standing struct {
 
 func (x *Standing) Reset() {
 	*x = Standing{}
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5306,7 +5492,7 @@ func (x *Standing) String() string {
 func (*Standing) ProtoMessage() {}
 
 func (x *Standing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5319,7 +5505,7 @@ func (x *Standing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Standing.ProtoReflect.Descriptor instead.
 func (*Standing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Standing) GetBannedUntil() int64 {
@@ -5358,7 +5544,7 @@ type Interest struct {
 
 func (x *Interest) Reset() {
 	*x = Interest{}
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5370,7 +5556,7 @@ func (x *Interest) String() string {
 func (*Interest) ProtoMessage() {}
 
 func (x *Interest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5383,7 +5569,7 @@ func (x *Interest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Interest.ProtoReflect.Descriptor instead.
 func (*Interest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Interest) GetCall() uint64 {
@@ -5443,7 +5629,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5455,7 +5641,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5468,7 +5654,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Query) GetCall() uint64 {
@@ -5523,7 +5709,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5535,7 +5721,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5548,7 +5734,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Device) GetClass() uint32 {
@@ -5585,7 +5771,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5597,7 +5783,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5610,7 +5796,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *View) GetMask() uint32 {
@@ -5704,7 +5890,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5716,7 +5902,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5729,7 +5915,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Row) GetUser() string {
@@ -5779,7 +5965,7 @@ type Views struct {
 
 func (x *Views) Reset() {
 	*x = Views{}
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5791,7 +5977,7 @@ func (x *Views) String() string {
 func (*Views) ProtoMessage() {}
 
 func (x *Views) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5804,7 +5990,7 @@ func (x *Views) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Views.ProtoReflect.Descriptor instead.
 func (*Views) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Views) GetCall() uint64 {
@@ -5850,7 +6036,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5862,7 +6048,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5875,7 +6061,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Change) GetApp() string {
@@ -5928,7 +6114,7 @@ type Remask struct {
 
 func (x *Remask) Reset() {
 	*x = Remask{}
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5940,7 +6126,7 @@ func (x *Remask) String() string {
 func (*Remask) ProtoMessage() {}
 
 func (x *Remask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5953,7 +6139,7 @@ func (x *Remask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remask.ProtoReflect.Descriptor instead.
 func (*Remask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Remask) GetApp() string {
@@ -6000,25 +6186,29 @@ func (x *Remask) GetViews() []*View {
 
 // SelfView is the user's own, unfiltered view. It goes to the edge nodes that hold the user's connections.
 type SelfView struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
-	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	Version       uint64                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
-	View          *View                  `protobuf:"bytes,4,opt,name=view,proto3" json:"view,omitempty"`
-	Invisible     bool                   `protobuf:"varint,5,opt,name=invisible,proto3" json:"invisible,omitempty"`
-	Claims        []*Claim               `protobuf:"bytes,6,rep,name=claims,proto3" json:"claims,omitempty"`
-	Audience      *Audience              `protobuf:"bytes,7,opt,name=audience,proto3" json:"audience,omitempty"`
-	Everyone      uint32                 `protobuf:"varint,8,opt,name=everyone,proto3" json:"everyone,omitempty"` // the mask of a stranger, which rooms use
-	Hidden        uint32                 `protobuf:"varint,9,opt,name=hidden,proto3" json:"hidden,omitempty"`
-	Sight         uint64                 `protobuf:"varint,10,opt,name=sight,proto3" json:"sight,omitempty"`       // as in Occupant
-	Standing      *Standing              `protobuf:"bytes,230,opt,name=standing,proto3" json:"standing,omitempty"` // absent if it is empty
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	App             string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	User            string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Version         uint64                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
+	View            *View                  `protobuf:"bytes,4,opt,name=view,proto3" json:"view,omitempty"`
+	Invisible       bool                   `protobuf:"varint,5,opt,name=invisible,proto3" json:"invisible,omitempty"`
+	Claims          []*Claim               `protobuf:"bytes,6,rep,name=claims,proto3" json:"claims,omitempty"`
+	Audience        *Audience              `protobuf:"bytes,7,opt,name=audience,proto3" json:"audience,omitempty"`
+	Everyone        uint32                 `protobuf:"varint,8,opt,name=everyone,proto3" json:"everyone,omitempty"` // the mask of a stranger, which rooms use
+	Hidden          uint32                 `protobuf:"varint,9,opt,name=hidden,proto3" json:"hidden,omitempty"`
+	Sight           uint64                 `protobuf:"varint,10,opt,name=sight,proto3" json:"sight,omitempty"`                              // as in Occupant
+	Standing        *Standing              `protobuf:"bytes,230,opt,name=standing,proto3" json:"standing,omitempty"`                        // absent if it is empty
+	StateUntil      int64                  `protobuf:"varint,400,opt,name=state_until,json=stateUntil,proto3" json:"state_until,omitempty"` // these three are as in v1.Self
+	TextUntil       int64                  `protobuf:"varint,401,opt,name=text_until,json=textUntil,proto3" json:"text_until,omitempty"`
+	EmojiUntil      int64                  `protobuf:"varint,402,opt,name=emoji_until,json=emojiUntil,proto3" json:"emoji_until,omitempty"`
+	NearDeviceLimit bool                   `protobuf:"varint,403,opt,name=near_device_limit,json=nearDeviceLimit,proto3" json:"near_device_limit,omitempty"` // the shard needs to know of every input, to find the longest idle connection
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *SelfView) Reset() {
 	*x = SelfView{}
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6030,7 +6220,7 @@ func (x *SelfView) String() string {
 func (*SelfView) ProtoMessage() {}
 
 func (x *SelfView) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6043,7 +6233,7 @@ func (x *SelfView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SelfView.ProtoReflect.Descriptor instead.
 func (*SelfView) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *SelfView) GetApp() string {
@@ -6123,6 +6313,34 @@ func (x *SelfView) GetStanding() *Standing {
 	return nil
 }
 
+func (x *SelfView) GetStateUntil() int64 {
+	if x != nil {
+		return x.StateUntil
+	}
+	return 0
+}
+
+func (x *SelfView) GetTextUntil() int64 {
+	if x != nil {
+		return x.TextUntil
+	}
+	return 0
+}
+
+func (x *SelfView) GetEmojiUntil() int64 {
+	if x != nil {
+		return x.EmojiUntil
+	}
+	return 0
+}
+
+func (x *SelfView) GetNearDeviceLimit() bool {
+	if x != nil {
+		return x.NearDeviceLimit
+	}
+	return false
+}
+
 // Resight notifies a user's edge nodes that the user's visibility in rooms has changed while their own view has not.
 type Resight struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6136,7 +6354,7 @@ type Resight struct {
 
 func (x *Resight) Reset() {
 	*x = Resight{}
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6148,7 +6366,7 @@ func (x *Resight) String() string {
 func (*Resight) ProtoMessage() {}
 
 func (x *Resight) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6161,7 +6379,7 @@ func (x *Resight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resight.ProtoReflect.Descriptor instead.
 func (*Resight) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Resight) GetApp() string {
@@ -6207,7 +6425,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6219,7 +6437,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6232,7 +6450,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Typing) GetApp() string {
@@ -6298,7 +6516,7 @@ type TypingOut struct {
 
 func (x *TypingOut) Reset() {
 	*x = TypingOut{}
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6310,7 +6528,7 @@ func (x *TypingOut) String() string {
 func (*TypingOut) ProtoMessage() {}
 
 func (x *TypingOut) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6323,7 +6541,7 @@ func (x *TypingOut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingOut.ProtoReflect.Descriptor instead.
 func (*TypingOut) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *TypingOut) GetApp() string {
@@ -6381,7 +6599,7 @@ type CloseConn struct {
 
 func (x *CloseConn) Reset() {
 	*x = CloseConn{}
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6393,7 +6611,7 @@ func (x *CloseConn) String() string {
 func (*CloseConn) ProtoMessage() {}
 
 func (x *CloseConn) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6406,7 +6624,7 @@ func (x *CloseConn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseConn.ProtoReflect.Descriptor instead.
 func (*CloseConn) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *CloseConn) GetApp() string {
@@ -6468,7 +6686,7 @@ type Announce struct {
 
 func (x *Announce) Reset() {
 	*x = Announce{}
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6480,7 +6698,7 @@ func (x *Announce) String() string {
 func (*Announce) ProtoMessage() {}
 
 func (x *Announce) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6493,7 +6711,7 @@ func (x *Announce) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Announce.ProtoReflect.Descriptor instead.
 func (*Announce) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Announce) GetId() uint64 {
@@ -6595,7 +6813,7 @@ type Watched struct {
 
 func (x *Watched) Reset() {
 	*x = Watched{}
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6607,7 +6825,7 @@ func (x *Watched) String() string {
 func (*Watched) ProtoMessage() {}
 
 func (x *Watched) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6620,7 +6838,7 @@ func (x *Watched) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watched.ProtoReflect.Descriptor instead.
 func (*Watched) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Watched) GetApp() string {
@@ -6669,7 +6887,7 @@ type Seen struct {
 
 func (x *Seen) Reset() {
 	*x = Seen{}
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6681,7 +6899,7 @@ func (x *Seen) String() string {
 func (*Seen) ProtoMessage() {}
 
 func (x *Seen) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6694,7 +6912,7 @@ func (x *Seen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seen.ProtoReflect.Descriptor instead.
 func (*Seen) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Seen) GetApp() string {
@@ -6722,7 +6940,7 @@ type AnnounceAgain struct {
 
 func (x *AnnounceAgain) Reset() {
 	*x = AnnounceAgain{}
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6734,7 +6952,7 @@ func (x *AnnounceAgain) String() string {
 func (*AnnounceAgain) ProtoMessage() {}
 
 func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6747,7 +6965,7 @@ func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceAgain.ProtoReflect.Descriptor instead.
 func (*AnnounceAgain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *AnnounceAgain) GetApp() string {
@@ -6779,6 +6997,7 @@ type RoomCommand struct {
 	//	*RoomCommand_Leave
 	//	*RoomCommand_List
 	//	*RoomCommand_Update
+	//	*RoomCommand_Info
 	What          isRoomCommand_What `protobuf_oneof:"what"`
 	Grace         *SessionGrace      `protobuf:"bytes,14,opt,name=grace,proto3" json:"grace,omitempty"`  // with leave: more inputs for the grace period; if absent, only the cause counts
 	After         string             `protobuf:"bytes,15,opt,name=after,proto3" json:"after,omitempty"`  // with list: the page starts after this user
@@ -6789,7 +7008,7 @@ type RoomCommand struct {
 
 func (x *RoomCommand) Reset() {
 	*x = RoomCommand{}
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6801,7 +7020,7 @@ func (x *RoomCommand) String() string {
 func (*RoomCommand) ProtoMessage() {}
 
 func (x *RoomCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6814,7 +7033,7 @@ func (x *RoomCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCommand.ProtoReflect.Descriptor instead.
 func (*RoomCommand) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RoomCommand) GetCall() uint64 {
@@ -6909,6 +7128,15 @@ func (x *RoomCommand) GetUpdate() *Occupant {
 	return nil
 }
 
+func (x *RoomCommand) GetInfo() string {
+	if x != nil {
+		if x, ok := x.What.(*RoomCommand_Info); ok {
+			return x.Info
+		}
+	}
+	return ""
+}
+
 func (x *RoomCommand) GetGrace() *SessionGrace {
 	if x != nil {
 		return x.Grace
@@ -6950,6 +7178,10 @@ type RoomCommand_Update struct {
 	Update *Occupant `protobuf:"bytes,13,opt,name=update,proto3,oneof"` // the occupant's public state changed
 }
 
+type RoomCommand_Info struct {
+	Info string `protobuf:"bytes,400,opt,name=info,proto3,oneof"` // replace the info of the connection's place
+}
+
 func (*RoomCommand_Enter) isRoomCommand_What() {}
 
 func (*RoomCommand_Leave) isRoomCommand_What() {}
@@ -6957,6 +7189,8 @@ func (*RoomCommand_Leave) isRoomCommand_What() {}
 func (*RoomCommand_List) isRoomCommand_What() {}
 
 func (*RoomCommand_Update) isRoomCommand_What() {}
+
+func (*RoomCommand_Info) isRoomCommand_What() {}
 
 // OccupantChange tells the rooms of a shard what a user's failed edge node would have told them. It may be repeated.
 type OccupantChange struct {
@@ -6972,7 +7206,7 @@ type OccupantChange struct {
 
 func (x *OccupantChange) Reset() {
 	*x = OccupantChange{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6984,7 +7218,7 @@ func (x *OccupantChange) String() string {
 func (*OccupantChange) ProtoMessage() {}
 
 func (x *OccupantChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6997,7 +7231,7 @@ func (x *OccupantChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OccupantChange.ProtoReflect.Descriptor instead.
 func (*OccupantChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *OccupantChange) GetApp() string {
@@ -7039,7 +7273,7 @@ type SessionGrace struct {
 
 func (x *SessionGrace) Reset() {
 	*x = SessionGrace{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7051,7 +7285,7 @@ func (x *SessionGrace) String() string {
 func (*SessionGrace) ProtoMessage() {}
 
 func (x *SessionGrace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7064,7 +7298,7 @@ func (x *SessionGrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionGrace.ProtoReflect.Descriptor instead.
 func (*SessionGrace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *SessionGrace) GetClass() uint32 {
@@ -7102,7 +7336,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7114,7 +7348,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7127,7 +7361,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RoomEnter) GetOccupy() bool {
@@ -7192,7 +7426,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7204,7 +7438,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7217,7 +7451,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Occupant) GetUser() string {
@@ -7313,7 +7547,7 @@ type RoomReply struct {
 
 func (x *RoomReply) Reset() {
 	*x = RoomReply{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7325,7 +7559,7 @@ func (x *RoomReply) String() string {
 func (*RoomReply) ProtoMessage() {}
 
 func (x *RoomReply) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7338,7 +7572,7 @@ func (x *RoomReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomReply.ProtoReflect.Descriptor instead.
 func (*RoomReply) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *RoomReply) GetCall() uint64 {
@@ -7465,7 +7699,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7477,7 +7711,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7490,7 +7724,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RoomChange) GetApp() string {
@@ -7575,7 +7809,7 @@ type RoomEntries struct {
 
 func (x *RoomEntries) Reset() {
 	*x = RoomEntries{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7587,7 +7821,7 @@ func (x *RoomEntries) String() string {
 func (*RoomEntries) ProtoMessage() {}
 
 func (x *RoomEntries) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7600,7 +7834,7 @@ func (x *RoomEntries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEntries.ProtoReflect.Descriptor instead.
 func (*RoomEntries) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RoomEntries) GetApp() string {
@@ -7687,7 +7921,7 @@ type Follow struct {
 
 func (x *Follow) Reset() {
 	*x = Follow{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7699,7 +7933,7 @@ func (x *Follow) String() string {
 func (*Follow) ProtoMessage() {}
 
 func (x *Follow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7712,7 +7946,7 @@ func (x *Follow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Follow.ProtoReflect.Descriptor instead.
 func (*Follow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Follow) GetCall() uint64 {
@@ -7765,7 +7999,7 @@ type Following struct {
 
 func (x *Following) Reset() {
 	*x = Following{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7777,7 +8011,7 @@ func (x *Following) String() string {
 func (*Following) ProtoMessage() {}
 
 func (x *Following) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7790,7 +8024,7 @@ func (x *Following) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Following.ProtoReflect.Descriptor instead.
 func (*Following) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Following) GetCall() uint64 {
@@ -7849,7 +8083,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7861,7 +8095,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7874,7 +8108,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Admission) GetApp() string {
@@ -7909,13 +8143,15 @@ func (x *Admission) GetExpelled() []string {
 type ProfilesQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Users         []string               `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	Viewer        string                 `protobuf:"bytes,2,opt,name=viewer,proto3" json:"viewer,omitempty"`          // empty for a stranger
+	Unfiltered    bool                   `protobuf:"varint,3,opt,name=unfiltered,proto3" json:"unfiltered,omitempty"` // for the backend: ignore the users' privacy rules
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ProfilesQuery) Reset() {
 	*x = ProfilesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7927,7 +8163,7 @@ func (x *ProfilesQuery) String() string {
 func (*ProfilesQuery) ProtoMessage() {}
 
 func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7940,7 +8176,7 @@ func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
 func (*ProfilesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ProfilesQuery) GetUsers() []string {
@@ -7950,18 +8186,33 @@ func (x *ProfilesQuery) GetUsers() []string {
 	return nil
 }
 
+func (x *ProfilesQuery) GetViewer() string {
+	if x != nil {
+		return x.Viewer
+	}
+	return ""
+}
+
+func (x *ProfilesQuery) GetUnfiltered() bool {
+	if x != nil {
+		return x.Unfiltered
+	}
+	return false
+}
+
 // ProfileChange goes to every edge node after a profile has changed or was erased.
 type ProfileChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	Profile       *wire.Profile          `protobuf:"bytes,2,opt,name=profile,proto3" json:"profile,omitempty"`
+	Private       bool                   `protobuf:"varint,3,opt,name=private,proto3" json:"private,omitempty"` // not everyone may see the profile, so it is left out, and each viewer must ask
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7973,7 +8224,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7986,7 +8237,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ProfileChange) GetApp() string {
@@ -8003,6 +8254,13 @@ func (x *ProfileChange) GetProfile() *wire.Profile {
 	return nil
 }
 
+func (x *ProfileChange) GetPrivate() bool {
+	if x != nil {
+		return x.Private
+	}
+	return false
+}
+
 // TokenProfile offers the profile in the token of a session that has just been attached.
 type TokenProfile struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8014,7 +8272,7 @@ type TokenProfile struct {
 
 func (x *TokenProfile) Reset() {
 	*x = TokenProfile{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8026,7 +8284,7 @@ func (x *TokenProfile) String() string {
 func (*TokenProfile) ProtoMessage() {}
 
 func (x *TokenProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8039,7 +8297,7 @@ func (x *TokenProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenProfile.ProtoReflect.Descriptor instead.
 func (*TokenProfile) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *TokenProfile) GetProfile() *wire.Profile {
@@ -8062,14 +8320,16 @@ type ProfileLookup struct {
 	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // the shard that asks
 	App           string                 `protobuf:"bytes,2,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
-	Profile       *wire.Profile          `protobuf:"bytes,4,opt,name=profile,proto3" json:"profile,omitempty"` // set in the answer
+	Profile       *wire.Profile          `protobuf:"bytes,4,opt,name=profile,proto3" json:"profile,omitempty"`  // set in the answer
+	Viewer        string                 `protobuf:"bytes,5,opt,name=viewer,proto3" json:"viewer,omitempty"`    // empty for a stranger
+	Private       bool                   `protobuf:"varint,6,opt,name=private,proto3" json:"private,omitempty"` // in the answer: other viewers may see something else
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ProfileLookup) Reset() {
 	*x = ProfileLookup{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8081,7 +8341,7 @@ func (x *ProfileLookup) String() string {
 func (*ProfileLookup) ProtoMessage() {}
 
 func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8094,7 +8354,7 @@ func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileLookup.ProtoReflect.Descriptor instead.
 func (*ProfileLookup) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ProfileLookup) GetSource() uint32 {
@@ -8125,6 +8385,20 @@ func (x *ProfileLookup) GetProfile() *wire.Profile {
 	return nil
 }
 
+func (x *ProfileLookup) GetViewer() string {
+	if x != nil {
+		return x.Viewer
+	}
+	return ""
+}
+
+func (x *ProfileLookup) GetPrivate() bool {
+	if x != nil {
+		return x.Private
+	}
+	return false
+}
+
 // ShownUsers asks which of some users a viewer can see in any of some rooms of a shard.
 type ShownUsers struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8137,7 +8411,7 @@ type ShownUsers struct {
 
 func (x *ShownUsers) Reset() {
 	*x = ShownUsers{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8149,7 +8423,7 @@ func (x *ShownUsers) String() string {
 func (*ShownUsers) ProtoMessage() {}
 
 func (x *ShownUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8162,7 +8436,7 @@ func (x *ShownUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShownUsers.ProtoReflect.Descriptor instead.
 func (*ShownUsers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ShownUsers) GetViewer() string {
@@ -8198,7 +8472,7 @@ type EphemeralCast struct {
 
 func (x *EphemeralCast) Reset() {
 	*x = EphemeralCast{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8210,7 +8484,7 @@ func (x *EphemeralCast) String() string {
 func (*EphemeralCast) ProtoMessage() {}
 
 func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8223,7 +8497,7 @@ func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EphemeralCast.ProtoReflect.Descriptor instead.
 func (*EphemeralCast) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *EphemeralCast) GetApp() string {
@@ -8259,7 +8533,7 @@ type ListWanted struct {
 
 func (x *ListWanted) Reset() {
 	*x = ListWanted{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8271,7 +8545,7 @@ func (x *ListWanted) String() string {
 func (*ListWanted) ProtoMessage() {}
 
 func (x *ListWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8284,7 +8558,7 @@ func (x *ListWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWanted.ProtoReflect.Descriptor instead.
 func (*ListWanted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ListWanted) GetBy() uint32 {
@@ -8316,7 +8590,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8328,7 +8602,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8341,7 +8615,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Listed) GetSource() uint32 {
@@ -8398,7 +8672,7 @@ type Listing struct {
 
 func (x *Listing) Reset() {
 	*x = Listing{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8410,7 +8684,7 @@ func (x *Listing) String() string {
 func (*Listing) ProtoMessage() {}
 
 func (x *Listing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8423,7 +8697,7 @@ func (x *Listing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listing.ProtoReflect.Descriptor instead.
 func (*Listing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Listing) GetApp() string {
@@ -8473,7 +8747,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8485,7 +8759,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8498,7 +8772,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Find) GetUser() string {
@@ -8613,7 +8887,7 @@ type Quick struct {
 
 func (x *Quick) Reset() {
 	*x = Quick{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8625,7 +8899,7 @@ func (x *Quick) String() string {
 func (*Quick) ProtoMessage() {}
 
 func (x *Quick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8638,7 +8912,7 @@ func (x *Quick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quick.ProtoReflect.Descriptor instead.
 func (*Quick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Quick) GetJoin() *wire.RoomJoin {
@@ -8680,7 +8954,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8692,7 +8966,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8705,7 +8979,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Found) GetRoom() string {
@@ -8745,7 +9019,7 @@ type ChannelEvent struct {
 
 func (x *ChannelEvent) Reset() {
 	*x = ChannelEvent{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8757,7 +9031,7 @@ func (x *ChannelEvent) String() string {
 func (*ChannelEvent) ProtoMessage() {}
 
 func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8770,7 +9044,7 @@ func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelEvent.ProtoReflect.Descriptor instead.
 func (*ChannelEvent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ChannelEvent) GetRoom() string {
@@ -8834,7 +9108,7 @@ type ChannelQuery struct {
 
 func (x *ChannelQuery) Reset() {
 	*x = ChannelQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8846,7 +9120,7 @@ func (x *ChannelQuery) String() string {
 func (*ChannelQuery) ProtoMessage() {}
 
 func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8859,7 +9133,7 @@ func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelQuery.ProtoReflect.Descriptor instead.
 func (*ChannelQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ChannelQuery) GetRoom() string {
@@ -8895,7 +9169,7 @@ type Channel struct {
 
 func (x *Channel) Reset() {
 	*x = Channel{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8907,7 +9181,7 @@ func (x *Channel) String() string {
 func (*Channel) ProtoMessage() {}
 
 func (x *Channel) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8920,7 +9194,7 @@ func (x *Channel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Channel.ProtoReflect.Descriptor instead.
 func (*Channel) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Channel) GetRoom() string {
@@ -9003,7 +9277,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9015,7 +9289,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9028,7 +9302,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -9629,7 +9903,7 @@ type GamesQuery struct {
 
 func (x *GamesQuery) Reset() {
 	*x = GamesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9641,7 +9915,7 @@ func (x *GamesQuery) String() string {
 func (*GamesQuery) ProtoMessage() {}
 
 func (x *GamesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9654,7 +9928,7 @@ func (x *GamesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamesQuery.ProtoReflect.Descriptor instead.
 func (*GamesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *GamesQuery) GetUser() string {
@@ -9685,7 +9959,7 @@ type RoomQuery struct {
 
 func (x *RoomQuery) Reset() {
 	*x = RoomQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9697,7 +9971,7 @@ func (x *RoomQuery) String() string {
 func (*RoomQuery) ProtoMessage() {}
 
 func (x *RoomQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9710,7 +9984,7 @@ func (x *RoomQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
 func (*RoomQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RoomQuery) GetFilter() *wire.RoomList {
@@ -9747,7 +10021,7 @@ type Uploads struct {
 
 func (x *Uploads) Reset() {
 	*x = Uploads{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9759,7 +10033,7 @@ func (x *Uploads) String() string {
 func (*Uploads) ProtoMessage() {}
 
 func (x *Uploads) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9772,7 +10046,7 @@ func (x *Uploads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
 func (*Uploads) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Uploads) GetRoom() string {
@@ -9821,7 +10095,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9833,7 +10107,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9846,7 +10120,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Relay) GetEdge() string {
@@ -9934,7 +10208,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9946,7 +10220,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9959,7 +10233,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Post) GetApp() string {
@@ -10015,7 +10289,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10027,7 +10301,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10040,7 +10314,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -10072,7 +10346,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10084,7 +10358,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10097,7 +10371,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Counted) GetApp() string {
@@ -10162,7 +10436,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10174,7 +10448,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10187,7 +10461,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Bearer) GetUser() string {
@@ -10231,7 +10505,7 @@ type EvidenceQuery struct {
 
 func (x *EvidenceQuery) Reset() {
 	*x = EvidenceQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10243,7 +10517,7 @@ func (x *EvidenceQuery) String() string {
 func (*EvidenceQuery) ProtoMessage() {}
 
 func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10256,7 +10530,7 @@ func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvidenceQuery.ProtoReflect.Descriptor instead.
 func (*EvidenceQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *EvidenceQuery) GetRoom() string {
@@ -10292,7 +10566,7 @@ type Evidence struct {
 
 func (x *Evidence) Reset() {
 	*x = Evidence{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10304,7 +10578,7 @@ func (x *Evidence) String() string {
 func (*Evidence) ProtoMessage() {}
 
 func (x *Evidence) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10317,7 +10591,7 @@ func (x *Evidence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Evidence.ProtoReflect.Descriptor instead.
 func (*Evidence) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Evidence) GetContent() *wire.ReportedContent {
@@ -10352,7 +10626,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10364,7 +10638,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10377,7 +10651,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Erased) GetUser() string {
@@ -10407,7 +10681,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10419,7 +10693,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10432,7 +10706,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Removal) GetUser() string {
@@ -10467,7 +10741,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10479,7 +10753,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10492,7 +10766,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -10521,7 +10795,7 @@ type PushTest struct {
 
 func (x *PushTest) Reset() {
 	*x = PushTest{}
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10533,7 +10807,7 @@ func (x *PushTest) String() string {
 func (*PushTest) ProtoMessage() {}
 
 func (x *PushTest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10546,7 +10820,7 @@ func (x *PushTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushTest.ProtoReflect.Descriptor instead.
 func (*PushTest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *PushTest) GetUser() string {
@@ -10573,7 +10847,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10585,7 +10859,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10598,7 +10872,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -10618,7 +10892,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10630,7 +10904,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10643,7 +10917,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -10672,7 +10946,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10684,7 +10958,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10697,7 +10971,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -10734,7 +11008,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10746,7 +11020,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10759,7 +11033,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Consent) GetBy() string {
@@ -10795,7 +11069,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10807,7 +11081,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10820,7 +11094,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Party) GetRoom() string {
@@ -10855,7 +11129,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10867,7 +11141,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10880,7 +11154,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Companion) GetUser() string {
@@ -10916,7 +11190,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10928,7 +11202,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10941,7 +11215,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Naming) GetUser() string {
@@ -10970,7 +11244,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10982,7 +11256,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10995,7 +11269,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -11030,7 +11304,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11042,7 +11316,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11055,7 +11329,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -11090,7 +11364,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11102,7 +11376,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11115,7 +11389,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -11150,7 +11424,7 @@ type DeadLettersPage struct {
 
 func (x *DeadLettersPage) Reset() {
 	*x = DeadLettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11162,7 +11436,7 @@ func (x *DeadLettersPage) String() string {
 func (*DeadLettersPage) ProtoMessage() {}
 
 func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11175,7 +11449,7 @@ func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersPage.ProtoReflect.Descriptor instead.
 func (*DeadLettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *DeadLettersPage) GetAfter() uint64 {
@@ -11210,7 +11484,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11222,7 +11496,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11235,7 +11509,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -11312,7 +11586,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11324,7 +11598,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11337,7 +11611,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -11371,7 +11645,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11383,7 +11657,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11396,7 +11670,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Explain) GetUser() string {
@@ -11435,6 +11709,7 @@ type Answer struct {
 	Vapid              *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
 	Files              []*wire.Attachment     `protobuf:"bytes,190,rep,name=files,proto3" json:"files,omitempty"`                                                       // uploads
 	Profiles           []*wire.Profile        `protobuf:"bytes,155,rep,name=profiles,proto3" json:"profiles,omitempty"`                                                 // one for each requested user
+	PrivateProfiles    []string               `protobuf:"bytes,400,rep,name=private_profiles,json=privateProfiles,proto3" json:"private_profiles,omitempty"`            // those users whose profiles depend on the viewer
 	Shown              []string               `protobuf:"bytes,156,rep,name=shown,proto3" json:"shown,omitempty"`                                                       // see ShownUsers
 	ShownUnlessBlocked []string               `protobuf:"bytes,157,rep,name=shown_unless_blocked,json=shownUnlessBlocked,proto3" json:"shown_unless_blocked,omitempty"` // occupants whose sight is not 0
 	Games              []*wire.OwnGame        `protobuf:"bytes,300,rep,name=games,proto3" json:"games,omitempty"`                                                       // see GamesQuery
@@ -11456,7 +11731,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11468,7 +11743,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11481,7 +11756,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -11624,6 +11899,13 @@ func (x *Answer) GetProfiles() []*wire.Profile {
 	return nil
 }
 
+func (x *Answer) GetPrivateProfiles() []string {
+	if x != nil {
+		return x.PrivateProfiles
+	}
+	return nil
+}
+
 func (x *Answer) GetShown() []string {
 	if x != nil {
 		return x.Shown
@@ -11743,7 +12025,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11755,7 +12037,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11768,7 +12050,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Export) GetRoom() string {
@@ -11835,7 +12117,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\vlist_wanted\x18) \x01(\v2\x17.muster.link.ListWantedH\x00R\n" +
 	"listWanted\x12F\n" +
 	"\x0foccupant_change\x18* \x01(\v2\x1b.muster.link.OccupantChangeH\x00R\x0eoccupantChangeB\x06\n" +
-	"\x04body\"\xbe\n" +
+	"\x04body\"\xf2\n" +
 	"\n" +
 	"\x04Down\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
@@ -11864,7 +12146,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aentries\x18\x19 \x01(\v2\x18.muster.link.RoomEntriesH\x00R\aentries\x126\n" +
 	"\tfollowing\x18\x1a \x01(\v2\x16.muster.link.FollowingH\x00R\tfollowing\x126\n" +
 	"\tadmission\x18\x1b \x01(\v2\x16.muster.link.AdmissionH\x00R\tadmission\x127\n" +
-	"\aprofile\x18\x9b\x01 \x01(\v2\x1a.muster.link.ProfileChangeH\x00R\aprofile\x121\n" +
+	"\aprofile\x18\x9b\x01 \x01(\v2\x1a.muster.link.ProfileChangeH\x00R\aprofile\x122\n" +
+	"\x05input\x18\x90\x03 \x01(\v2\x19.muster.link.RelayedInputH\x00R\x05input\x121\n" +
 	"\x04cast\x18\x9c\x01 \x01(\v2\x1a.muster.link.EphemeralCastH\x00R\x04cast\x122\n" +
 	"\bbot_news\x18\x86\x03 \x01(\v2\x14.muster.link.BotNewsH\x00R\abotNews\x12@\n" +
 	"\rchannel_event\x18Z \x01(\v2\x19.muster.link.ChannelEventH\x00R\fchannelEvent\x12*\n" +
@@ -11941,7 +12224,22 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\b \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\t \x01(\x03R\bactiveAt\"1\n" +
 	"\x06Report\x12'\n" +
-	"\x04rows\x18\x01 \x03(\v2\x13.muster.link.ActiveR\x04rows\"\xbb\x01\n" +
+	"\x04rows\x18\x01 \x03(\v2\x13.muster.link.ActiveR\x04rows\"\xc2\x01\n" +
+	"\fStatusUpdate\x12\x19\n" +
+	"\x05state\x18\x01 \x01(\rH\x00R\x05state\x88\x01\x01\x12\x17\n" +
+	"\x04text\x18\x02 \x01(\tH\x01R\x04text\x88\x01\x01\x12\x19\n" +
+	"\x05emoji\x18\x03 \x01(\tH\x02R\x05emoji\x88\x01\x01\x12\x15\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x03R\x05ttlMs\x12!\n" +
+	"\tinvisible\x18\x05 \x01(\bH\x03R\tinvisible\x88\x01\x01B\b\n" +
+	"\x06_stateB\a\n" +
+	"\x05_textB\b\n" +
+	"\x06_emojiB\f\n" +
+	"\n" +
+	"_invisible\"H\n" +
+	"\fRelayedInput\x12\x10\n" +
+	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x12\n" +
+	"\x04conn\x18\x03 \x01(\x04R\x04conn\"\xbb\x01\n" +
 	"\x06Active\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -11950,7 +12248,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xfa\x0e\n" +
+	"\t_inactive\"\xe1\x0f\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -11978,7 +12276,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03ack\x18n \x01(\v2\x16.muster.link.DeviceAckH\x00R\x03ack\x12$\n" +
 	"\fimport_batch\x18\xcd\x01 \x01(\fH\x00R\vimportBatch\x124\n" +
 	"\brestrict\x18\xe6\x01 \x01(\v2\x15.muster.link.RestrictH\x00R\brestrict\x12$\n" +
-	"\fclear_status\x18\xe7\x01 \x01(\bH\x00R\vclearStatus\x12'\n" +
+	"\fclear_status\x18\xe7\x01 \x01(\bH\x00R\vclearStatus\x12A\n" +
+	"\rstatus_update\x18\x90\x03 \x01(\v2\x19.muster.link.StatusUpdateH\x00R\fstatusUpdate\x12\"\n" +
+	"\vrelay_input\x18\x91\x03 \x01(\tH\x00R\n" +
+	"relayInput\x12'\n" +
 	"\x04veto\x18P \x01(\v2\x11.muster.link.VetoH\x00R\x04veto\x12\x0e\n" +
 	"\x02id\x18\x1c \x01(\fR\x02id\x12\x12\n" +
 	"\x04list\x18\x1d \x01(\bR\x04list\x12\x12\n" +
@@ -12305,7 +12606,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aversion\x18\x03 \x01(\x04R\aversion\x12\x1a\n" +
 	"\bwatchers\x18\x04 \x03(\tR\bwatchers\x12\x14\n" +
 	"\x05masks\x18\x05 \x03(\rR\x05masks\x12'\n" +
-	"\x05views\x18\x06 \x03(\v2\x11.muster.link.ViewR\x05views\"\xec\x02\n" +
+	"\x05views\x18\x06 \x03(\v2\x11.muster.link.ViewR\x05views\"\xfd\x03\n" +
 	"\bSelfView\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -12318,7 +12619,14 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06hidden\x18\t \x01(\rR\x06hidden\x12\x14\n" +
 	"\x05sight\x18\n" +
 	" \x01(\x04R\x05sight\x122\n" +
-	"\bstanding\x18\xe6\x01 \x01(\v2\x15.muster.link.StandingR\bstanding\"y\n" +
+	"\bstanding\x18\xe6\x01 \x01(\v2\x15.muster.link.StandingR\bstanding\x12 \n" +
+	"\vstate_until\x18\x90\x03 \x01(\x03R\n" +
+	"stateUntil\x12\x1e\n" +
+	"\n" +
+	"text_until\x18\x91\x03 \x01(\x03R\ttextUntil\x12 \n" +
+	"\vemoji_until\x18\x92\x03 \x01(\x03R\n" +
+	"emojiUntil\x12+\n" +
+	"\x11near_device_limit\x18\x93\x03 \x01(\bR\x0fnearDeviceLimit\"y\n" +
 	"\aResight\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x14\n" +
@@ -12372,7 +12680,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05users\x18\x02 \x03(\tR\x05users\"5\n" +
 	"\rAnnounceAgain\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
-	"\x04user\x18\x02 \x01(\tR\x04user\"\xab\x03\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\"\xc2\x03\n" +
 	"\vRoomCommand\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -12385,7 +12693,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	" \x01(\v2\x16.muster.link.RoomEnterH\x00R\x05enter\x12*\n" +
 	"\x05leave\x18\v \x01(\x0e2\x12.muster.link.CauseH\x00R\x05leave\x12\x14\n" +
 	"\x04list\x18\f \x01(\bH\x00R\x04list\x12/\n" +
-	"\x06update\x18\r \x01(\v2\x15.muster.link.OccupantH\x00R\x06update\x12/\n" +
+	"\x06update\x18\r \x01(\v2\x15.muster.link.OccupantH\x00R\x06update\x12\x15\n" +
+	"\x04info\x18\x90\x03 \x01(\tH\x00R\x04info\x12/\n" +
 	"\x05grace\x18\x0e \x01(\v2\x19.muster.link.SessionGraceR\x05grace\x12\x14\n" +
 	"\x05after\x18\x0f \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x10 \x01(\rR\x05limitB\x06\n" +
@@ -12479,20 +12788,27 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x1a\n" +
 	"\badmitted\x18\x03 \x03(\tR\badmitted\x12\x1a\n" +
-	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"%\n" +
+	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"]\n" +
 	"\rProfilesQuery\x12\x14\n" +
-	"\x05users\x18\x01 \x03(\tR\x05users\"O\n" +
+	"\x05users\x18\x01 \x03(\tR\x05users\x12\x16\n" +
+	"\x06viewer\x18\x02 \x01(\tR\x06viewer\x12\x1e\n" +
+	"\n" +
+	"unfiltered\x18\x03 \x01(\bR\n" +
+	"unfiltered\"i\n" +
 	"\rProfileChange\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12,\n" +
-	"\aprofile\x18\x02 \x01(\v2\x12.muster.v1.ProfileR\aprofile\"N\n" +
+	"\aprofile\x18\x02 \x01(\v2\x12.muster.v1.ProfileR\aprofile\x12\x18\n" +
+	"\aprivate\x18\x03 \x01(\bR\aprivate\"N\n" +
 	"\fTokenProfile\x12,\n" +
 	"\aprofile\x18\x01 \x01(\v2\x12.muster.v1.ProfileR\aprofile\x12\x10\n" +
-	"\x03iat\x18\x02 \x01(\x03R\x03iat\"{\n" +
+	"\x03iat\x18\x02 \x01(\x03R\x03iat\"\xad\x01\n" +
 	"\rProfileLookup\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12,\n" +
-	"\aprofile\x18\x04 \x01(\v2\x12.muster.v1.ProfileR\aprofile\"P\n" +
+	"\aprofile\x18\x04 \x01(\v2\x12.muster.v1.ProfileR\aprofile\x12\x16\n" +
+	"\x06viewer\x18\x05 \x01(\tR\x06viewer\x12\x18\n" +
+	"\aprivate\x18\x06 \x01(\bR\aprivate\"P\n" +
 	"\n" +
 	"ShownUsers\x12\x16\n" +
 	"\x06viewer\x18\x01 \x01(\tR\x06viewer\x12\x14\n" +
@@ -12721,7 +13037,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xc8\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xf4\n" +
 	"\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
@@ -12747,7 +13063,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
 	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12,\n" +
 	"\x05files\x18\xbe\x01 \x03(\v2\x15.muster.v1.AttachmentR\x05files\x12/\n" +
-	"\bprofiles\x18\x9b\x01 \x03(\v2\x12.muster.v1.ProfileR\bprofiles\x12\x15\n" +
+	"\bprofiles\x18\x9b\x01 \x03(\v2\x12.muster.v1.ProfileR\bprofiles\x12*\n" +
+	"\x10private_profiles\x18\x90\x03 \x03(\tR\x0fprivateProfiles\x12\x15\n" +
 	"\x05shown\x18\x9c\x01 \x03(\tR\x05shown\x121\n" +
 	"\x14shown_unless_blocked\x18\x9d\x01 \x03(\tR\x12shownUnlessBlocked\x12)\n" +
 	"\x05games\x18\xac\x02 \x03(\v2\x12.muster.v1.OwnGameR\x05games\x12(\n" +
@@ -12832,7 +13149,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 122)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 124)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                     // 0: muster.link.Code
 	(Cause)(0),                    // 1: muster.link.Cause
@@ -12845,335 +13162,339 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Attached)(nil),              // 8: muster.link.Attached
 	(*Detach)(nil),                // 9: muster.link.Detach
 	(*Report)(nil),                // 10: muster.link.Report
-	(*Active)(nil),                // 11: muster.link.Active
-	(*Act)(nil),                   // 12: muster.link.Act
-	(*Veto)(nil),                  // 13: muster.link.Veto
-	(*BotRooms)(nil),              // 14: muster.link.BotRooms
-	(*BotNews)(nil),               // 15: muster.link.BotNews
-	(*TextCheck)(nil),             // 16: muster.link.TextCheck
-	(*Resender)(nil),              // 17: muster.link.Resender
-	(*Result)(nil),                // 18: muster.link.Result
-	(*ContactAct)(nil),            // 19: muster.link.ContactAct
-	(*Import)(nil),                // 20: muster.link.Import
-	(*ContactRow)(nil),            // 21: muster.link.ContactRow
-	(*ContactsChanged)(nil),       // 22: muster.link.ContactsChanged
-	(*Publish)(nil),               // 23: muster.link.Publish
-	(*Published)(nil),             // 24: muster.link.Published
-	(*NotifyWhen)(nil),            // 25: muster.link.NotifyWhen
-	(*DeviceSet)(nil),             // 26: muster.link.DeviceSet
-	(*OutboxAck)(nil),             // 27: muster.link.OutboxAck
-	(*DeviceAck)(nil),             // 28: muster.link.DeviceAck
-	(*OutboxBatch)(nil),           // 29: muster.link.OutboxBatch
-	(*OutboxGap)(nil),             // 30: muster.link.OutboxGap
-	(*OutboxEntry)(nil),           // 31: muster.link.OutboxEntry
-	(*Transfer)(nil),              // 32: muster.link.Transfer
-	(*TransferDone)(nil),          // 33: muster.link.TransferDone
-	(*Handover)(nil),              // 34: muster.link.Handover
-	(*HandedUser)(nil),            // 35: muster.link.HandedUser
-	(*HandedSession)(nil),         // 36: muster.link.HandedSession
-	(*HandedPlace)(nil),           // 37: muster.link.HandedPlace
-	(*StoredPlace)(nil),           // 38: muster.link.StoredPlace
-	(*Claim)(nil),                 // 39: muster.link.Claim
-	(*Rule)(nil),                  // 40: muster.link.Rule
-	(*Grant)(nil),                 // 41: muster.link.Grant
-	(*Audience)(nil),              // 42: muster.link.Audience
-	(*Relations)(nil),             // 43: muster.link.Relations
-	(*Kick)(nil),                  // 44: muster.link.Kick
-	(*Revoke)(nil),                // 45: muster.link.Revoke
-	(*Restrict)(nil),              // 46: muster.link.Restrict
-	(*Standing)(nil),              // 47: muster.link.Standing
-	(*Interest)(nil),              // 48: muster.link.Interest
-	(*Query)(nil),                 // 49: muster.link.Query
-	(*Device)(nil),                // 50: muster.link.Device
-	(*View)(nil),                  // 51: muster.link.View
-	(*Row)(nil),                   // 52: muster.link.Row
-	(*Views)(nil),                 // 53: muster.link.Views
-	(*Change)(nil),                // 54: muster.link.Change
-	(*Remask)(nil),                // 55: muster.link.Remask
-	(*SelfView)(nil),              // 56: muster.link.SelfView
-	(*Resight)(nil),               // 57: muster.link.Resight
-	(*Typing)(nil),                // 58: muster.link.Typing
-	(*TypingOut)(nil),             // 59: muster.link.TypingOut
-	(*CloseConn)(nil),             // 60: muster.link.CloseConn
-	(*Announce)(nil),              // 61: muster.link.Announce
-	(*Watched)(nil),               // 62: muster.link.Watched
-	(*Seen)(nil),                  // 63: muster.link.Seen
-	(*AnnounceAgain)(nil),         // 64: muster.link.AnnounceAgain
-	(*RoomCommand)(nil),           // 65: muster.link.RoomCommand
-	(*OccupantChange)(nil),        // 66: muster.link.OccupantChange
-	(*SessionGrace)(nil),          // 67: muster.link.SessionGrace
-	(*RoomEnter)(nil),             // 68: muster.link.RoomEnter
-	(*Occupant)(nil),              // 69: muster.link.Occupant
-	(*RoomReply)(nil),             // 70: muster.link.RoomReply
-	(*RoomChange)(nil),            // 71: muster.link.RoomChange
-	(*RoomEntries)(nil),           // 72: muster.link.RoomEntries
-	(*Follow)(nil),                // 73: muster.link.Follow
-	(*Following)(nil),             // 74: muster.link.Following
-	(*Admission)(nil),             // 75: muster.link.Admission
-	(*ProfilesQuery)(nil),         // 76: muster.link.ProfilesQuery
-	(*ProfileChange)(nil),         // 77: muster.link.ProfileChange
-	(*TokenProfile)(nil),          // 78: muster.link.TokenProfile
-	(*ProfileLookup)(nil),         // 79: muster.link.ProfileLookup
-	(*ShownUsers)(nil),            // 80: muster.link.ShownUsers
-	(*EphemeralCast)(nil),         // 81: muster.link.EphemeralCast
-	(*ListWanted)(nil),            // 82: muster.link.ListWanted
-	(*Listed)(nil),                // 83: muster.link.Listed
-	(*Listing)(nil),               // 84: muster.link.Listing
-	(*Find)(nil),                  // 85: muster.link.Find
-	(*Quick)(nil),                 // 86: muster.link.Quick
-	(*Found)(nil),                 // 87: muster.link.Found
-	(*ChannelEvent)(nil),          // 88: muster.link.ChannelEvent
-	(*ChannelQuery)(nil),          // 89: muster.link.ChannelQuery
-	(*Channel)(nil),               // 90: muster.link.Channel
-	(*Ask)(nil),                   // 91: muster.link.Ask
-	(*GamesQuery)(nil),            // 92: muster.link.GamesQuery
-	(*RoomQuery)(nil),             // 93: muster.link.RoomQuery
-	(*Uploads)(nil),               // 94: muster.link.Uploads
-	(*Relay)(nil),                 // 95: muster.link.Relay
-	(*Post)(nil),                  // 96: muster.link.Post
-	(*Census)(nil),                // 97: muster.link.Census
-	(*Counted)(nil),               // 98: muster.link.Counted
-	(*Bearer)(nil),                // 99: muster.link.Bearer
-	(*EvidenceQuery)(nil),         // 100: muster.link.EvidenceQuery
-	(*Evidence)(nil),              // 101: muster.link.Evidence
-	(*Erased)(nil),                // 102: muster.link.Erased
-	(*Removal)(nil),               // 103: muster.link.Removal
-	(*Settle)(nil),                // 104: muster.link.Settle
-	(*PushTest)(nil),              // 105: muster.link.PushTest
-	(*Vapid)(nil),                 // 106: muster.link.Vapid
-	(*VapidKey)(nil),              // 107: muster.link.VapidKey
-	(*Viewers)(nil),               // 108: muster.link.Viewers
-	(*Consent)(nil),               // 109: muster.link.Consent
-	(*Party)(nil),                 // 110: muster.link.Party
-	(*Companion)(nil),             // 111: muster.link.Companion
-	(*Naming)(nil),                // 112: muster.link.Naming
-	(*Sights)(nil),                // 113: muster.link.Sights
-	(*ContactsPage)(nil),          // 114: muster.link.ContactsPage
-	(*EventsPage)(nil),            // 115: muster.link.EventsPage
-	(*DeadLettersPage)(nil),       // 116: muster.link.DeadLettersPage
-	(*Event)(nil),                 // 117: muster.link.Event
-	(*OnlinePage)(nil),            // 118: muster.link.OnlinePage
-	(*Explain)(nil),               // 119: muster.link.Explain
-	(*Answer)(nil),                // 120: muster.link.Answer
-	(*Export)(nil),                // 121: muster.link.Export
-	nil,                           // 122: muster.link.OccupantChange.KickedEntry
-	nil,                           // 123: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),          // 124: muster.v1.Command
-	(*wire.RoomMessage)(nil),      // 125: muster.v1.RoomMessage
-	(*wire.Reply)(nil),            // 126: muster.v1.Reply
-	(*wire.Push)(nil),             // 127: muster.v1.Push
-	(*wire.Profile)(nil),          // 128: muster.v1.Profile
-	(*wire.CastPush)(nil),         // 129: muster.v1.CastPush
-	(*wire.ListedLobby)(nil),      // 130: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),        // 131: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),         // 132: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),        // 133: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),         // 134: muster.v1.RoomList
-	(*wire.Report)(nil),           // 135: muster.v1.Report
-	(*wire.ReportedContent)(nil),  // 136: muster.v1.ReportedContent
-	(*wire.MatchPreferences)(nil), // 137: muster.v1.MatchPreferences
-	(*wire.Attachment)(nil),       // 138: muster.v1.Attachment
-	(*wire.OwnGame)(nil),          // 139: muster.v1.OwnGame
-	(*wire.RoomSummary)(nil),      // 140: muster.v1.RoomSummary
+	(*StatusUpdate)(nil),          // 11: muster.link.StatusUpdate
+	(*RelayedInput)(nil),          // 12: muster.link.RelayedInput
+	(*Active)(nil),                // 13: muster.link.Active
+	(*Act)(nil),                   // 14: muster.link.Act
+	(*Veto)(nil),                  // 15: muster.link.Veto
+	(*BotRooms)(nil),              // 16: muster.link.BotRooms
+	(*BotNews)(nil),               // 17: muster.link.BotNews
+	(*TextCheck)(nil),             // 18: muster.link.TextCheck
+	(*Resender)(nil),              // 19: muster.link.Resender
+	(*Result)(nil),                // 20: muster.link.Result
+	(*ContactAct)(nil),            // 21: muster.link.ContactAct
+	(*Import)(nil),                // 22: muster.link.Import
+	(*ContactRow)(nil),            // 23: muster.link.ContactRow
+	(*ContactsChanged)(nil),       // 24: muster.link.ContactsChanged
+	(*Publish)(nil),               // 25: muster.link.Publish
+	(*Published)(nil),             // 26: muster.link.Published
+	(*NotifyWhen)(nil),            // 27: muster.link.NotifyWhen
+	(*DeviceSet)(nil),             // 28: muster.link.DeviceSet
+	(*OutboxAck)(nil),             // 29: muster.link.OutboxAck
+	(*DeviceAck)(nil),             // 30: muster.link.DeviceAck
+	(*OutboxBatch)(nil),           // 31: muster.link.OutboxBatch
+	(*OutboxGap)(nil),             // 32: muster.link.OutboxGap
+	(*OutboxEntry)(nil),           // 33: muster.link.OutboxEntry
+	(*Transfer)(nil),              // 34: muster.link.Transfer
+	(*TransferDone)(nil),          // 35: muster.link.TransferDone
+	(*Handover)(nil),              // 36: muster.link.Handover
+	(*HandedUser)(nil),            // 37: muster.link.HandedUser
+	(*HandedSession)(nil),         // 38: muster.link.HandedSession
+	(*HandedPlace)(nil),           // 39: muster.link.HandedPlace
+	(*StoredPlace)(nil),           // 40: muster.link.StoredPlace
+	(*Claim)(nil),                 // 41: muster.link.Claim
+	(*Rule)(nil),                  // 42: muster.link.Rule
+	(*Grant)(nil),                 // 43: muster.link.Grant
+	(*Audience)(nil),              // 44: muster.link.Audience
+	(*Relations)(nil),             // 45: muster.link.Relations
+	(*Kick)(nil),                  // 46: muster.link.Kick
+	(*Revoke)(nil),                // 47: muster.link.Revoke
+	(*Restrict)(nil),              // 48: muster.link.Restrict
+	(*Standing)(nil),              // 49: muster.link.Standing
+	(*Interest)(nil),              // 50: muster.link.Interest
+	(*Query)(nil),                 // 51: muster.link.Query
+	(*Device)(nil),                // 52: muster.link.Device
+	(*View)(nil),                  // 53: muster.link.View
+	(*Row)(nil),                   // 54: muster.link.Row
+	(*Views)(nil),                 // 55: muster.link.Views
+	(*Change)(nil),                // 56: muster.link.Change
+	(*Remask)(nil),                // 57: muster.link.Remask
+	(*SelfView)(nil),              // 58: muster.link.SelfView
+	(*Resight)(nil),               // 59: muster.link.Resight
+	(*Typing)(nil),                // 60: muster.link.Typing
+	(*TypingOut)(nil),             // 61: muster.link.TypingOut
+	(*CloseConn)(nil),             // 62: muster.link.CloseConn
+	(*Announce)(nil),              // 63: muster.link.Announce
+	(*Watched)(nil),               // 64: muster.link.Watched
+	(*Seen)(nil),                  // 65: muster.link.Seen
+	(*AnnounceAgain)(nil),         // 66: muster.link.AnnounceAgain
+	(*RoomCommand)(nil),           // 67: muster.link.RoomCommand
+	(*OccupantChange)(nil),        // 68: muster.link.OccupantChange
+	(*SessionGrace)(nil),          // 69: muster.link.SessionGrace
+	(*RoomEnter)(nil),             // 70: muster.link.RoomEnter
+	(*Occupant)(nil),              // 71: muster.link.Occupant
+	(*RoomReply)(nil),             // 72: muster.link.RoomReply
+	(*RoomChange)(nil),            // 73: muster.link.RoomChange
+	(*RoomEntries)(nil),           // 74: muster.link.RoomEntries
+	(*Follow)(nil),                // 75: muster.link.Follow
+	(*Following)(nil),             // 76: muster.link.Following
+	(*Admission)(nil),             // 77: muster.link.Admission
+	(*ProfilesQuery)(nil),         // 78: muster.link.ProfilesQuery
+	(*ProfileChange)(nil),         // 79: muster.link.ProfileChange
+	(*TokenProfile)(nil),          // 80: muster.link.TokenProfile
+	(*ProfileLookup)(nil),         // 81: muster.link.ProfileLookup
+	(*ShownUsers)(nil),            // 82: muster.link.ShownUsers
+	(*EphemeralCast)(nil),         // 83: muster.link.EphemeralCast
+	(*ListWanted)(nil),            // 84: muster.link.ListWanted
+	(*Listed)(nil),                // 85: muster.link.Listed
+	(*Listing)(nil),               // 86: muster.link.Listing
+	(*Find)(nil),                  // 87: muster.link.Find
+	(*Quick)(nil),                 // 88: muster.link.Quick
+	(*Found)(nil),                 // 89: muster.link.Found
+	(*ChannelEvent)(nil),          // 90: muster.link.ChannelEvent
+	(*ChannelQuery)(nil),          // 91: muster.link.ChannelQuery
+	(*Channel)(nil),               // 92: muster.link.Channel
+	(*Ask)(nil),                   // 93: muster.link.Ask
+	(*GamesQuery)(nil),            // 94: muster.link.GamesQuery
+	(*RoomQuery)(nil),             // 95: muster.link.RoomQuery
+	(*Uploads)(nil),               // 96: muster.link.Uploads
+	(*Relay)(nil),                 // 97: muster.link.Relay
+	(*Post)(nil),                  // 98: muster.link.Post
+	(*Census)(nil),                // 99: muster.link.Census
+	(*Counted)(nil),               // 100: muster.link.Counted
+	(*Bearer)(nil),                // 101: muster.link.Bearer
+	(*EvidenceQuery)(nil),         // 102: muster.link.EvidenceQuery
+	(*Evidence)(nil),              // 103: muster.link.Evidence
+	(*Erased)(nil),                // 104: muster.link.Erased
+	(*Removal)(nil),               // 105: muster.link.Removal
+	(*Settle)(nil),                // 106: muster.link.Settle
+	(*PushTest)(nil),              // 107: muster.link.PushTest
+	(*Vapid)(nil),                 // 108: muster.link.Vapid
+	(*VapidKey)(nil),              // 109: muster.link.VapidKey
+	(*Viewers)(nil),               // 110: muster.link.Viewers
+	(*Consent)(nil),               // 111: muster.link.Consent
+	(*Party)(nil),                 // 112: muster.link.Party
+	(*Companion)(nil),             // 113: muster.link.Companion
+	(*Naming)(nil),                // 114: muster.link.Naming
+	(*Sights)(nil),                // 115: muster.link.Sights
+	(*ContactsPage)(nil),          // 116: muster.link.ContactsPage
+	(*EventsPage)(nil),            // 117: muster.link.EventsPage
+	(*DeadLettersPage)(nil),       // 118: muster.link.DeadLettersPage
+	(*Event)(nil),                 // 119: muster.link.Event
+	(*OnlinePage)(nil),            // 120: muster.link.OnlinePage
+	(*Explain)(nil),               // 121: muster.link.Explain
+	(*Answer)(nil),                // 122: muster.link.Answer
+	(*Export)(nil),                // 123: muster.link.Export
+	nil,                           // 124: muster.link.OccupantChange.KickedEntry
+	nil,                           // 125: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),          // 126: muster.v1.Command
+	(*wire.RoomMessage)(nil),      // 127: muster.v1.RoomMessage
+	(*wire.Reply)(nil),            // 128: muster.v1.Reply
+	(*wire.Push)(nil),             // 129: muster.v1.Push
+	(*wire.Profile)(nil),          // 130: muster.v1.Profile
+	(*wire.CastPush)(nil),         // 131: muster.v1.CastPush
+	(*wire.ListedLobby)(nil),      // 132: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),        // 133: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),         // 134: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),        // 135: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),         // 136: muster.v1.RoomList
+	(*wire.Report)(nil),           // 137: muster.v1.Report
+	(*wire.ReportedContent)(nil),  // 138: muster.v1.ReportedContent
+	(*wire.MatchPreferences)(nil), // 139: muster.v1.MatchPreferences
+	(*wire.Attachment)(nil),       // 140: muster.v1.Attachment
+	(*wire.OwnGame)(nil),          // 141: muster.v1.OwnGame
+	(*wire.RoomSummary)(nil),      // 142: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
 	6,   // 1: muster.link.Up.attach:type_name -> muster.link.Attach
 	9,   // 2: muster.link.Up.detach:type_name -> muster.link.Detach
 	10,  // 3: muster.link.Up.report:type_name -> muster.link.Report
-	12,  // 4: muster.link.Up.act:type_name -> muster.link.Act
-	48,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
-	58,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
-	49,  // 7: muster.link.Up.query:type_name -> muster.link.Query
-	61,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
-	65,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	91,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
-	27,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
-	32,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
-	33,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
-	34,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
-	73,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
-	79,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
-	83,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
-	82,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
-	66,  // 19: muster.link.Up.occupant_change:type_name -> muster.link.OccupantChange
+	14,  // 4: muster.link.Up.act:type_name -> muster.link.Act
+	50,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
+	60,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
+	51,  // 7: muster.link.Up.query:type_name -> muster.link.Query
+	63,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
+	67,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
+	93,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
+	29,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
+	34,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
+	35,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
+	36,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
+	75,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
+	81,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
+	85,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
+	84,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
+	68,  // 19: muster.link.Up.occupant_change:type_name -> muster.link.OccupantChange
 	4,   // 20: muster.link.Down.trace:type_name -> muster.link.Trace
 	8,   // 21: muster.link.Down.attached:type_name -> muster.link.Attached
-	18,  // 22: muster.link.Down.result:type_name -> muster.link.Result
-	53,  // 23: muster.link.Down.views:type_name -> muster.link.Views
-	54,  // 24: muster.link.Down.change:type_name -> muster.link.Change
-	55,  // 25: muster.link.Down.remask:type_name -> muster.link.Remask
-	56,  // 26: muster.link.Down.self:type_name -> muster.link.SelfView
-	59,  // 27: muster.link.Down.typing:type_name -> muster.link.TypingOut
-	60,  // 28: muster.link.Down.close:type_name -> muster.link.CloseConn
-	64,  // 29: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
-	70,  // 30: muster.link.Down.room:type_name -> muster.link.RoomReply
-	71,  // 31: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	120, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
-	29,  // 33: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
-	22,  // 34: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
-	57,  // 35: muster.link.Down.resight:type_name -> muster.link.Resight
-	72,  // 36: muster.link.Down.entries:type_name -> muster.link.RoomEntries
-	74,  // 37: muster.link.Down.following:type_name -> muster.link.Following
-	75,  // 38: muster.link.Down.admission:type_name -> muster.link.Admission
-	77,  // 39: muster.link.Down.profile:type_name -> muster.link.ProfileChange
-	81,  // 40: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
-	15,  // 41: muster.link.Down.bot_news:type_name -> muster.link.BotNews
-	88,  // 42: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	95,  // 43: muster.link.Down.relay:type_name -> muster.link.Relay
-	39,  // 44: muster.link.Attach.claims:type_name -> muster.link.Claim
-	7,   // 45: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
-	0,   // 46: muster.link.Attached.code:type_name -> muster.link.Code
-	56,  // 47: muster.link.Attached.self:type_name -> muster.link.SelfView
-	29,  // 48: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
-	1,   // 49: muster.link.Detach.cause:type_name -> muster.link.Cause
-	11,  // 50: muster.link.Report.rows:type_name -> muster.link.Active
-	39,  // 51: muster.link.Act.claim:type_name -> muster.link.Claim
-	42,  // 52: muster.link.Act.audience:type_name -> muster.link.Audience
-	43,  // 53: muster.link.Act.relations:type_name -> muster.link.Relations
-	44,  // 54: muster.link.Act.kick:type_name -> muster.link.Kick
-	45,  // 55: muster.link.Act.revoke:type_name -> muster.link.Revoke
-	19,  // 56: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	23,  // 57: muster.link.Act.publish:type_name -> muster.link.Publish
-	25,  // 58: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	26,  // 59: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	20,  // 60: muster.link.Act.import:type_name -> muster.link.Import
-	124, // 61: muster.link.Act.command:type_name -> muster.v1.Command
-	28,  // 62: muster.link.Act.ack:type_name -> muster.link.DeviceAck
-	46,  // 63: muster.link.Act.restrict:type_name -> muster.link.Restrict
-	13,  // 64: muster.link.Act.veto:type_name -> muster.link.Veto
-	108, // 65: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	16,  // 66: muster.link.Act.text_check:type_name -> muster.link.TextCheck
-	125, // 67: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	101, // 68: muster.link.Act.evidence:type_name -> muster.link.Evidence
-	111, // 69: muster.link.Act.party:type_name -> muster.link.Companion
-	17,  // 70: muster.link.Act.resender:type_name -> muster.link.Resender
-	65,  // 71: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	124, // 72: muster.link.Veto.command:type_name -> muster.v1.Command
-	0,   // 73: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 74: muster.link.Result.code:type_name -> muster.link.Code
-	24,  // 75: muster.link.Result.published:type_name -> muster.link.Published
-	21,  // 76: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	126, // 77: muster.link.Result.reply:type_name -> muster.v1.Reply
-	70,  // 78: muster.link.Result.entered:type_name -> muster.link.RoomReply
-	21,  // 79: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	21,  // 80: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	31,  // 81: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	30,  // 82: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	25,  // 83: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	23,  // 84: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 85: muster.link.TransferDone.code:type_name -> muster.link.Code
-	35,  // 86: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	37,  // 87: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	36,  // 88: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 89: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 90: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	65,  // 91: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	37,  // 92: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
-	40,  // 93: muster.link.Audience.rules:type_name -> muster.link.Rule
-	41,  // 94: muster.link.Audience.grants:type_name -> muster.link.Grant
-	50,  // 95: muster.link.View.devices:type_name -> muster.link.Device
-	51,  // 96: muster.link.Row.view:type_name -> muster.link.View
-	52,  // 97: muster.link.Views.rows:type_name -> muster.link.Row
-	51,  // 98: muster.link.Change.views:type_name -> muster.link.View
-	51,  // 99: muster.link.Remask.views:type_name -> muster.link.View
-	51,  // 100: muster.link.SelfView.view:type_name -> muster.link.View
-	39,  // 101: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	42,  // 102: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	47,  // 103: muster.link.SelfView.standing:type_name -> muster.link.Standing
-	47,  // 104: muster.link.Resight.standing:type_name -> muster.link.Standing
-	6,   // 105: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	62,  // 106: muster.link.Announce.watched:type_name -> muster.link.Watched
-	63,  // 107: muster.link.Announce.seen:type_name -> muster.link.Seen
-	65,  // 108: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	73,  // 109: muster.link.Announce.follows:type_name -> muster.link.Follow
-	2,   // 110: muster.link.Announce.departures:type_name -> muster.link.Up
-	68,  // 111: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 112: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	69,  // 113: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	67,  // 114: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	69,  // 115: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
-	122, // 116: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
-	69,  // 117: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 118: muster.link.RoomReply.code:type_name -> muster.link.Code
-	69,  // 119: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	88,  // 120: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	69,  // 121: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	69,  // 122: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	69,  // 123: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	127, // 124: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	127, // 125: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	127, // 126: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 127: muster.link.Following.code:type_name -> muster.link.Code
-	128, // 128: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	128, // 129: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	128, // 130: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	129, // 131: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	84,  // 132: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	130, // 133: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	131, // 134: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	86,  // 135: muster.link.Find.quick:type_name -> muster.link.Quick
-	132, // 136: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	133, // 137: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	118, // 138: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	119, // 139: muster.link.Ask.explain:type_name -> muster.link.Explain
-	114, // 140: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	115, // 141: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	116, // 142: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	113, // 143: muster.link.Ask.sights:type_name -> muster.link.Sights
-	112, // 144: muster.link.Ask.naming:type_name -> muster.link.Naming
-	109, // 145: muster.link.Ask.consent:type_name -> muster.link.Consent
-	106, // 146: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	76,  // 147: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	78,  // 148: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	80,  // 149: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	129, // 150: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	89,  // 151: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	88,  // 152: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	102, // 153: muster.link.Ask.erased:type_name -> muster.link.Erased
-	104, // 154: muster.link.Ask.settle:type_name -> muster.link.Settle
-	103, // 155: muster.link.Ask.removal:type_name -> muster.link.Removal
-	94,  // 156: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	92,  // 157: muster.link.Ask.games:type_name -> muster.link.GamesQuery
-	85,  // 158: muster.link.Ask.find:type_name -> muster.link.Find
-	110, // 159: muster.link.Ask.party:type_name -> muster.link.Party
-	95,  // 160: muster.link.Ask.relay:type_name -> muster.link.Relay
-	99,  // 161: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	97,  // 162: muster.link.Ask.census:type_name -> muster.link.Census
-	93,  // 163: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	100, // 164: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	121, // 165: muster.link.Ask.export:type_name -> muster.link.Export
-	105, // 166: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	14,  // 167: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	134, // 168: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	120, // 169: muster.link.Relay.answer:type_name -> muster.link.Answer
-	96,  // 170: muster.link.Relay.post:type_name -> muster.link.Post
-	97,  // 171: muster.link.Relay.census:type_name -> muster.link.Census
-	135, // 172: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	136, // 173: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	137, // 174: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 175: muster.link.Answer.code:type_name -> muster.link.Code
-	52,  // 176: muster.link.Answer.rows:type_name -> muster.link.Row
-	123, // 177: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	21,  // 178: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	117, // 179: muster.link.Answer.events:type_name -> muster.link.Event
-	108, // 180: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	107, // 181: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	138, // 182: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	128, // 183: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	139, // 184: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	87,  // 185: muster.link.Answer.found:type_name -> muster.link.Found
-	140, // 186: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	101, // 187: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	111, // 188: muster.link.Answer.party:type_name -> muster.link.Companion
-	90,  // 189: muster.link.Answer.channels:type_name -> muster.link.Channel
-	56,  // 190: muster.link.Answer.self:type_name -> muster.link.SelfView
-	98,  // 191: muster.link.Answer.counted:type_name -> muster.link.Counted
-	192, // [192:192] is the sub-list for method output_type
-	192, // [192:192] is the sub-list for method input_type
-	192, // [192:192] is the sub-list for extension type_name
-	192, // [192:192] is the sub-list for extension extendee
-	0,   // [0:192] is the sub-list for field type_name
+	20,  // 22: muster.link.Down.result:type_name -> muster.link.Result
+	55,  // 23: muster.link.Down.views:type_name -> muster.link.Views
+	56,  // 24: muster.link.Down.change:type_name -> muster.link.Change
+	57,  // 25: muster.link.Down.remask:type_name -> muster.link.Remask
+	58,  // 26: muster.link.Down.self:type_name -> muster.link.SelfView
+	61,  // 27: muster.link.Down.typing:type_name -> muster.link.TypingOut
+	62,  // 28: muster.link.Down.close:type_name -> muster.link.CloseConn
+	66,  // 29: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
+	72,  // 30: muster.link.Down.room:type_name -> muster.link.RoomReply
+	73,  // 31: muster.link.Down.room_change:type_name -> muster.link.RoomChange
+	122, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
+	31,  // 33: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
+	24,  // 34: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
+	59,  // 35: muster.link.Down.resight:type_name -> muster.link.Resight
+	74,  // 36: muster.link.Down.entries:type_name -> muster.link.RoomEntries
+	76,  // 37: muster.link.Down.following:type_name -> muster.link.Following
+	77,  // 38: muster.link.Down.admission:type_name -> muster.link.Admission
+	79,  // 39: muster.link.Down.profile:type_name -> muster.link.ProfileChange
+	12,  // 40: muster.link.Down.input:type_name -> muster.link.RelayedInput
+	83,  // 41: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
+	17,  // 42: muster.link.Down.bot_news:type_name -> muster.link.BotNews
+	90,  // 43: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
+	97,  // 44: muster.link.Down.relay:type_name -> muster.link.Relay
+	41,  // 45: muster.link.Attach.claims:type_name -> muster.link.Claim
+	7,   // 46: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
+	0,   // 47: muster.link.Attached.code:type_name -> muster.link.Code
+	58,  // 48: muster.link.Attached.self:type_name -> muster.link.SelfView
+	31,  // 49: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	1,   // 50: muster.link.Detach.cause:type_name -> muster.link.Cause
+	13,  // 51: muster.link.Report.rows:type_name -> muster.link.Active
+	41,  // 52: muster.link.Act.claim:type_name -> muster.link.Claim
+	44,  // 53: muster.link.Act.audience:type_name -> muster.link.Audience
+	45,  // 54: muster.link.Act.relations:type_name -> muster.link.Relations
+	46,  // 55: muster.link.Act.kick:type_name -> muster.link.Kick
+	47,  // 56: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	21,  // 57: muster.link.Act.contact:type_name -> muster.link.ContactAct
+	25,  // 58: muster.link.Act.publish:type_name -> muster.link.Publish
+	27,  // 59: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	28,  // 60: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	22,  // 61: muster.link.Act.import:type_name -> muster.link.Import
+	126, // 62: muster.link.Act.command:type_name -> muster.v1.Command
+	30,  // 63: muster.link.Act.ack:type_name -> muster.link.DeviceAck
+	48,  // 64: muster.link.Act.restrict:type_name -> muster.link.Restrict
+	11,  // 65: muster.link.Act.status_update:type_name -> muster.link.StatusUpdate
+	15,  // 66: muster.link.Act.veto:type_name -> muster.link.Veto
+	110, // 67: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	18,  // 68: muster.link.Act.text_check:type_name -> muster.link.TextCheck
+	127, // 69: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	103, // 70: muster.link.Act.evidence:type_name -> muster.link.Evidence
+	113, // 71: muster.link.Act.party:type_name -> muster.link.Companion
+	19,  // 72: muster.link.Act.resender:type_name -> muster.link.Resender
+	67,  // 73: muster.link.Act.enter:type_name -> muster.link.RoomCommand
+	126, // 74: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 75: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 76: muster.link.Result.code:type_name -> muster.link.Code
+	26,  // 77: muster.link.Result.published:type_name -> muster.link.Published
+	23,  // 78: muster.link.Result.contact:type_name -> muster.link.ContactRow
+	128, // 79: muster.link.Result.reply:type_name -> muster.v1.Reply
+	72,  // 80: muster.link.Result.entered:type_name -> muster.link.RoomReply
+	23,  // 81: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	23,  // 82: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	33,  // 83: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	32,  // 84: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	27,  // 85: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	25,  // 86: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 87: muster.link.TransferDone.code:type_name -> muster.link.Code
+	37,  // 88: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	39,  // 89: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	38,  // 90: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 91: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 92: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	67,  // 93: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	39,  // 94: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
+	42,  // 95: muster.link.Audience.rules:type_name -> muster.link.Rule
+	43,  // 96: muster.link.Audience.grants:type_name -> muster.link.Grant
+	52,  // 97: muster.link.View.devices:type_name -> muster.link.Device
+	53,  // 98: muster.link.Row.view:type_name -> muster.link.View
+	54,  // 99: muster.link.Views.rows:type_name -> muster.link.Row
+	53,  // 100: muster.link.Change.views:type_name -> muster.link.View
+	53,  // 101: muster.link.Remask.views:type_name -> muster.link.View
+	53,  // 102: muster.link.SelfView.view:type_name -> muster.link.View
+	41,  // 103: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	44,  // 104: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	49,  // 105: muster.link.SelfView.standing:type_name -> muster.link.Standing
+	49,  // 106: muster.link.Resight.standing:type_name -> muster.link.Standing
+	6,   // 107: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	64,  // 108: muster.link.Announce.watched:type_name -> muster.link.Watched
+	65,  // 109: muster.link.Announce.seen:type_name -> muster.link.Seen
+	67,  // 110: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	75,  // 111: muster.link.Announce.follows:type_name -> muster.link.Follow
+	2,   // 112: muster.link.Announce.departures:type_name -> muster.link.Up
+	70,  // 113: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 114: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	71,  // 115: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	69,  // 116: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	71,  // 117: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
+	124, // 118: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
+	71,  // 119: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 120: muster.link.RoomReply.code:type_name -> muster.link.Code
+	71,  // 121: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	90,  // 122: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	71,  // 123: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	71,  // 124: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	71,  // 125: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	129, // 126: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	129, // 127: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	129, // 128: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 129: muster.link.Following.code:type_name -> muster.link.Code
+	130, // 130: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	130, // 131: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	130, // 132: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	131, // 133: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	86,  // 134: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	132, // 135: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	133, // 136: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	88,  // 137: muster.link.Find.quick:type_name -> muster.link.Quick
+	134, // 138: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	135, // 139: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	120, // 140: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	121, // 141: muster.link.Ask.explain:type_name -> muster.link.Explain
+	116, // 142: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	117, // 143: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	118, // 144: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	115, // 145: muster.link.Ask.sights:type_name -> muster.link.Sights
+	114, // 146: muster.link.Ask.naming:type_name -> muster.link.Naming
+	111, // 147: muster.link.Ask.consent:type_name -> muster.link.Consent
+	108, // 148: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	78,  // 149: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	80,  // 150: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	82,  // 151: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	131, // 152: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	91,  // 153: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	90,  // 154: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	104, // 155: muster.link.Ask.erased:type_name -> muster.link.Erased
+	106, // 156: muster.link.Ask.settle:type_name -> muster.link.Settle
+	105, // 157: muster.link.Ask.removal:type_name -> muster.link.Removal
+	96,  // 158: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	94,  // 159: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	87,  // 160: muster.link.Ask.find:type_name -> muster.link.Find
+	112, // 161: muster.link.Ask.party:type_name -> muster.link.Party
+	97,  // 162: muster.link.Ask.relay:type_name -> muster.link.Relay
+	101, // 163: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	99,  // 164: muster.link.Ask.census:type_name -> muster.link.Census
+	95,  // 165: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	102, // 166: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	123, // 167: muster.link.Ask.export:type_name -> muster.link.Export
+	107, // 168: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	16,  // 169: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
+	136, // 170: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	122, // 171: muster.link.Relay.answer:type_name -> muster.link.Answer
+	98,  // 172: muster.link.Relay.post:type_name -> muster.link.Post
+	99,  // 173: muster.link.Relay.census:type_name -> muster.link.Census
+	137, // 174: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	138, // 175: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	139, // 176: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 177: muster.link.Answer.code:type_name -> muster.link.Code
+	54,  // 178: muster.link.Answer.rows:type_name -> muster.link.Row
+	125, // 179: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	23,  // 180: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	119, // 181: muster.link.Answer.events:type_name -> muster.link.Event
+	110, // 182: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	109, // 183: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	140, // 184: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	130, // 185: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	141, // 186: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	89,  // 187: muster.link.Answer.found:type_name -> muster.link.Found
+	142, // 188: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	103, // 189: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	113, // 190: muster.link.Answer.party:type_name -> muster.link.Companion
+	92,  // 191: muster.link.Answer.channels:type_name -> muster.link.Channel
+	58,  // 192: muster.link.Answer.self:type_name -> muster.link.SelfView
+	100, // 193: muster.link.Answer.counted:type_name -> muster.link.Counted
+	194, // [194:194] is the sub-list for method output_type
+	194, // [194:194] is the sub-list for method input_type
+	194, // [194:194] is the sub-list for extension type_name
+	194, // [194:194] is the sub-list for extension extendee
+	0,   // [0:194] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -13222,13 +13543,15 @@ func file_actors_link_link_proto_init() {
 		(*Down_Following)(nil),
 		(*Down_Admission)(nil),
 		(*Down_Profile)(nil),
+		(*Down_Input)(nil),
 		(*Down_Cast)(nil),
 		(*Down_BotNews)(nil),
 		(*Down_ChannelEvent)(nil),
 		(*Down_Relay)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[9].OneofWrappers = []any{}
-	file_actors_link_link_proto_msgTypes[10].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[11].OneofWrappers = []any{}
+	file_actors_link_link_proto_msgTypes[12].OneofWrappers = []any{
 		(*Act_Claim)(nil),
 		(*Act_EndClaim)(nil),
 		(*Act_Invisible)(nil),
@@ -13249,10 +13572,12 @@ func file_actors_link_link_proto_init() {
 		(*Act_ImportBatch)(nil),
 		(*Act_Restrict)(nil),
 		(*Act_ClearStatus)(nil),
+		(*Act_StatusUpdate)(nil),
+		(*Act_RelayInput)(nil),
 		(*Act_Veto)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[14].OneofWrappers = []any{}
-	file_actors_link_link_proto_msgTypes[30].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[16].OneofWrappers = []any{}
+	file_actors_link_link_proto_msgTypes[32].OneofWrappers = []any{
 		(*Transfer_BlockedBy)(nil),
 		(*Transfer_Contact)(nil),
 		(*Transfer_NotifyWhen)(nil),
@@ -13260,21 +13585,22 @@ func file_actors_link_link_proto_init() {
 		(*Transfer_Erased)(nil),
 		(*Transfer_ActorMessage)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[44].OneofWrappers = []any{}
-	file_actors_link_link_proto_msgTypes[63].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[46].OneofWrappers = []any{}
+	file_actors_link_link_proto_msgTypes[65].OneofWrappers = []any{
 		(*RoomCommand_Enter)(nil),
 		(*RoomCommand_Leave)(nil),
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
+		(*RoomCommand_Info)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[83].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[85].OneofWrappers = []any{
 		(*Find_List)(nil),
 		(*Find_Quick)(nil),
 		(*Find_Code)(nil),
 		(*Find_Friend)(nil),
 		(*Find_Try)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[89].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[91].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -13313,7 +13639,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_PushTest)(nil),
 		(*Ask_BotRooms)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[93].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[95].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -13324,7 +13650,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   122,
+			NumMessages:   124,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

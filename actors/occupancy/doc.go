@@ -17,7 +17,8 @@
 // changes whenever some watcher's view may have changed. Edge nodes then ask the user's shard.
 //
 // Subscribers receive the difference between the last published state and the current one. The first change is sent
-// immediately, and changes within the next 100 ms are merged. Each edge node with subscribers gets one message.
+// immediately, and changes within the next 100 ms are merged, or within 40 ms after SetInfo. Each edge node with
+// subscribers gets one message.
 //
 // With Config.Grows, a room changes its Mode instead of rejecting occupants. Beyond Full, lists are pages of the state
 // at the last tick. Pages and changes therefore fit together in any order, and only a tick costs more than one page.

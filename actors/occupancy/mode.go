@@ -26,8 +26,17 @@ const (
 	pageBytes = 256 << 10 // approximate size of a page or a merged change
 )
 
+// Cursors need shorter ticks, which a room can afford up to a size. The cost of a tick grows with its square.
+const (
+	hurriedTick      = 40 * time.Millisecond
+	maxHurriedPlaces = 100
+)
+
 // tickInterval returns the minimum time between two published changes.
 func (r *Room) tickInterval() time.Duration {
+	if r.hurried && r.mode <= Full && len(r.places) <= maxHurriedPlaces {
+		return min(r.cfg.Coalesce, hurriedTick)
+	}
 	return [...]time.Duration{r.cfg.Coalesce, r.cfg.Coalesce, time.Second, 2 * time.Second}[r.mode]
 }
 

@@ -36,6 +36,9 @@ func (r *Room) changeMember(m *member, f func()) {
 	case was && !is:
 		r.visible--
 	}
+	if was != is && r.cfg.ReportsMoves {
+		r.moves = append(r.moves, Move{Occupant: m.now, Entered: is, Count: r.visible})
+	}
 	if !m.listedAhead && is == m.isShown && (!is || !differs(m.shown, m.now)) {
 		delete(r.dirty, m)
 	} else if _, already := r.dirty[m]; !already {
@@ -118,6 +121,7 @@ func (r *Room) flushChange(was Mode, skip []core.Edge) []Send {
 		r.raiseVersion()
 	}
 	r.flushed = r.now
+	r.hurried = false
 	c.Version = r.changed // a subscriber whose list is newer drops the change
 	c.Count = r.listCount()
 	if len(to) == 0 || r.mode == Counted && c.Count == before {

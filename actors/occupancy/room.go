@@ -1,6 +1,7 @@
 package occupancy
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -28,6 +29,7 @@ type Room struct {
 	connected        map[string][]*place // by user
 	connectedChanged bool                // in this step
 	unsaved          []Unsaved           // in this step
+	moves            []Move              // in this step
 	moved            map[string]bool     // users who joined or left a channel
 	updated          map[string]bool     // members of a channel whose info changed
 
@@ -35,6 +37,7 @@ type Room struct {
 	roster   roster             // with Config.Grows
 	dirty    map[*member]uint64 // members with unpublished changes, and the version of the first
 	flushed  time.Time
+	hurried  bool // a change from SetInfo is pending
 	settling bool // the shard is waiting for announcements, so nothing is published
 }
 
@@ -124,6 +127,8 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case Enter:
 		all = r.newlySubscribedEdge(in)
 		out.Reply = r.enter(in)
+	case SetInfo:
+		r.setInfo(in)
 	case Leave:
 		if p := r.places[holder{in.User, in.Session}]; p != nil && in.ends(p) {
 			r.applyLeave(p, in)
@@ -167,6 +172,8 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	}
 	out.ConnectedChanged, r.connectedChanged = r.connectedChanged, false
 	out.Unsaved, r.unsaved = r.unsaved, nil
+	out.Moves = r.moves
+	r.moves = nil
 	large := r.isLarge() // a large room replies with its published state
 	if !large {
 		r.fillReply(in, out.Reply)
@@ -212,8 +219,10 @@ func (r *Room) enter(in Enter) *Reply {
 
 func (r *Room) checkEnter(in Enter) *Reply {
 	p, m, places := r.places[in.holder()], r.members[in.User], r.cfg.Places
+	most := r.cfg.Occupants
 	if r.cfg.Grows {
 		places = maxPlaces
+		most = cmp.Or(r.cfg.Most, maxPlaces)
 	}
 	switch {
 	case in.User == "" || in.Session == "" || !in.Occupy && !in.Subscribe:
@@ -222,8 +231,8 @@ func (r *Room) checkEnter(in Enter) *Reply {
 		return &Reply{Code: core.Limit, Message: fmt.Sprintf("info must be at most %d bytes", r.cfg.Info)}
 	case p == nil && len(r.places) >= places:
 		return &Reply{Code: core.Limit, Message: fmt.Sprintf("a room can have at most %d sessions", places)}
-	case !r.cfg.Grows && in.Occupy && (m == nil || len(m.places) == 0) && r.visible >= r.cfg.Occupants:
-		return &Reply{Code: core.Limit, Message: fmt.Sprintf("a room can have at most %d occupants", r.cfg.Occupants)}
+	case in.Occupy && (m == nil || len(m.places) == 0) && r.visible >= most:
+		return &Reply{Code: core.Limit, Message: fmt.Sprintf("a room can have at most %d occupants", most)}
 	}
 	return nil
 }
@@ -314,42 +323,6 @@ func (r *Room) vacate(p *place, why core.Reason) {
 		case !m.hidden:
 			m.now.Reason = why
 		}
-	})
-}
-
-// infoAt returns when the user last set an info.
-func (m *member) infoAt() (at int64) {
-	for _, p := range m.places {
-		at = max(at, p.infoAt)
-	}
-	return at
-}
-
-// info returns the newest non-empty info among the user's places.
-func (m *member) info() string {
-	var by *place
-	for _, p := range m.places {
-		if p.info != "" && (by == nil || p.infoAt > by.infoAt || p.infoAt == by.infoAt && p.session > by.session) {
-			by = p
-		}
-	}
-	if by == nil {
-		return ""
-	}
-	return by.info
-}
-
-func (r *Room) clearInfo(user string) {
-	m := r.members[user]
-	if m == nil || m.now.Info == "" {
-		return
-	}
-	r.changeMember(m, func() {
-		for _, p := range m.places {
-			p.info = ""
-			r.markUnsaved(p, true)
-		}
-		m.now.Info = ""
 	})
 }
 

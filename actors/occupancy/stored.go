@@ -78,4 +78,5 @@ func (r *Room) restore(places []Handover) {
 		p.presumed = hadConn
 	}
 	r.unsaved = nil
+	r.moves = nil // they were reported with their rows
 }

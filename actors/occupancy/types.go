@@ -7,6 +7,9 @@ import (
 	"muster/actors/core"
 )
 
+// ListedOccupants is how many occupants a room lists in one message by default.
+const ListedOccupants = 200
+
 // Config holds a room's limits. The zero value of a field selects its default.
 type Config struct {
 	Occupants int // visible occupants; default 200
@@ -14,11 +17,13 @@ type Config struct {
 	Info      int // bytes of an occupant's info; default 1,024
 
 	Grows bool // beyond Occupants and Places, the room changes its mode instead of rejecting
+	Most  int  // with Grows: the visible occupants beyond which it rejects after all; 0 for no limit
 	Names int  // visible occupants up to which the mode is Merged; default 5,000
 	Page  int  // occupants in a page, and in a merged change; default 500
 
 	TracksConnected bool // enables IsConnected and InterruptedSince
 	Stored          bool // its places are restored after a failover, so a reply can list them before it has settled
+	ReportsMoves    bool // enables Output.Moves
 	Channel         bool // a channel of the Pusher protocol; see channel.go
 
 	Coalesce time.Duration // minimum time between two changes; default 100 ms
@@ -29,7 +34,7 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	c.Occupants = cmp.Or(c.Occupants, 200)
+	c.Occupants = cmp.Or(c.Occupants, ListedOccupants)
 	c.Places = cmp.Or(c.Places, 4000)
 	c.Info = cmp.Or(c.Info, 1024)
 	c.Names = cmp.Or(c.Names, 5000)
@@ -59,6 +64,14 @@ type Enter struct {
 	Version       core.Version
 	Hidden        bool
 	Sight         uint64
+}
+
+// SetInfo replaces the info of an occupying place, if Conn is its connection. It is meant for frequent changes, so it
+// has no reply, and a small room publishes it sooner than other changes.
+type SetInfo struct {
+	User, Session string
+	Conn          core.Conn
+	Info          string
 }
 
 // Leave ends a place, immediately or after its grace period. Conn must be the place's current connection. The exception
@@ -152,6 +165,7 @@ type Settled struct{}
 type Tick struct{}
 
 func (Enter) input()        {}
+func (SetInfo) input()      {}
 func (Leave) input()        {}
 func (List) input()         {}
 func (Update) input()       {}
@@ -214,10 +228,18 @@ type Send struct {
 	Typing *Typing
 }
 
+// Move reports that a user has become, or has stopped being, a visible occupant.
+type Move struct {
+	Occupant
+	Entered bool
+	Count   int // the visible occupants afterwards
+}
+
 // Output is the result of a step. The caller delivers Sends, then Reply.
 type Output struct {
 	Sends            []Send
 	ConnectedChanged bool // a result of IsConnected or InterruptedSince may have changed
 	Unsaved          []Unsaved
+	Moves            []Move // in order
 	Reply            *Reply
 }

@@ -92,14 +92,15 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 	if s.phase() == inGrace && s.cause == NodeLost {
 		failureEnd = s.graceEnd
 	}
-	minute := uint32(at / 60000)
+	inputAt := at
 	if s.id == a.Session {
-		minute = max(minute, s.inputMinute)
+		inputAt = max(inputAt, s.inputAt())
 	}
 	*s = session{
 		id: a.Session, device: s.device, conn: a.Conn, attempt: a.Attempt, class: a.Class,
-		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace), inputMinute: minute,
+		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace),
 	}
+	s.raiseInput(inputAt)
 	if failureEnd != 0 {
 		s.graceEnd = failureEnd
 		s.returnedAt = uint32(now / 1000)
@@ -120,19 +121,19 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 }
 
 // lastInput returns the time of the last user input on the device, and whether the device is away. If the client
-// reports no time, a reconnect keeps the known values, and a new session counts as input. i is the index of the
-// device's session, or -1.
+// reports no time, a reconnect keeps the known values, and a new session counts as input unless it is away. i is the
+// index of the device's session, or -1.
 func (u *User) lastInput(now int64, i int, a *Attach) (at int64, away bool) {
 	switch {
 	case !a.ActiveAt.IsZero():
 		return min(a.ActiveAt.UnixMilli(), now), a.Away
 	case i >= 0:
 		s := &u.sessions[i]
-		at, away = int64(s.inputMinute)*60000, s.flags&flagAway != 0
-		if u.lastInputAt/60000 == int64(s.inputMinute) {
+		at, away = s.inputMinute()*60000, s.flags&flagAway != 0
+		if u.lastInputAt/60000 == s.inputMinute() {
 			at = u.lastInputAt
 		}
-	case a.Resume && u.lastInputAt != 0:
+	case (a.Resume || a.Away) && u.lastInputAt != 0:
 		at = u.lastInputAt
 	default:
 		return now, a.Away
@@ -141,7 +142,7 @@ func (u *User) lastInput(now int64, i int, a *Attach) (at int64, away bool) {
 }
 
 // enforceDeviceLimit makes room for a new session, or rejects it. It evicts resumable sessions first, then those in
-// their grace period, then live ones.
+// their grace period, then the longest idle ones.
 func (u *User) enforceDeviceLimit(now int64, out *Output) Reply {
 	alive := 0
 	for i := range u.sessions {
@@ -158,7 +159,7 @@ func (u *User) enforceDeviceLimit(now int64, out *Output) Reply {
 			i = slices.IndexFunc(u.sessions, func(s session) bool { return s.phase() == inGrace && s.id != "" })
 		}
 		if i < 0 {
-			i = slices.IndexFunc(u.sessions, func(s session) bool { return s.phase() == live })
+			i = u.longestIdle()
 		}
 		if i < 0 {
 			break

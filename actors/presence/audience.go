@@ -12,6 +12,7 @@ import (
 type Audience struct {
 	rules      [fields]FieldRule // indexed by field bit; each Users list is sorted
 	add        FieldRule
+	profile    FieldRule
 	grants     []HeldGrant
 	relations  relations
 	graph      *graph // if set, it defines the contacts instead of relations
@@ -54,8 +55,8 @@ func (c *Config) audience() *Audience { return cmp.Or(c.Audience, defaultAudienc
 // validate returns an error message if the rule is invalid, and "" otherwise.
 func (r *FieldRule) validate(maxUsers int) string {
 	switch {
-	case bits.OnesCount8(uint8(r.Field)) != 1:
-		return "field: must be state, last_seen, status, devices, activity, typing, receipts or add"
+	case bits.OnesCount8(uint8(r.Field)) != 1 && r.Field != FieldProfile:
+		return "field: must be state, last_seen, status, devices, activity, typing, receipts, add or profile"
 	case r.Rule > Nobody:
 		return "rule: must be everyone, contacts, contacts_except, only or nobody"
 	case len(r.Users) > maxUsers:
@@ -70,14 +71,17 @@ func (r *FieldRule) validate(maxUsers int) string {
 
 // with returns a copy of a in which the given rules replace those for the same fields.
 func (a *Audience) with(rules []FieldRule, grants []HeldGrant, relations relations, graph *graph) *Audience {
-	b := &Audience{rules: a.rules, add: a.add, grants: grants, relations: relations, graph: graph}
+	b := &Audience{rules: a.rules, add: a.add, profile: a.profile, grants: grants, relations: relations, graph: graph}
 	for _, r := range rules {
 		r.Users = union(nil, r.Users)
-		if r.Field == FieldAdd {
+		switch r.Field {
+		case FieldAdd:
 			b.add = r
-			continue
+		case FieldProfile:
+			b.profile = r
+		default:
+			b.rules[bits.TrailingZeros8(uint8(r.Field))] = r
 		}
-		b.rules[bits.TrailingZeros8(uint8(r.Field))] = r
 	}
 	b.everyone, b.visibility = b.Mask(Watcher{}, 0), b.visibilityHash()
 	return b
@@ -174,10 +178,28 @@ func (r *FieldRule) allows(user string, contact bool) (bool, string) {
 
 // Rules returns the rule of every field, in bit order. The caller must not modify the result.
 func (a *Audience) Rules() []FieldRule {
-	if a.add.Field != 0 {
-		return append(a.rules[:], a.add)
+	rules := a.rules[:]
+	for _, r := range []FieldRule{a.add, a.profile} {
+		if r.Field != 0 {
+			rules = append(rules, r)
+		}
 	}
-	return a.rules[:]
+	return rules
+}
+
+// ProfileAudience returns the user's audience, or nil if everyone may see their profile.
+func (u *User) ProfileAudience() *Audience {
+	if a := u.audience(); a.profile.Rule != Everyone {
+		return a
+	}
+	return nil
+}
+
+// ShowsProfile reports whether another user may see the profile. It ignores blocks, or a name that vanishes from a
+// shared room would reveal one.
+func (a *Audience) ShowsProfile(viewer string) bool {
+	allowed, _ := a.profile.allows(viewer, a.isContact(viewer, a.relations.of(viewer).bits))
+	return allowed
 }
 
 // AllowsAdd reports whether the user allows by to add them to rooms, and whether that depends on the user's contacts.

@@ -12,6 +12,7 @@ type claim struct {
 	session string
 	until   int64 // Unix ms; 0 for no expiry
 	at      int64 // when it was set, in Unix ms
+	reverts []Revert
 }
 
 // Manual is the ID of the claim that holds the status that the user set.
@@ -77,15 +78,12 @@ func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
 		}
 		c.State = Offline
 	}
-	h := claim{Claim: c, at: now}
+	h := claim{Claim: c, at: u.nextClaimTime(now)}
 	if c.TTL != 0 {
 		h.until = now + c.TTL.Milliseconds()
 	}
 	if in.Session != "" && !c.Durable && c.TTL <= u.cfg.DurableTTL {
 		h.session = in.Session
-	}
-	for _, old := range u.claims() { // Restore orders claims by this time, so it must increase
-		h.at = max(h.at, old.at+1)
 	}
 	if !u.hasRoomFor(c.ID) {
 		return Reply{Code: Limit, Message: fmt.Sprintf("a user can have at most %d claims", u.cfg.Claims)}
@@ -179,10 +177,12 @@ func (u *User) clearStatus(out *Output) {
 // withoutDetails returns a copy of claims without their Details, and without those that then set nothing.
 func withoutDetails(claims []claim, out *Output) (kept []claim) {
 	for _, c := range claims {
-		had := c.Details != Details{}
+		isDetail := func(r Revert) bool { return r.Part != PartState }
+		had := c.Details != Details{} || slices.ContainsFunc(c.reverts, isDetail)
 		c.Details = Details{}
+		c.reverts = slices.DeleteFunc(slices.Clone(c.reverts), isDetail)
 		var change Record = ClaimEnded{c.ID}
-		if !had || c.hasState() {
+		if !had || !c.isBlank() {
 			kept, change = append(kept, c), ClaimSet{c.stored()}
 		}
 		if had && c.session == "" {
@@ -204,20 +204,36 @@ func (u *User) endClaimsOf(session string) {
 	}
 }
 
-// expireClaims removes the expired claims from a list. out is nil for the hidden view's claims, which have no records
-// of their own.
+// expireClaims ends the claims and the timed changes in a list that are over. out is nil for the hidden view's claims,
+// which have no records of their own.
 func (u *User) expireClaims(claims []claim, now int64, out *Output) []claim {
-	return slices.DeleteFunc(claims, func(c claim) bool {
-		if c.until == 0 || c.until > now {
-			return false
+	kept := claims[:0]
+	for _, c := range claims {
+		expired := c.until != 0 && c.until <= now
+		if !expired && !c.applyReverts(now) {
+			kept = append(kept, c)
+			continue
+		}
+		var change Record = ClaimEnded{c.ID}
+		if !expired && !c.isBlank() {
+			kept = append(kept, c)
+			change = ClaimSet{c.stored()}
 		}
 		if out != nil && c.session == "" {
-			out.Records = append(out.Records, ClaimEnded{c.ID})
+			out.Records = append(out.Records, change)
 		}
 		u.dirty = dirtySelf
 		u.logTransition(now, didExpireClaim, NoCause)
-		return true
-	})
+	}
+	return kept
+}
+
+// nextClaimTime returns the time for a claim that is set now. Restore orders claims by it, so it must increase.
+func (u *User) nextClaimTime(now int64) int64 {
+	for _, old := range u.claims() {
+		now = max(now, old.at+1)
+	}
+	return now
 }
 
 func (u *User) claims() []claim {
@@ -232,9 +248,9 @@ func withoutClaim(claims []claim, id string) []claim {
 }
 
 func (c *claim) stored() HeldClaim {
-	return HeldClaim{Claim: c.Claim, Until: instant(c.until), At: instant(c.at)}
+	return HeldClaim{Claim: c.Claim, Until: instant(c.until), At: instant(c.at), Reverts: c.reverts}
 }
 
 func (h *HeldClaim) claim() claim {
-	return claim{Claim: h.Claim, until: milli(h.Until), at: h.At.UnixMilli()}
+	return claim{Claim: h.Claim, until: milli(h.Until), at: h.At.UnixMilli(), reverts: h.Reverts}
 }

@@ -11,7 +11,7 @@ import (
 // tags, so a new limit needs only a field here and the code that enforces it.
 type Limits struct {
 	Devices       int  `name:"max-devices" topic:"limits" default:"20" min:"1" max:"1000" agree:"core" help:"Maximum number of devices with a session, per user."`
-	RejectDevices bool `name:"refuse-devices" topic:"limits" default:"false" agree:"core" help:"Reject a new device when its user has reached --max-devices. Otherwise Muster ends one of the user's disconnected sessions, or else the oldest session."`
+	RejectDevices bool `name:"refuse-devices" topic:"limits" default:"false" agree:"core" help:"Reject a new device when its user has reached --max-devices. Otherwise Muster ends one of the user's disconnected sessions, or else the one that has been idle longest."`
 	Relations     int  `name:"max-contacts" topic:"limits" default:"5000" min:"1" max:"50000" agree:"core" help:"Maximum number of contacts per user, including sent requests. A user can block as many users."`
 	Awaited       int  `name:"max-notify-when" topic:"limits" default:"5000" min:"1" max:"50000" agree:"core" help:"Maximum number of users that one user's clients can wait for with notify_when, not counting contacts."`
 }

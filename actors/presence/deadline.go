@@ -23,11 +23,11 @@ func (u *User) Deadline() (at time.Time, ok bool) {
 		return instant(first), first != 0
 	}
 	for i := range m.claims {
-		due(m.claims[i].until)
+		due(m.claims[i].nextChange())
 	}
 	if m.hiddenView != nil {
 		for i := range m.hiddenView.claims {
-			due(m.hiddenView.claims[i].until)
+			due(m.hiddenView.claims[i].nextChange())
 		}
 	}
 	for i := range m.grants {
@@ -91,7 +91,7 @@ func (u *User) viewExpiry() time.Time {
 	}
 	for i := range claims {
 		if claims[i].session == "" {
-			due(claims[i].until)
+			due(claims[i].nextChange())
 		}
 	}
 	for i := range m.grants {

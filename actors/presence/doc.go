@@ -55,9 +55,10 @@
 //	input.go, durable_input.go, output.go              the inputs and outputs of a User
 //	user.go, deadline.go                               a User's step and timers
 //	attach.go, session.go, grace.go, handover.go       sessions and grace periods
+//	activity.go                                        user input; the longest idle session
 //	missing.go, occupant.go                            devices that a failure has cut off, and their rooms
 //	guest.go, sessionless.go                           guests; requests without a session
-//	claim.go, view.go, joinable.go                     computing a user's presence
+//	claim.go, status.go, view.go, joinable.go          computing a user's presence
 //	standing.go                                        bans and mutes; who has blocked the user
 //	audience.go, rules.go, visibility.go               who sees it; invisibility; revoked tokens
 //	relation*.go, contact.go, references.go            contacts, blocks and other references to users

@@ -151,6 +151,9 @@ func (u *User) Explain() Explanation {
 	for i, r := range a.rules {
 		x.Rules[fieldNames[i]] = r.Rule.String()
 	}
+	if a.profile.Field != 0 {
+		x.Rules["profile"] = a.profile.Rule.String()
+	}
 	x.Contacts = a.relations.count(relationContact)
 	x.Blocked = a.relations.count(RelationBlocked)
 	x.BlockedBy = a.relations.count(RelationBlockedBy)
@@ -166,7 +169,7 @@ func (u *User) explainSession(s *session) SessionExplained {
 	x := SessionExplained{
 		Session: s.id, Device: s.device, Class: s.class.String(), Client: s.client, Edge: s.conn.Edge, Conn: s.conn.ID,
 		Attempt: s.attempt, Phase: phaseNames[s.phase()], Away: s.flags&flagAway != 0,
-		LastActive: instant(int64(s.inputMinute) * 60000), Cause: s.cause.String(),
+		LastActive: instant(s.inputMinute() * 60000), Cause: s.cause.String(),
 	}
 	if s.detachedAt != 0 {
 		x.DetachedAt, x.GraceEnd, x.ResumeEnd = instant(s.detachedAt), instant(s.graceEnd), instant(s.resumeEnd(u.cfg))

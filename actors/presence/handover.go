@@ -40,7 +40,7 @@ func (u *User) PrepareHandover(now time.Time) (Handover, bool) {
 func (u *User) handoverSession(now int64, s *session) HandoverSession {
 	a := Attach{Conn: s.conn, Session: s.id, Resume: true, Device: s.device, Class: s.class, Attempt: s.attempt,
 		Away: s.flags&flagAway != 0, Inactive: s.flags&flagInactive != 0,
-		ActiveAt: instant(int64(s.inputMinute) * 60000),
+		ActiveAt: instant(s.inputMinute() * 60000),
 		Grace:    time.Duration(s.grace) * time.Millisecond, IssuedAt: s.iat, JTI: s.jti, Client: s.client}
 	for _, c := range u.claims() {
 		if c.session == s.id && s.id != "" {

@@ -46,8 +46,5 @@ func (u *User) setJoinable(now int64, room string, on bool, out *Output) {
 	case len(rooms) == lobbyClaims:
 		u.endClaim(&EndClaim{ID: rooms[0]}, out)
 	}
-	for _, old := range u.claims() { // Restore orders claims by this time, so it must increase
-		now = max(now, old.at+1)
-	}
-	u.putClaim(claim{Claim: Claim{ID: room, Source: lobbySource}, at: now}, out)
+	u.putClaim(claim{Claim: Claim{ID: room, Source: lobbySource}, at: u.nextClaimTime(now)}, out)
 }

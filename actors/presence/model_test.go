@@ -49,6 +49,7 @@ type modelSession struct {
 	off, end time.Time
 	cause    Cause
 	minute   time.Time
+	input    time.Time
 	anew     bool // said to be not resumed
 
 	trialEnd, failureEnd time.Time // after a return within the failure grace
@@ -202,6 +203,9 @@ func (m *model) touch(s *modelSession, at, now time.Time) {
 	if t := at.Truncate(time.Minute); t.After(s.minute) {
 		s.minute = t
 	}
+	if t := at.Truncate(100 * time.Millisecond); t.After(s.input) {
+		s.input = t
+	}
 }
 
 func (m *model) revoked(a Attach) bool {
@@ -239,6 +243,7 @@ func (m *model) attach(now time.Time, a Attach, announced bool) (r result) {
 		}
 		if old.a.Session == a.Session {
 			s.minute = old.minute
+			s.input = old.input
 			r.resumed = old.phase != "over" && !(old.a.Conn == a.Conn && old.anew)
 		} else {
 			m.endClaims(old.a.Session)
@@ -275,12 +280,20 @@ func (m *model) known(now time.Time, old *modelSession, a Attach) (away bool, at
 			at = m.active
 		}
 		away = old.a.Away
-	case a.Resume && !m.active.IsZero():
+	case (a.Resume || a.Away) && !m.active.IsZero():
 		at = m.active
 	default:
 		return a.Away, now
 	}
 	return away || a.Away || a.Idle > 0 && !now.Before(at.Add(a.Idle)), at
+}
+
+// used allows for the input that a client in the foreground has not reported yet.
+func (s *modelSession) used() time.Time {
+	if s.a.Away || s.a.Inactive {
+		return s.input
+	}
+	return s.input.Add(30 * time.Second)
 }
 
 // limit makes room for one more device.
@@ -295,7 +308,11 @@ func (m *model) limit() (r result) {
 		return result{code: DeviceLimit}
 	}
 	for _, phase := range []string{"over", "grace", "live"} {
-		for _, s := range m.ordered() {
+		candidates := m.ordered()
+		if phase == "live" {
+			slices.SortStableFunc(candidates, func(a, b *modelSession) int { return a.used().Compare(b.used()) })
+		}
+		for _, s := range candidates {
 			if len(m.sessions) < m.cfg.Devices || s.phase != phase || s.a.Device == "" {
 				continue
 			}

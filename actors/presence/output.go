@@ -10,6 +10,7 @@ type Output struct {
 	Records  []Record
 	Publish  *Shown // nil if nothing changed
 	Closes   []CloseConn
+	Input    *Conn         // the connection whose edge node must learn of a RelayInput
 	Deliver  []Delivery    // sent after Reply
 	Contacts []RelationRow // changed relations, sorted, to send to Publish.Edges; Publish is set if there are any
 	Reply    Reply
@@ -65,13 +66,15 @@ type Shown struct {
 
 // Self is the user's unfiltered view of their own presence.
 type Self struct {
-	View      View // ignores the audience and invisibility
-	Invisible bool
-	Claims    []Claim     // the winning claim first; TTL is the remaining time
-	Rules     []FieldRule // one per field, in bit order; nil for the default audience
-	Grants    []Grant     // TTL is the remaining time
-	Everyone  Mask        // what a stranger may see
-	Hidden    Mask        // fields whose rule is Nobody
-	Sight     uint64      // the visibility hash; see User.visibility
-	Standing  *Standing   // for the edge node only; nil if it is empty
+	View            View // ignores the audience and invisibility
+	Invisible       bool
+	Claims          []Claim           // the winning claim first; TTL is the remaining time
+	Rules           []FieldRule       // one per field, in bit order; nil for the default audience
+	Grants          []Grant           // TTL is the remaining time
+	Until           [claimParts]int64 // when the timed change of each part of the manual claim ends, in Unix ms
+	NearDeviceLimit bool              // see User.isNearDeviceLimit
+	Everyone        Mask              // what a stranger may see
+	Hidden          Mask              // fields whose rule is Nobody
+	Sight           uint64            // the visibility hash; see User.visibility
+	Standing        *Standing         // for the edge node only; nil if it is empty
 }

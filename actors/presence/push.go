@@ -11,7 +11,7 @@ import "slices"
 func (u *User) ActiveUntil() (until int64) {
 	for i := range u.sessions {
 		s := &u.sessions[i]
-		end := int64(s.inputMinute+2) * 60_000
+		end := (s.inputMinute() + 2) * 60_000
 		switch {
 		case s.flags&(flagAway|flagInactive|flagEnded) != 0:
 			continue
@@ -37,6 +37,9 @@ func (u *User) Connection() (connected, grace bool) {
 // DND reports whether the user's state is do-not-disturb, even if others cannot see it.
 func (u *User) DND(now int64) bool {
 	claims := slices.DeleteFunc(slices.Clone(u.claims()), func(c claim) bool { return c.until != 0 && c.until <= now })
+	for i := range claims {
+		claims[i].applyReverts(now)
+	}
 	return winningClaim(claims, false, (*Claim).hasState).State == DND
 }
 

@@ -41,9 +41,10 @@ const (
 // HeldClaim is the stored form of a claim that belongs to the user. Until is zero if it never expires, and At orders
 // the user's claims.
 type HeldClaim struct {
-	Claim Claim
-	Until time.Time
-	At    time.Time
+	Claim   Claim
+	Until   time.Time
+	At      time.Time
+	Reverts []Revert
 }
 
 // Presence records. Each replaces the earlier record of the same kind and ID.
@@ -281,7 +282,10 @@ func earliest[T any](held []T, end func(*T) time.Time) (earliest time.Time) {
 	return earliest
 }
 
-func (r ClaimSet) Row() RecordRow   { return RecordRow{Kind: OfClaim, ID: r.Claim.ID, Ends: r.Until} }
+func (r ClaimSet) Row() RecordRow {
+	c := r.claim()
+	return RecordRow{Kind: OfClaim, ID: c.ID, Ends: instant(c.nextChange())}
+}
 func (r ClaimEnded) Row() RecordRow { return RecordRow{Kind: OfClaim, ID: r.ID, Gone: true} }
 func (r InvisibleSet) Row() RecordRow {
 	return RecordRow{Kind: 'i', Gone: !r.On, Ends: earliest(r.Claims, func(h *HeldClaim) time.Time { return h.Until })}

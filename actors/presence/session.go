@@ -19,8 +19,9 @@ type session struct {
 	graceEnd    int64 // Unix ms; set while the session is detached, and with returnedAt
 	iat         int64
 	grace       int32  // the grace period that the client requested, in ms; negative for the default
-	inputMinute uint32 // the last user input, in Unix minutes
+	inputSecond uint32 // the last user input that was reported, in Unix seconds; see inputAt
 	returnedAt  uint32 // when its connection ended a failure grace, in Unix seconds, or 0; see core.ReturnTrial
+	inputTenth  uint8
 	class       Class
 	cause       Cause
 	flags       sessionFlags
@@ -160,15 +161,6 @@ func (u *User) detachUnannounced(now int64, d *Detach) {
 	}
 }
 
-// noteInput records user input at the given time. It ignores an unknown time, and treats a future time as now.
-func (u *User) noteInput(s *session, at, now int64) {
-	if at > 0 {
-		at = min(at, now)
-		s.inputMinute = max(s.inputMinute, uint32(at/60000))
-		u.lastInputAt = max(u.lastInputAt, at)
-	}
-}
-
 // detach starts the grace period of the live session at index i. After a goodbye, it ends the session instead.
 func (u *User) detach(now int64, i int, c Cause) {
 	s := &u.sessions[i]
@@ -230,26 +222,6 @@ func (u *User) expireSessions(now int64) {
 	if len(u.sessions) == 0 {
 		u.sessions = nil
 	}
-}
-
-func (u *User) applyActive(a *Active) Reply {
-	i := u.findAttached(a.Session, a.Conn)
-	if i < 0 {
-		return notAttached
-	}
-	s := &u.sessions[i]
-	if (s.flags&flagAway != 0) != a.Away {
-		s.setFlag(flagAway, a.Away)
-		u.dirty = dirtySelf
-	}
-	if a.Inactive != nil {
-		s.setFlag(flagInactive, *a.Inactive)
-	}
-	if !a.ActiveAt.IsZero() {
-		at := a.ActiveAt.UnixMilli()
-		u.noteInput(s, at, at)
-	}
-	return Reply{}
 }
 
 func (u *User) edgeLost(now int64, e Edge) {

@@ -37,6 +37,10 @@ const (
 	// FieldAdd selects the rule for who may add the user to rooms. It is not a visible field, so no mask contains it.
 	FieldAdd Mask = 1 << 7
 
+	// FieldProfile likewise selects the rule for who may see the user's profile. It is not a set of fields either: all
+	// single bits are taken.
+	FieldProfile Mask = 3 << 6
+
 	// noMask is a mask that no audience produces, because last seen is never visible without the state. A watch of a
 	// pending user has this mask when the shard does not know which mask the edge node has.
 	noMask = FieldLastSeen

@@ -110,6 +110,10 @@ func (u *User) apply(now int64, in Input, out *Output) {
 		out.Reply = u.applyActive(&in)
 	case SetClaim:
 		out.Reply = u.setClaim(now, &in, out)
+	case RelayInput:
+		u.relayInput(now, &in, out)
+	case UpdateStatus:
+		out.Reply = u.updateStatus(now, &in, out)
 	case EndClaim:
 		out.Reply = u.endClaim(&in, out)
 	case SetInvisible:

@@ -137,7 +137,7 @@ func (s *session) state() State {
 // deviceRows returns the most available state of each device class, the class with the latest input first.
 func (u *User) deviceRows() []DeviceRow {
 	var best [classes]State
-	var minute [classes]uint32
+	var minute [classes]int64
 	var order [classes]Class
 	n := 0
 	for i := range u.sessions {
@@ -150,7 +150,7 @@ func (u *User) deviceRows() []DeviceRow {
 			n++
 		}
 		best[s.class] = max(best[s.class], s.state())
-		minute[s.class] = max(minute[s.class], s.inputMinute)
+		minute[s.class] = max(minute[s.class], s.inputMinute())
 	}
 	if n == 0 {
 		return nil
@@ -177,6 +177,7 @@ func (u *User) deviceRows() []DeviceRow {
 func (u *User) selfView(now int64) *Self {
 	a := u.audience()
 	s := &Self{View: *u.view, Everyone: a.Mask(Watcher{}, 0), Hidden: a.hiddenFields(), Sight: u.visibility()}
+	s.NearDeviceLimit = u.isNearDeviceLimit()
 	m := u.optional
 	if m == nil {
 		return s
@@ -196,6 +197,9 @@ func (u *User) selfView(now int64) *Self {
 		}
 		if c.until != 0 {
 			c.TTL = instant(c.until).Sub(instant(now))
+		}
+		for _, r := range slices.Backward(c.reverts) {
+			s.Until[r.Part] = r.At
 		}
 		c.Durable, c.Session = c.session == "", c.session
 		s.Claims = append(s.Claims, c.Claim)

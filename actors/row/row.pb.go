@@ -37,6 +37,7 @@ type Claim struct {
 	Durable       bool                   `protobuf:"varint,9,opt,name=durable,proto3" json:"durable,omitempty"`
 	Until         int64                  `protobuf:"varint,10,opt,name=until,proto3" json:"until,omitempty"` // Unix ms; 0: no end
 	At            int64                  `protobuf:"varint,11,opt,name=at,proto3" json:"at,omitempty"`
+	Reverts       []*Claim_Revert        `protobuf:"bytes,12,rep,name=reverts,proto3" json:"reverts,omitempty"` // since 0.5
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -146,6 +147,13 @@ func (x *Claim) GetAt() int64 {
 		return x.At
 	}
 	return 0
+}
+
+func (x *Claim) GetReverts() []*Claim_Revert {
+	if x != nil {
+		return x.Reverts
+	}
+	return nil
 }
 
 type Invisible struct {
@@ -1177,6 +1185,66 @@ func (x *Guest) GetHere() bool {
 	return false
 }
 
+type Claim_Revert struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Part          uint32                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"`
+	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"` // Unix ms
+	Value         string                 `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Claim_Revert) Reset() {
+	*x = Claim_Revert{}
+	mi := &file_actors_row_row_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Claim_Revert) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Claim_Revert) ProtoMessage() {}
+
+func (x *Claim_Revert) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_row_row_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Claim_Revert.ProtoReflect.Descriptor instead.
+func (*Claim_Revert) Descriptor() ([]byte, []int) {
+	return file_actors_row_row_proto_rawDescGZIP(), []int{0, 0}
+}
+
+func (x *Claim_Revert) GetPart() uint32 {
+	if x != nil {
+		return x.Part
+	}
+	return 0
+}
+
+func (x *Claim_Revert) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *Claim_Revert) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
 type Audience_Rule struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Field         uint32                 `protobuf:"varint,1,opt,name=field,proto3" json:"field,omitempty"`
@@ -1188,7 +1256,7 @@ type Audience_Rule struct {
 
 func (x *Audience_Rule) Reset() {
 	*x = Audience_Rule{}
-	mi := &file_actors_row_row_proto_msgTypes[14]
+	mi := &file_actors_row_row_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1200,7 +1268,7 @@ func (x *Audience_Rule) String() string {
 func (*Audience_Rule) ProtoMessage() {}
 
 func (x *Audience_Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[14]
+	mi := &file_actors_row_row_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1248,7 +1316,7 @@ type Audience_Grant struct {
 
 func (x *Audience_Grant) Reset() {
 	*x = Audience_Grant{}
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1260,7 +1328,7 @@ func (x *Audience_Grant) String() string {
 func (*Audience_Grant) ProtoMessage() {}
 
 func (x *Audience_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1307,7 +1375,7 @@ type Revoked_Token struct {
 
 func (x *Revoked_Token) Reset() {
 	*x = Revoked_Token{}
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1319,7 +1387,7 @@ func (x *Revoked_Token) String() string {
 func (*Revoked_Token) ProtoMessage() {}
 
 func (x *Revoked_Token) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1354,7 +1422,7 @@ var File_actors_row_row_proto protoreflect.FileDescriptor
 const file_actors_row_row_proto_rawDesc = "" +
 	"\n" +
 	"\x14actors/row/row.proto\x12\n" +
-	"muster.row\"\xf9\x01\n" +
+	"muster.row\"\xf1\x02\n" +
 	"\x05Claim\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x12\x14\n" +
@@ -1367,7 +1435,12 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\adurable\x18\t \x01(\bR\adurable\x12\x14\n" +
 	"\x05until\x18\n" +
 	" \x01(\x03R\x05until\x12\x0e\n" +
-	"\x02at\x18\v \x01(\x03R\x02at\"S\n" +
+	"\x02at\x18\v \x01(\x03R\x02at\x122\n" +
+	"\areverts\x18\f \x03(\v2\x18.muster.row.Claim.RevertR\areverts\x1aB\n" +
+	"\x06Revert\x12\x12\n" +
+	"\x04part\x18\x01 \x01(\rR\x04part\x12\x0e\n" +
+	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x14\n" +
+	"\x05value\x18\x03 \x01(\tR\x05value\"S\n" +
 	"\tInvisible\x12\x1b\n" +
 	"\tlast_seen\x18\x01 \x01(\x03R\blastSeen\x12)\n" +
 	"\x06claims\x18\x02 \x03(\v2\x11.muster.row.ClaimR\x06claims\"\xfe\x01\n" +
@@ -1478,7 +1551,7 @@ func file_actors_row_row_proto_rawDescGZIP() []byte {
 	return file_actors_row_row_proto_rawDescData
 }
 
-var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_actors_row_row_proto_goTypes = []any{
 	(*Claim)(nil),          // 0: muster.row.Claim
 	(*Invisible)(nil),      // 1: muster.row.Invisible
@@ -1494,22 +1567,24 @@ var file_actors_row_row_proto_goTypes = []any{
 	(*TransferGroup)(nil),  // 11: muster.row.TransferGroup
 	(*Event)(nil),          // 12: muster.row.Event
 	(*Guest)(nil),          // 13: muster.row.Guest
-	(*Audience_Rule)(nil),  // 14: muster.row.Audience.Rule
-	(*Audience_Grant)(nil), // 15: muster.row.Audience.Grant
-	(*Revoked_Token)(nil),  // 16: muster.row.Revoked.Token
+	(*Claim_Revert)(nil),   // 14: muster.row.Claim.Revert
+	(*Audience_Rule)(nil),  // 15: muster.row.Audience.Rule
+	(*Audience_Grant)(nil), // 16: muster.row.Audience.Grant
+	(*Revoked_Token)(nil),  // 17: muster.row.Revoked.Token
 }
 var file_actors_row_row_proto_depIdxs = []int32{
-	0,  // 0: muster.row.Invisible.claims:type_name -> muster.row.Claim
-	14, // 1: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
-	15, // 2: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
-	16, // 3: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
-	9,  // 4: muster.row.Transfer.notify_when:type_name -> muster.row.NotifyWhen
-	8,  // 5: muster.row.Transfer.publish:type_name -> muster.row.Publish
-	6,  // [6:6] is the sub-list for method output_type
-	6,  // [6:6] is the sub-list for method input_type
-	6,  // [6:6] is the sub-list for extension type_name
-	6,  // [6:6] is the sub-list for extension extendee
-	0,  // [0:6] is the sub-list for field type_name
+	14, // 0: muster.row.Claim.reverts:type_name -> muster.row.Claim.Revert
+	0,  // 1: muster.row.Invisible.claims:type_name -> muster.row.Claim
+	15, // 2: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
+	16, // 3: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
+	17, // 4: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
+	9,  // 5: muster.row.Transfer.notify_when:type_name -> muster.row.NotifyWhen
+	8,  // 6: muster.row.Transfer.publish:type_name -> muster.row.Publish
+	7,  // [7:7] is the sub-list for method output_type
+	7,  // [7:7] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_actors_row_row_proto_init() }
@@ -1532,7 +1607,7 @@ func file_actors_row_row_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_row_row_proto_rawDesc), len(file_actors_row_row_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   17,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"time"
 
 	"muster/clients/wire"
 )
@@ -113,12 +112,20 @@ func (c *Client) Query(ctx context.Context, users ...string) ([]Presence, error)
 	return answers, nil
 }
 
-// SetStatus sets the user's manual status, or clears it if the state is Online. A status with a TTL of up to 5 minutes
-// belongs to the session, and the client restores it if the session cannot be resumed. Any other status outlives the
-// session.
+// SetStatus replaces the user's manual status, or clears it if the state is Online. A status with a TTL of up to 5
+// minutes belongs to the session, and the client restores it if the session cannot be resumed. Any other status
+// outlives the session.
 func (c *Client) SetStatus(ctx context.Context, s Status) error {
 	c.recordInput()
 	return errOf(c.Commands().Status(ctx, s.command()))
+}
+
+// UpdateStatus changes the named parts of the user's manual status, and keeps the others.
+func (c *Client) UpdateStatus(ctx context.Context, u StatusUpdate) error {
+	return errOf(c.userCommands().StatusUpdate(ctx, &wire.StatusUpdate{
+		State: string(u.State), Text: u.Text, Emoji: u.Emoji, TtlMs: uint64(max(u.TTL, 0).Milliseconds()),
+		EndInvisible: u.EndInvisible,
+	}))
 }
 
 // SetInvisible sets whether the user appears offline to everyone else.
@@ -145,48 +152,16 @@ func (c *Client) EndClaim(ctx context.Context, id string) error {
 	return errOf(c.Commands().ClaimEnd(ctx, &wire.ClaimEnd{Id: id}))
 }
 
-// activityEvery is the minimum time between two activity commands.
-const activityEvery = 10 * time.Second
-
-// Activity reports user input. It is cheap enough to call for every keystroke.
-func (c *Client) Activity() {
-	c.mu.Lock()
-	now := time.Now()
-	c.lastInput, c.away = now, false
-	due := now.Sub(c.activitySent) >= activityEvery
-	if due {
-		c.activitySent = now
-	}
-	c.mu.Unlock()
-	if due && !c.send(&wire.Command{Method: &wire.Command_Activity{Activity: &wire.Activity{}}}) && c.Connected() {
-		c.mu.Lock()
-		c.activitySent = time.Time{} // the next input tries again
-		c.mu.Unlock()
-	}
-}
-
-// recordInput records that a command resulted from user input. The server infers that from the command itself, but the
-// next connect must report the idle time.
-func (c *Client) recordInput() {
-	c.mu.Lock()
-	c.lastInput, c.away = time.Now(), false
-	c.mu.Unlock()
-}
-
-// SetAway marks this device as away until the next call to Activity.
-func (c *Client) SetAway(ctx context.Context) error {
-	c.mu.Lock()
-	c.activitySent, c.away = time.Time{}, true
-	c.mu.Unlock()
-	return c.call(ctx, &wire.Command{Method: &wire.Command_Activity{Activity: &wire.Activity{Away: true}}}, ignoreReply)
-}
-
 // SetInactive reports whether the application is in the background. While it is, the server batches presence updates
 // and omits typing indicators. Other users do not see this flag.
 func (c *Client) SetInactive(ctx context.Context, inactive bool) error {
 	c.mu.Lock()
 	c.inactive = inactive
+	opened := !inactive && c.lastInput.IsZero()
 	c.mu.Unlock()
+	if opened {
+		c.Activity()
+	}
 	return c.call(ctx, &wire.Command{
 		Method: &wire.Command_ClientState{ClientState: &wire.ClientState{Inactive: inactive}},
 	}, ignoreReply)

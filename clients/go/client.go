@@ -51,9 +51,11 @@ type Client struct {
 	revision      uint32   // the server's protocol revision
 	denied        []string // the subscriptions that a refreshed token no longer allows
 	inactive      bool
-	lastInput     time.Time     // when the user last gave input
+	lastInput     time.Time     // when the user last gave input; zero if the client started without them
 	away          bool          // SetAway was called, with no input since
-	activitySent  time.Time     // when the last activity command was sent
+	activitySent  time.Time     // the time of the last input that was reported
+	lateReport    *time.Timer   // for a later input, or nil
+	nextInfo      time.Time     // when a room's info may be sent again
 	expires       time.Time     // the token's expiry by the local clock; zero if never or unknown
 	clockOffset   time.Duration // how far the server's clock is ahead of the local one
 	serverClock   time.Time     // the server's time at the local time serverClockAt
@@ -81,7 +83,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	c := &Client{
 		url: socketURL(url), o: o, done: make(chan struct{}), closed: make(chan struct{}), up: make(chan struct{}),
 		token: o.Token, rooms: map[string]*Room{}, sessionClaims: map[string]*sessionClaim{},
-		inactive: o.Inactive, lastInput: time.Now(),
+		inactive: o.Inactive, lastInput: o.firstInput(),
 	}
 	if o.Outbox != nil {
 		if c.outbox, err = newOutbox(ctx, c, o.Outbox); err != nil {

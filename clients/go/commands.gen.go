@@ -14,11 +14,18 @@ func (c Commands) Ping(ctx context.Context, m *wire.Ping) (*wire.PingReply, erro
 	return r.GetPing(), err
 }
 
-// Status sets or clears the user's manual status, which is the claim with the source `manual`.
+// Status replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a part of it, use `status.update`.
 func (c Commands) Status(ctx context.Context, m *wire.Status) (*wire.Empty, error) {
 	m = overlay(new(wire.Status), m)
 	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Status{Status: m}})
 	return r.GetStatus(), err
+}
+
+// StatusUpdate changes the named parts of the user's manual status, and keeps the others. The result belongs to the user, so it does not end with a session. A token that allows `status` allows this command too.
+func (c Commands) StatusUpdate(ctx context.Context, m *wire.StatusUpdate) (*wire.Empty, error) {
+	m = overlay(new(wire.StatusUpdate), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_StatusUpdate{StatusUpdate: m}})
+	return r.GetStatusUpdate(), err
 }
 
 // Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim.

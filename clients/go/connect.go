@@ -129,6 +129,10 @@ func (c *Client) buildConnect(token string) (*declaration, *wire.Command) {
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
 		Resends: new(false), Strict: c.o.Strict,
 	}
+	if c.lastInput.IsZero() {
+		connect.IdleMs = nil
+		connect.Away = true
+	}
 	if c.o.Grace != nil {
 		connect.GraceMs = new(uint64(max(*c.o.Grace, 0).Milliseconds()))
 	}

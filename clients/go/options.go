@@ -54,7 +54,8 @@ type Options struct {
 	Grace *time.Duration
 	// Strict makes a request fail with IGNORED_FIELD if the server would ignore one of its fields.
 	Strict bool
-	// Inactive starts the session in the background. See Client.SetInactive.
+	// Inactive starts the session in the background. See Client.SetInactive. With the class mobile and
+	// without Idle, the device is then away until the first input.
 	Inactive bool
 	// Idle returns the time since the user's last input. Default: the time since Client.Activity or Dial.
 	Idle func() time.Duration

@@ -128,6 +128,14 @@ type Status struct {
 	TTL   time.Duration // 10 s to 30 days; 0: until changed
 }
 
+// StatusUpdate names the parts of the manual status to change.
+type StatusUpdate struct {
+	State        State         // "" keeps the state. Without a TTL, any state but Invisible makes the user visible.
+	Text, Emoji  *string       // nil keeps the value, and "" clears it
+	TTL          time.Duration // after which the previous values return: 10 s to 30 days, or 0 for never
+	EndInvisible bool          // makes the user visible, with the state that they had
+}
+
 //copy:fields wire.Status from Status
 func (s Status) command() *wire.Status {
 	m := &wire.Status{State: string(s.State), TtlMs: uint64(max(s.TTL, 0).Milliseconds())}
@@ -214,7 +222,8 @@ type Audience struct {
 	State, LastSeen, Status, Devices, Activity, Typing, Receipts *Rule
 	Grants                                                       []Grant
 
-	Add *Rule // who can add the user to persistent rooms
+	Add     *Rule // who can add the user to persistent rooms
+	Profile *Rule // who can see the user's profile
 }
 
 func (a Audience) message() *wire.Audience {
@@ -227,6 +236,7 @@ func (a Audience) message() *wire.Audience {
 	m := &wire.Audience{
 		State: rule(a.State), LastSeen: rule(a.LastSeen), Status: rule(a.Status), Devices: rule(a.Devices),
 		Activity: rule(a.Activity), Typing: rule(a.Typing), Receipts: rule(a.Receipts), Add: rule(a.Add),
+		Profile: rule(a.Profile),
 	}
 	for _, g := range a.Grants {
 		ttl := uint64(max(g.TTL, 0).Milliseconds())
@@ -246,7 +256,7 @@ func audience(m *wire.Audience) Audience {
 		State: rule(m.GetState()), LastSeen: rule(m.GetLastSeen()), Status: rule(m.GetStatus()),
 		Devices:  rule(m.GetDevices()),
 		Activity: rule(m.GetActivity()), Typing: rule(m.GetTyping()), Receipts: rule(m.GetReceipts()),
-		Add: rule(m.GetAdd()),
+		Add: rule(m.GetAdd()), Profile: rule(m.GetProfile()),
 	}
 	for _, g := range m.GetGrant() {
 		a.Grants = append(a.Grants, Grant{To: g.GetTo(), Fields: g.GetFields(), TTL: millis(g.GetTtlMs())})
@@ -260,10 +270,15 @@ type Self struct {
 	Invisible bool
 	Claims    []Claim
 	Audience  Audience
+
+	StateUntil, TextUntil, EmojiUntil time.Time // when a timed UpdateStatus of each part ends, or zero
 }
 
 func self(m *wire.Self) Self {
 	s := Self{Presence: presence(m.GetPresence()), Invisible: m.GetInvisible(), Audience: audience(m.GetAudience())}
+	s.StateUntil = instant(m.GetStateUntil())
+	s.TextUntil = instant(m.GetTextUntil())
+	s.EmojiUntil = instant(m.GetEmojiUntil())
 	for _, c := range m.GetClaims() {
 		s.Claims = append(s.Claims, claim(c))
 	}

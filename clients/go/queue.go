@@ -32,6 +32,8 @@ type Call struct {
 	restored bool          // it comes from the store, so it has no caller
 	claim    *sessionClaim // the claim that it replaces or ends, or nil
 
+	replacement replacement
+
 	mu sync.Mutex
 	record
 	firstID string // the ID that prepare has replaced, if any
@@ -194,6 +196,7 @@ func (q *queue) add(ctx context.Context, key string, r record) *Call {
 		return failedCall(r.command, err)
 	}
 	w := &Call{record: r, queue: q, restored: key != "", done: make(chan struct{}), settled: make(chan struct{})}
+	w.replacement = replacement{promoted: make(chan struct{}), decided: make(chan struct{})}
 	ctx, w.interrupt = context.WithCancel(ctx)
 	lanes, awaited := lanesOf(r.command, c.Session().User)
 	w.lanes, w.claim = lanes, c.takeClaim(claimID(r.command))
@@ -237,7 +240,10 @@ func (q *queue) run(ctx context.Context, w *Call) {
 		q.abandon(w, err)
 		reply, err = q.withdraw(w)
 	}
-	c.recordClaim(w, err)
+	if q.replacedBy(w) == nil {
+		c.recordClaim(w, err)
+	}
+	q.decide(w, reply)
 	c.stale.markApplied(reply, c.Room)
 	c.applyThreadReply(reply)
 	if t := reply.GetQueueJoin(); t != nil && !w.snapshot().Undo {
@@ -305,7 +311,10 @@ func (q *queue) send(ctx context.Context, w *Call) (*wire.Reply, error) {
 	if w.snapshot().Withdrawn { // in an earlier run
 		w.interrupt()
 	}
-	if err := cmp.Or(awaitAll(ctx, w.after), q.c.Err()); err != nil {
+	if reply, err := q.awaitTurn(ctx, w); reply != nil || err != nil {
+		return reply, err
+	}
+	if err := q.c.Err(); err != nil {
 		return nil, err
 	}
 	copies := 0
@@ -340,7 +349,7 @@ func (q *queue) prepare(w *Call) *wire.Command {
 	first := !w.Sent
 	if first && w.OwnID && now.Sub(w.At).Abs() > maxUnsentAge {
 		w.command = proto.CloneOf(w.command)
-		w.firstID, *idField(w.command) = *idField(w.command), newID(now)
+		w.firstID, *idField(w.command) = *idField(w.command), newID(now.Truncate(time.Minute)) // which is not input
 	}
 	if first {
 		w.Sent, w.SentAt = true, now

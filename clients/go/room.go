@@ -59,9 +59,12 @@ type Room struct {
 	name string
 	tail tail
 
+	sendingInfo sync.Mutex // held by the infoUpdate that runs
+
 	mu              sync.Mutex
 	o               *RoomOptions // the requested options; each EnterRoom stores a new pointer
 	confirmed       *RoomOptions // the options to restore if an EnterRoom fails; nil if the room was not entered
+	nextInfo        *infoUpdate  // the one that has not started, or nil
 	version         Version
 	users           map[string]Occupant
 	reasons         map[string]string // why each user left, for the feeds
@@ -282,7 +285,8 @@ func occupant(m *wire.Occupant) Occupant {
 }
 
 // EnterRoom enters a room, and enters it again after each reconnect until LeaveRoom. If the client is already in the
-// room, it replaces the options and returns the same Room.
+// room, it replaces the options and returns the same Room. Of concurrent calls that change only Info, the client sends
+// just the newest.
 func (c *Client) EnterRoom(ctx context.Context, o RoomOptions) (*Room, error) {
 	if err := o.check(); err != nil {
 		return nil, err
@@ -296,6 +300,9 @@ func (c *Client) EnterRoom(ctx context.Context, o RoomOptions) (*Room, error) {
 	}
 	r.setOptions(&o)
 	c.mu.Unlock()
+	if r.updateInfo(ctx) {
+		return r, nil
+	}
 	_, on := r.enterCommand(&o)
 	next := func() *wire.Command {
 		cmd, _ := r.command()

@@ -307,3 +307,10 @@ func (f *fields) raw(n int, name string, p *string) {
 	}
 	*p = string(appendCompact(make([]byte, 0, len(text)), text))
 }
+
+func (f *fields) optionalString(n int, name string, p **string) {
+	if f.expect(n, name, jx.String, "must be a string") {
+		*p = new(string)
+		**p, f.err = f.d.Str()
+	}
+}

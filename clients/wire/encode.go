@@ -52,6 +52,13 @@ func putNumber[T uint32 | uint64](b []byte, start int, key string, v T) []byte {
 	return strconv.AppendUint(putKey(b, start, key), uint64(v), 10)
 }
 
+func putOptionalString(b []byte, start int, key string, v *string) []byte {
+	if v == nil {
+		return b
+	}
+	return appendString(putKey(b, start, key), *v)
+}
+
 func putOptional[T uint32 | uint64](b []byte, start int, key string, v *T) []byte {
 	if v == nil {
 		return b

@@ -190,3 +190,6 @@ func ValidID(s string) bool {
 	}
 	return true
 }
+
+// MaxEphemeralOccupants is the size of an ephemeral room with the setting large-ephemeral-rooms.
+const MaxEphemeralOccupants = 10_000

@@ -18,6 +18,8 @@ func (x *Command) Name() string {
 		return "query"
 	case *Command_Status:
 		return "status"
+	case *Command_StatusUpdate:
+		return "status.update"
 	case *Command_Claim:
 		return "claim"
 	case *Command_ClaimEnd:
@@ -331,6 +333,30 @@ func ParseBucket(word string) Bucket {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *Replacement) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putStrings(b, start, `"same":`, x.Same)
+	return append(b, '}')
+}
+
+func (x *Replacement) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "same":
+			f.strings(0, "same", &x.Same)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Command) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -357,6 +383,8 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Query.AppendJSON(putKey(b, start, `"query":`))
 	case *Command_Status:
 		b = v.Status.AppendJSON(putKey(b, start, `"status":`))
+	case *Command_StatusUpdate:
+		b = v.StatusUpdate.AppendJSON(putKey(b, start, `"status.update":`))
 	case *Command_Claim:
 		b = v.Claim.AppendJSON(putKey(b, start, `"claim":`))
 	case *Command_ClaimEnd:
@@ -581,6 +609,11 @@ func (x *Command) decodeJSON(d *decoder) error {
 			if v := new(Status); f.alone(x.Method == nil, "status") {
 				x.Method = &Command_Status{v}
 				f.message("status", v)
+			}
+		case "status.update":
+			if v := new(StatusUpdate); f.alone(x.Method == nil, "status.update") {
+				x.Method = &Command_StatusUpdate{v}
+				f.message("status.update", v)
 			}
 		case "claim":
 			if v := new(Claim); f.alone(x.Method == nil, "claim") {
@@ -1046,6 +1079,8 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Status.AppendJSON(putKey(b, start, `"status":`))
 	case *Reply_Claim:
 		b = v.Claim.AppendJSON(putKey(b, start, `"claim":`))
+	case *Reply_StatusUpdate:
+		b = v.StatusUpdate.AppendJSON(putKey(b, start, `"status.update":`))
 	case *Reply_ClaimEnd:
 		b = v.ClaimEnd.AppendJSON(putKey(b, start, `"claim.end":`))
 	case *Reply_Activity:
@@ -1272,6 +1307,11 @@ func (x *Reply) decodeJSON(d *decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "claim") {
 				x.Body = &Reply_Claim{v}
 				f.message("claim", v)
+			}
+		case "status.update":
+			if v := new(Empty); f.alone(x.Body == nil, "status.update") {
+				x.Body = &Reply_StatusUpdate{v}
+				f.message("status.update", v)
 			}
 		case "claim.end":
 			if v := new(Empty); f.alone(x.Body == nil, "claim.end") {
@@ -1972,6 +2012,8 @@ func (x *SessionLimits) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"acks":`, x.Acks)
 	b = putNumber(b, start, `"typing_ms":`, x.TypingMs)
 	b = putNumber(b, start, `"watches":`, x.Watches)
+	b = putNumber(b, start, `"away_ms":`, x.AwayMs)
+	b = putNumber(b, start, `"info_ms":`, x.InfoMs)
 	return append(b, '}')
 }
 
@@ -1998,6 +2040,10 @@ func (x *SessionLimits) decodeJSON(d *decoder) error {
 			number(&f, 3, "typing_ms", &x.TypingMs)
 		case "watches":
 			number(&f, 4, "watches", &x.Watches)
+		case "away_ms":
+			number(&f, 5, "away_ms", &x.AwayMs)
+		case "info_ms":
+			number(&f, 6, "info_ms", &x.InfoMs)
 		default:
 			f.unknown()
 		}
@@ -2421,6 +2467,45 @@ func (x *Status) decodeJSON(d *decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *StatusUpdate) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"state":`, x.State)
+	b = putOptionalString(b, start, `"text":`, x.Text)
+	b = putOptionalString(b, start, `"emoji":`, x.Emoji)
+	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
+	b = putBool(b, start, `"end_invisible":`, x.EndInvisible)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *StatusUpdate) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "state":
+			f.str(0, "state", &x.State)
+		case "text":
+			f.optionalString(1, "text", &x.Text)
+		case "emoji":
+			f.optionalString(2, "emoji", &x.Emoji)
+		case "ttl_ms":
+			number(&f, 3, "ttl_ms", &x.TtlMs)
+		case "end_invisible":
+			f.boolean(4, "end_invisible", &x.EndInvisible)
+		case "client_id":
+			f.str(5, "client_id", &x.ClientId)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Claim) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -2503,6 +2588,7 @@ func (x *Activity) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putBool(b, start, `"away":`, x.Away)
+	b = putNumber(b, start, `"idle_ms":`, x.IdleMs)
 	return append(b, '}')
 }
 
@@ -2512,6 +2598,8 @@ func (x *Activity) decodeJSON(d *decoder) error {
 		switch string(f.key()) {
 		case "away":
 			f.boolean(0, "away", &x.Away)
+		case "idle_ms":
+			number(&f, 1, "idle_ms", &x.IdleMs)
 		default:
 			f.unknown()
 		}
@@ -2586,6 +2674,7 @@ func (x *Audience) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"receipts":`, x.Receipts)
 	b = putMessages(b, start, `"grant":`, x.Grant)
 	b = putMessage(b, start, `"add":`, x.Add)
+	b = putMessage(b, start, `"profile":`, x.Profile)
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
@@ -2636,8 +2725,13 @@ func (x *Audience) decodeJSON(d *decoder) error {
 				x.Add = v
 				f.message("add", v)
 			}
+		case "profile":
+			if v := new(Rule); f.once(9, "profile") {
+				x.Profile = v
+				f.message("profile", v)
+			}
 		case "client_id":
-			f.str(9, "client_id", &x.ClientId)
+			f.str(10, "client_id", &x.ClientId)
 		default:
 			f.unknown()
 		}
@@ -2719,6 +2813,7 @@ func (x *RoomEnter) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"subscribe_only":`, x.SubscribeOnly)
 	b = putBool(b, start, `"enter_only":`, x.EnterOnly)
 	b = putRaw(b, start, `"info":`, x.Info)
+	b = putBool(b, start, `"info_only":`, x.InfoOnly)
 	return append(b, '}')
 }
 
@@ -2734,6 +2829,8 @@ func (x *RoomEnter) decodeJSON(d *decoder) error {
 			f.boolean(2, "enter_only", &x.EnterOnly)
 		case "info":
 			f.raw(3, "info", &x.Info)
+		case "info_only":
+			f.boolean(4, "info_only", &x.InfoOnly)
 		default:
 			f.unknown()
 		}
@@ -9733,6 +9830,9 @@ func (x *Self) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"invisible":`, x.Invisible)
 	b = putMessages(b, start, `"claims":`, x.Claims)
 	b = putMessage(b, start, `"audience":`, x.Audience)
+	b = putNumber(b, start, `"state_until":`, x.StateUntil)
+	b = putNumber(b, start, `"text_until":`, x.TextUntil)
+	b = putNumber(b, start, `"emoji_until":`, x.EmojiUntil)
 	return append(b, '}')
 }
 
@@ -9754,6 +9854,12 @@ func (x *Self) decodeJSON(d *decoder) error {
 				x.Audience = v
 				f.message("audience", v)
 			}
+		case "state_until":
+			number(&f, 4, "state_until", &x.StateUntil)
+		case "text_until":
+			number(&f, 5, "text_until", &x.TextUntil)
+		case "emoji_until":
+			number(&f, 6, "emoji_until", &x.EmojiUntil)
 		default:
 			f.unknown()
 		}

@@ -205,7 +205,8 @@ func (LeaveReason) EnumDescriptor() ([]byte, []int) {
 	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2}
 }
 
-// Bucket is an approximate last-seen time, shown to watchers who may not see the exact time.
+// Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the
+// last midnight in UTC.
 type Bucket int32
 
 const (
@@ -691,7 +692,7 @@ func (x QueueRules_Order) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use QueueRules_Order.Descriptor instead.
 func (QueueRules_Order) EnumDescriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2, 0}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3, 0}
 }
 
 // Expiry says when a write that is restored from storage has lost its purpose. A cancelled write never expires.
@@ -747,7 +748,7 @@ func (x QueueRules_Expiry) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use QueueRules_Expiry.Descriptor instead.
 func (QueueRules_Expiry) EnumDescriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2, 1}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3, 1}
 }
 
 // Guard restricts an undo to what the write has created, because its reply can also show what existed before.
@@ -797,7 +798,7 @@ func (x QueueRules_Undo_Guard) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use QueueRules_Undo_Guard.Descriptor instead.
 func (QueueRules_Undo_Guard) EnumDescriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2, 0, 0}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3, 0, 0}
 }
 
 // Body overrides the rule that a POST or PUT needs a body unless the path leaves no field other than `client_id`.
@@ -847,7 +848,7 @@ func (x Route_Body) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Route_Body.Descriptor instead.
 func (Route_Body) EnumDescriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3, 0}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{4, 0}
 }
 
 // Content is what a user can show to others. It is never sent.
@@ -911,8 +912,10 @@ type CommandSpec struct {
 	Queue    *QueueRules `protobuf:"bytes,10,opt,name=queue,proto3" json:"queue,omitempty"`
 	// The fields of Push that report the command's change to the sessions that may see it, including the user's other
 	// devices, separated by spaces. It is `none` only if no client can read the change.
-	Pushes        string               `protobuf:"bytes,11,opt,name=pushes,proto3" json:"pushes,omitempty"`
-	Exposure      CommandSpec_Exposure `protobuf:"varint,12,opt,name=exposure,proto3,enum=muster.v1.CommandSpec_Exposure" json:"exposure,omitempty"`
+	Pushes   string               `protobuf:"bytes,11,opt,name=pushes,proto3" json:"pushes,omitempty"`
+	Exposure CommandSpec_Exposure `protobuf:"varint,12,opt,name=exposure,proto3,enum=muster.v1.CommandSpec_Exposure" json:"exposure,omitempty"`
+	// Set if the command can replace its predecessor. Of several that wait, the SDKs then send only the newest.
+	Replaces      *Replacement `protobuf:"bytes,13,opt,name=replaces,proto3" json:"replaces,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1031,6 +1034,59 @@ func (x *CommandSpec) GetExposure() CommandSpec_Exposure {
 	return CommandSpec_UNSEEN
 }
 
+func (x *CommandSpec) GetReplaces() *Replacement {
+	if x != nil {
+		return x.Replaces
+	}
+	return nil
+}
+
+// Replacement declares when a command makes an earlier one with the same method unnecessary. It is never sent. The later
+// command must also have every field that the earlier one has, apart from `client_id`.
+type Replacement struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Same          []string               `protobuf:"bytes,1,rep,name=same,proto3" json:"same,omitempty"` // the fields that must be equal in both
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Replacement) Reset() {
+	*x = Replacement{}
+	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Replacement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Replacement) ProtoMessage() {}
+
+func (x *Replacement) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Replacement.ProtoReflect.Descriptor instead.
+func (*Replacement) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Replacement) GetSame() []string {
+	if x != nil {
+		return x.Same
+	}
+	return nil
+}
+
 // QueueRules declares how the SDKs' write queues order, expire and undo a command. It is never sent. order is required,
 // and so is expiry unless the command is NOT_QUEUED. docs/internals/writing-an-sdk.md describes the queue.
 //
@@ -1062,7 +1118,7 @@ type QueueRules struct {
 
 func (x *QueueRules) Reset() {
 	*x = QueueRules{}
-	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	mi := &file_clients_wire_muster_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1074,7 +1130,7 @@ func (x *QueueRules) String() string {
 func (*QueueRules) ProtoMessage() {}
 
 func (x *QueueRules) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	mi := &file_clients_wire_muster_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1087,7 +1143,7 @@ func (x *QueueRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRules.ProtoReflect.Descriptor instead.
 func (*QueueRules) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *QueueRules) GetOrder() QueueRules_Order {
@@ -1192,7 +1248,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_clients_wire_muster_proto_msgTypes[3]
+	mi := &file_clients_wire_muster_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1204,7 +1260,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[3]
+	mi := &file_clients_wire_muster_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1217,7 +1273,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Route) GetId() string {
@@ -1344,6 +1400,7 @@ type Command struct {
 	//	*Command_Watch
 	//	*Command_Query
 	//	*Command_Status
+	//	*Command_StatusUpdate
 	//	*Command_Claim
 	//	*Command_ClaimEnd
 	//	*Command_Activity
@@ -1437,7 +1494,7 @@ type Command struct {
 
 func (x *Command) Reset() {
 	*x = Command{}
-	mi := &file_clients_wire_muster_proto_msgTypes[4]
+	mi := &file_clients_wire_muster_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1449,7 +1506,7 @@ func (x *Command) String() string {
 func (*Command) ProtoMessage() {}
 
 func (x *Command) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[4]
+	mi := &file_clients_wire_muster_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1462,7 +1519,7 @@ func (x *Command) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Command.ProtoReflect.Descriptor instead.
 func (*Command) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{4}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Command) GetId() uint64 {
@@ -1565,6 +1622,15 @@ func (x *Command) GetStatus() *Status {
 	if x != nil {
 		if x, ok := x.Method.(*Command_Status); ok {
 			return x.Status
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetStatusUpdate() *StatusUpdate {
+	if x != nil {
+		if x, ok := x.Method.(*Command_StatusUpdate); ok {
+			return x.StatusUpdate
 		}
 	}
 	return nil
@@ -2376,6 +2442,10 @@ type Command_Status struct {
 	Status *Status `protobuf:"bytes,8,opt,name=status,proto3,oneof"`
 }
 
+type Command_StatusUpdate struct {
+	StatusUpdate *StatusUpdate `protobuf:"bytes,400,opt,name=status_update,json=status.update,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	Claim *Claim `protobuf:"bytes,9,opt,name=claim,proto3,oneof"`
 }
@@ -2734,6 +2804,8 @@ func (*Command_Query) isCommand_Method() {}
 
 func (*Command_Status) isCommand_Method() {}
 
+func (*Command_StatusUpdate) isCommand_Method() {}
+
 func (*Command_Claim) isCommand_Method() {}
 
 func (*Command_ClaimEnd) isCommand_Method() {}
@@ -2922,6 +2994,7 @@ type Reply struct {
 	//	*Reply_Query
 	//	*Reply_Status
 	//	*Reply_Claim
+	//	*Reply_StatusUpdate
 	//	*Reply_ClaimEnd
 	//	*Reply_Activity
 	//	*Reply_ClientState
@@ -3015,7 +3088,7 @@ type Reply struct {
 
 func (x *Reply) Reset() {
 	*x = Reply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[5]
+	mi := &file_clients_wire_muster_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3027,7 +3100,7 @@ func (x *Reply) String() string {
 func (*Reply) ProtoMessage() {}
 
 func (x *Reply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[5]
+	mi := &file_clients_wire_muster_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3040,7 +3113,7 @@ func (x *Reply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reply.ProtoReflect.Descriptor instead.
 func (*Reply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{5}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Reply) GetId() uint64 {
@@ -3133,6 +3206,15 @@ func (x *Reply) GetClaim() *Empty {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_Claim); ok {
 			return x.Claim
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetStatusUpdate() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_StatusUpdate); ok {
+			return x.StatusUpdate
 		}
 	}
 	return nil
@@ -3952,6 +4034,10 @@ type Reply_Claim struct {
 	Claim *Empty `protobuf:"bytes,10,opt,name=claim,proto3,oneof"`
 }
 
+type Reply_StatusUpdate struct {
+	StatusUpdate *Empty `protobuf:"bytes,400,opt,name=status_update,json=status.update,proto3,oneof"`
+}
+
 type Reply_ClaimEnd struct {
 	ClaimEnd *Empty `protobuf:"bytes,11,opt,name=claim_end,json=claim.end,proto3,oneof"`
 }
@@ -4314,6 +4400,8 @@ func (*Reply_Status) isReply_Body() {}
 
 func (*Reply_Claim) isReply_Body() {}
 
+func (*Reply_StatusUpdate) isReply_Body() {}
+
 func (*Reply_ClaimEnd) isReply_Body() {}
 
 func (*Reply_Activity) isReply_Body() {}
@@ -4495,7 +4583,7 @@ type Empty struct {
 
 func (x *Empty) Reset() {
 	*x = Empty{}
-	mi := &file_clients_wire_muster_proto_msgTypes[6]
+	mi := &file_clients_wire_muster_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4507,7 +4595,7 @@ func (x *Empty) String() string {
 func (*Empty) ProtoMessage() {}
 
 func (x *Empty) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[6]
+	mi := &file_clients_wire_muster_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4520,7 +4608,7 @@ func (x *Empty) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Empty.ProtoReflect.Descriptor instead.
 func (*Empty) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{6}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{7}
 }
 
 // Error describes why a request failed. Codes and names are stable; the error reference lists them all.
@@ -4550,7 +4638,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_clients_wire_muster_proto_msgTypes[7]
+	mi := &file_clients_wire_muster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4562,7 +4650,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[7]
+	mi := &file_clients_wire_muster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4575,7 +4663,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{7}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Error) GetCode() uint32 {
@@ -4650,7 +4738,7 @@ type Connect struct {
 	// If two sockets compete for one session, the higher `attempt` wins.
 	Attempt uint64 `protobuf:"varint,5,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	// The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows,
-	// because reconnecting is not input. A new session without `idle_ms` starts as active.
+	// because reconnecting is not input. A new session without `idle_ms` or `away` starts as active.
 	IdleMs *uint64 `protobuf:"varint,6,opt,name=idle_ms,json=idleMs,proto3,oneof" json:"idle_ms,omitempty"`
 	// The users whose presence this session watches. At most 1,000; add more with the `watch` command.
 	Watch []string `protobuf:"bytes,7,rep,name=watch,proto3" json:"watch,omitempty"`
@@ -4670,7 +4758,8 @@ type Connect struct {
 	// Also watch every contact that the user may see, including contacts added later. It has the same effect as
 	// `contacts` in the `watch` command.
 	Contacts bool `protobuf:"varint,13,opt,name=contacts,proto3" json:"contacts,omitempty"`
-	// Set this if the client reported the user as away with the `activity` command and there has been no input since.
+	// Set this if the client reported the user as away with the `activity` command, or has started without its user, and
+	// there has been no input since.
 	Away bool `protobuf:"varint,14,opt,name=away,proto3" json:"away,omitempty"`
 	// Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new
 	// messages follow as pushes.
@@ -4688,7 +4777,7 @@ type Connect struct {
 
 func (x *Connect) Reset() {
 	*x = Connect{}
-	mi := &file_clients_wire_muster_proto_msgTypes[8]
+	mi := &file_clients_wire_muster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4700,7 +4789,7 @@ func (x *Connect) String() string {
 func (*Connect) ProtoMessage() {}
 
 func (x *Connect) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[8]
+	mi := &file_clients_wire_muster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4713,7 +4802,7 @@ func (x *Connect) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Connect.ProtoReflect.Descriptor instead.
 func (*Connect) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{8}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Connect) GetToken() string {
@@ -4850,7 +4939,7 @@ type OutboxPosition struct {
 
 func (x *OutboxPosition) Reset() {
 	*x = OutboxPosition{}
-	mi := &file_clients_wire_muster_proto_msgTypes[9]
+	mi := &file_clients_wire_muster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4862,7 +4951,7 @@ func (x *OutboxPosition) String() string {
 func (*OutboxPosition) ProtoMessage() {}
 
 func (x *OutboxPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[9]
+	mi := &file_clients_wire_muster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4875,7 +4964,7 @@ func (x *OutboxPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPosition.ProtoReflect.Descriptor instead.
 func (*OutboxPosition) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{9}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *OutboxPosition) GetEpoch() string {
@@ -4940,7 +5029,7 @@ type ConnectReply struct {
 
 func (x *ConnectReply) Reset() {
 	*x = ConnectReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[10]
+	mi := &file_clients_wire_muster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4952,7 +5041,7 @@ func (x *ConnectReply) String() string {
 func (*ConnectReply) ProtoMessage() {}
 
 func (x *ConnectReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[10]
+	mi := &file_clients_wire_muster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4965,7 +5054,7 @@ func (x *ConnectReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectReply.ProtoReflect.Descriptor instead.
 func (*ConnectReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{10}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ConnectReply) GetSessionId() string {
@@ -5102,14 +5191,19 @@ type SessionLimits struct {
 	// `stop`, or to the first command after it.
 	TypingMs uint64 `protobuf:"varint,4,opt,name=typing_ms,json=typingMs,proto3" json:"typing_ms,omitempty"`
 	// The maximum number of users that the session can watch by name.
-	Watches       uint32 `protobuf:"varint,5,opt,name=watches,proto3" json:"watches,omitempty"`
+	Watches uint32 `protobuf:"varint,5,opt,name=watches,proto3" json:"watches,omitempty"`
+	// How long after the last reported input the device becomes away, in milliseconds. Absent on servers before 0.5.
+	AwayMs uint64 `protobuf:"varint,6,opt,name=away_ms,json=awayMs,proto3" json:"away_ms,omitempty"`
+	// The time to leave between two `room.enter` commands with `info_only`, in milliseconds. Absent unless the whole
+	// cluster supports that field and `status.update`.
+	InfoMs        uint64 `protobuf:"varint,7,opt,name=info_ms,json=infoMs,proto3" json:"info_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SessionLimits) Reset() {
 	*x = SessionLimits{}
-	mi := &file_clients_wire_muster_proto_msgTypes[11]
+	mi := &file_clients_wire_muster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5121,7 +5215,7 @@ func (x *SessionLimits) String() string {
 func (*SessionLimits) ProtoMessage() {}
 
 func (x *SessionLimits) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[11]
+	mi := &file_clients_wire_muster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5134,7 +5228,7 @@ func (x *SessionLimits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionLimits.ProtoReflect.Descriptor instead.
 func (*SessionLimits) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{11}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SessionLimits) GetCommands() *RateLimit {
@@ -5172,6 +5266,20 @@ func (x *SessionLimits) GetWatches() uint32 {
 	return 0
 }
 
+func (x *SessionLimits) GetAwayMs() uint64 {
+	if x != nil {
+		return x.AwayMs
+	}
+	return 0
+}
+
+func (x *SessionLimits) GetInfoMs() uint64 {
+	if x != nil {
+		return x.InfoMs
+	}
+	return 0
+}
+
 // RateLimit describes a token bucket. Each command takes one token.
 type RateLimit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5185,7 +5293,7 @@ type RateLimit struct {
 
 func (x *RateLimit) Reset() {
 	*x = RateLimit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[12]
+	mi := &file_clients_wire_muster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5197,7 +5305,7 @@ func (x *RateLimit) String() string {
 func (*RateLimit) ProtoMessage() {}
 
 func (x *RateLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[12]
+	mi := &file_clients_wire_muster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5210,7 +5318,7 @@ func (x *RateLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RateLimit.ProtoReflect.Descriptor instead.
 func (*RateLimit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{12}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *RateLimit) GetIntervalUs() uint64 {
@@ -5239,7 +5347,7 @@ type Refresh struct {
 
 func (x *Refresh) Reset() {
 	*x = Refresh{}
-	mi := &file_clients_wire_muster_proto_msgTypes[13]
+	mi := &file_clients_wire_muster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5251,7 +5359,7 @@ func (x *Refresh) String() string {
 func (*Refresh) ProtoMessage() {}
 
 func (x *Refresh) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[13]
+	mi := &file_clients_wire_muster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5264,7 +5372,7 @@ func (x *Refresh) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refresh.ProtoReflect.Descriptor instead.
 func (*Refresh) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{13}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Refresh) GetToken() string {
@@ -5288,7 +5396,7 @@ type RefreshReply struct {
 
 func (x *RefreshReply) Reset() {
 	*x = RefreshReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[14]
+	mi := &file_clients_wire_muster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5300,7 +5408,7 @@ func (x *RefreshReply) String() string {
 func (*RefreshReply) ProtoMessage() {}
 
 func (x *RefreshReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[14]
+	mi := &file_clients_wire_muster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5313,7 +5421,7 @@ func (x *RefreshReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefreshReply.ProtoReflect.Descriptor instead.
 func (*RefreshReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{14}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *RefreshReply) GetExpAt() uint64 {
@@ -5339,7 +5447,7 @@ type Bye struct {
 
 func (x *Bye) Reset() {
 	*x = Bye{}
-	mi := &file_clients_wire_muster_proto_msgTypes[15]
+	mi := &file_clients_wire_muster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5351,7 +5459,7 @@ func (x *Bye) String() string {
 func (*Bye) ProtoMessage() {}
 
 func (x *Bye) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[15]
+	mi := &file_clients_wire_muster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5364,7 +5472,7 @@ func (x *Bye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bye.ProtoReflect.Descriptor instead.
 func (*Bye) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{15}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{16}
 }
 
 // Ping returns the server's current time. It also keeps proxies from closing an idle socket.
@@ -5376,7 +5484,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_clients_wire_muster_proto_msgTypes[16]
+	mi := &file_clients_wire_muster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5388,7 +5496,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[16]
+	mi := &file_clients_wire_muster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5401,7 +5509,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{16}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{17}
 }
 
 // PingReply holds the server's current time.
@@ -5415,7 +5523,7 @@ type PingReply struct {
 
 func (x *PingReply) Reset() {
 	*x = PingReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[17]
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5427,7 +5535,7 @@ func (x *PingReply) String() string {
 func (*PingReply) ProtoMessage() {}
 
 func (x *PingReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[17]
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5440,7 +5548,7 @@ func (x *PingReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PingReply.ProtoReflect.Descriptor instead.
 func (*PingReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{17}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PingReply) GetServerAt() uint64 {
@@ -5477,7 +5585,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5489,7 +5597,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5502,7 +5610,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Watch) GetAdd() []string {
@@ -5563,7 +5671,7 @@ type WatchReply struct {
 
 func (x *WatchReply) Reset() {
 	*x = WatchReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5575,7 +5683,7 @@ func (x *WatchReply) String() string {
 func (*WatchReply) ProtoMessage() {}
 
 func (x *WatchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5588,7 +5696,7 @@ func (x *WatchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchReply.ProtoReflect.Descriptor instead.
 func (*WatchReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *WatchReply) GetPresences() []*Presence {
@@ -5623,7 +5731,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5635,7 +5743,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5648,7 +5756,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Query) GetUsers() []string {
@@ -5674,7 +5782,7 @@ type QueryReply struct {
 
 func (x *QueryReply) Reset() {
 	*x = QueryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5686,7 +5794,7 @@ func (x *QueryReply) String() string {
 func (*QueryReply) ProtoMessage() {}
 
 func (x *QueryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5699,7 +5807,7 @@ func (x *QueryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryReply.ProtoReflect.Descriptor instead.
 func (*QueryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *QueryReply) GetPresences() []*Presence {
@@ -5740,7 +5848,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5752,7 +5860,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5765,7 +5873,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Profile) GetUser() string {
@@ -5815,7 +5923,7 @@ type ProfileSet struct {
 
 func (x *ProfileSet) Reset() {
 	*x = ProfileSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5827,7 +5935,7 @@ func (x *ProfileSet) String() string {
 func (*ProfileSet) ProtoMessage() {}
 
 func (x *ProfileSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5840,7 +5948,7 @@ func (x *ProfileSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileSet.ProtoReflect.Descriptor instead.
 func (*ProfileSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ProfileSet) GetName() string {
@@ -5887,7 +5995,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5899,7 +6007,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5912,7 +6020,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Profiles) GetUsers() []string {
@@ -5947,7 +6055,7 @@ type ProfilesReply struct {
 
 func (x *ProfilesReply) Reset() {
 	*x = ProfilesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5959,7 +6067,7 @@ func (x *ProfilesReply) String() string {
 func (*ProfilesReply) ProtoMessage() {}
 
 func (x *ProfilesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5972,7 +6080,7 @@ func (x *ProfilesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesReply.ProtoReflect.Descriptor instead.
 func (*ProfilesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ProfilesReply) GetProfiles() []*Profile {
@@ -5982,11 +6090,13 @@ func (x *ProfilesReply) GetProfiles() []*Profile {
 	return nil
 }
 
-// Status sets or clears the user's manual status, which is the claim with the source `manual`.
+// Status replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a
+// part of it, use `status.update`.
 type Status struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean
-	// `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`.
+	// `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. Without it, an
+	// invisible user stays invisible.
 	State string `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
 	// The status text. At most 128 characters.
 	Text string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
@@ -6004,7 +6114,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6016,7 +6126,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6029,7 +6139,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Status) GetState() string {
@@ -6061,6 +6171,100 @@ func (x *Status) GetTtlMs() uint64 {
 }
 
 func (x *Status) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// StatusUpdate changes the named parts of the user's manual status, and keeps the others. The result belongs to the
+// user, so it does not end with a session. A token that allows `status` allows this command too.
+type StatusUpdate struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// `away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an invisible
+	// user visible, unless it comes with `ttl_ms`.
+	State string `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
+	// The status text, or an empty string to clear it. At most 128 characters.
+	Text *string `protobuf:"bytes,2,opt,name=text,proto3,oneof" json:"text,omitempty"`
+	// The status emoji, or an empty string to clear it. At most 64 bytes.
+	Emoji *string `protobuf:"bytes,3,opt,name=emoji,proto3,oneof" json:"emoji,omitempty"`
+	// How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous values
+	// then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`.
+	TtlMs uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// If true, an invisible user becomes visible, with the state that they had before.
+	EndInvisible bool `protobuf:"varint,5,opt,name=end_invisible,json=endInvisible,proto3" json:"end_invisible,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time.
+	ClientId      string `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StatusUpdate) Reset() {
+	*x = StatusUpdate{}
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StatusUpdate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StatusUpdate) ProtoMessage() {}
+
+func (x *StatusUpdate) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StatusUpdate.ProtoReflect.Descriptor instead.
+func (*StatusUpdate) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *StatusUpdate) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *StatusUpdate) GetText() string {
+	if x != nil && x.Text != nil {
+		return *x.Text
+	}
+	return ""
+}
+
+func (x *StatusUpdate) GetEmoji() string {
+	if x != nil && x.Emoji != nil {
+		return *x.Emoji
+	}
+	return ""
+}
+
+func (x *StatusUpdate) GetTtlMs() uint64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *StatusUpdate) GetEndInvisible() bool {
+	if x != nil {
+		return x.EndInvisible
+	}
+	return false
+}
+
+func (x *StatusUpdate) GetClientId() string {
 	if x != nil {
 		return x.ClientId
 	}
@@ -6100,7 +6304,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6112,7 +6316,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6125,7 +6329,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Claim) GetId() string {
@@ -6205,7 +6409,7 @@ type ClaimEnd struct {
 
 func (x *ClaimEnd) Reset() {
 	*x = ClaimEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6217,7 +6421,7 @@ func (x *ClaimEnd) String() string {
 func (*ClaimEnd) ProtoMessage() {}
 
 func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6230,7 +6434,7 @@ func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimEnd.ProtoReflect.Descriptor instead.
 func (*ClaimEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ClaimEnd) GetId() string {
@@ -6251,14 +6455,16 @@ func (x *ClaimEnd) GetClientId() string {
 type Activity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// If true, mark this device as away now instead of waiting for the idle timeout.
-	Away          bool `protobuf:"varint,1,opt,name=away,proto3" json:"away,omitempty"`
+	Away bool `protobuf:"varint,1,opt,name=away,proto3" json:"away,omitempty"`
+	// How long ago the input was, in milliseconds. Send it only to a server that announces `away_ms` in its limits.
+	IdleMs        uint64 `protobuf:"varint,2,opt,name=idle_ms,json=idleMs,proto3" json:"idle_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6270,7 +6476,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6283,7 +6489,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Activity) GetAway() bool {
@@ -6291,6 +6497,13 @@ func (x *Activity) GetAway() bool {
 		return x.Away
 	}
 	return false
+}
+
+func (x *Activity) GetIdleMs() uint64 {
+	if x != nil {
+		return x.IdleMs
+	}
+	return 0
 }
 
 // ClientState reports whether the client is in the background. Other users never see this.
@@ -6305,7 +6518,7 @@ type ClientState struct {
 
 func (x *ClientState) Reset() {
 	*x = ClientState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6317,7 +6530,7 @@ func (x *ClientState) String() string {
 func (*ClientState) ProtoMessage() {}
 
 func (x *ClientState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6330,7 +6543,7 @@ func (x *ClientState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClientState.ProtoReflect.Descriptor instead.
 func (*ClientState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ClientState) GetInactive() bool {
@@ -6354,7 +6567,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6366,7 +6579,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6379,7 +6592,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Rule) GetRule() string {
@@ -6419,6 +6632,8 @@ type Audience struct {
 	Grant []*Grant `protobuf:"bytes,8,rep,name=grant,proto3" json:"grant,omitempty"`
 	// Who may add the user to persistent rooms.
 	Add *Rule `protobuf:"bytes,9,opt,name=add,proto3" json:"add,omitempty"`
+	// Who may see the user's profile. To everyone else, the user has none. Blocks do not apply.
+	Profile *Rule `protobuf:"bytes,11,opt,name=profile,proto3" json:"profile,omitempty"`
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
 	// copy of it arrives late.
 	ClientId      string `protobuf:"bytes,10,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
@@ -6428,7 +6643,7 @@ type Audience struct {
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6440,7 +6655,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6453,7 +6668,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Audience) GetState() *Rule {
@@ -6519,6 +6734,13 @@ func (x *Audience) GetAdd() *Rule {
 	return nil
 }
 
+func (x *Audience) GetProfile() *Rule {
+	if x != nil {
+		return x.Profile
+	}
+	return nil
+}
+
 func (x *Audience) GetClientId() string {
 	if x != nil {
 		return x.ClientId
@@ -6542,7 +6764,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6554,7 +6776,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6567,7 +6789,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Grant) GetTo() string {
@@ -6608,7 +6830,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6620,7 +6842,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6633,7 +6855,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Typing) GetUser() string {
@@ -6676,14 +6898,17 @@ type RoomEnter struct {
 	EnterOnly bool `protobuf:"varint,3,opt,name=enter_only,json=enterOnly,proto3" json:"enter_only,omitempty"`
 	// Any JSON value to show to the other occupants. At most 1 KiB. If several of the user's devices are in the room, the
 	// newest `info` that is not null is shown.
-	Info          string `protobuf:"bytes,4,opt,name=info,proto3" json:"info,omitempty"`
+	Info string `protobuf:"bytes,4,opt,name=info,proto3" json:"info,omitempty"`
+	// If true, only replace the `info` of a session that occupies the room, and otherwise fail with `CONFLICT`. The
+	// command then counts toward the limit for casts, and its reply lists nobody. Not allowed in `connect`.
+	InfoOnly      bool `protobuf:"varint,5,opt,name=info_only,json=infoOnly,proto3" json:"info_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6695,7 +6920,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6708,7 +6933,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RoomEnter) GetRoom() string {
@@ -6739,6 +6964,13 @@ func (x *RoomEnter) GetInfo() string {
 	return ""
 }
 
+func (x *RoomEnter) GetInfoOnly() bool {
+	if x != nil {
+		return x.InfoOnly
+	}
+	return false
+}
+
 // RoomEnterReply lists the room's current occupants. Later changes arrive as `room` pushes.
 type RoomEnterReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6754,7 +6986,7 @@ type RoomEnterReply struct {
 	Count uint32 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
 	// Why the room could not be entered. Set only in the reply to `connect`.
 	Error *Error `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"`
-	// How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`:
+	// How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`:
 	// changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is
 	// pushed, every 2 seconds, and only `room.window` returns names.
 	Mode          string `protobuf:"bytes,6,opt,name=mode,proto3" json:"mode,omitempty"`
@@ -6764,7 +6996,7 @@ type RoomEnterReply struct {
 
 func (x *RoomEnterReply) Reset() {
 	*x = RoomEnterReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6776,7 +7008,7 @@ func (x *RoomEnterReply) String() string {
 func (*RoomEnterReply) ProtoMessage() {}
 
 func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6789,7 +7021,7 @@ func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnterReply.ProtoReflect.Descriptor instead.
 func (*RoomEnterReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RoomEnterReply) GetRoom() string {
@@ -6845,7 +7077,7 @@ type RoomLeave struct {
 
 func (x *RoomLeave) Reset() {
 	*x = RoomLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6857,7 +7089,7 @@ func (x *RoomLeave) String() string {
 func (*RoomLeave) ProtoMessage() {}
 
 func (x *RoomLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6870,7 +7102,7 @@ func (x *RoomLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeave.ProtoReflect.Descriptor instead.
 func (*RoomLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RoomLeave) GetRoom() string {
@@ -6895,7 +7127,7 @@ type RoomWindow struct {
 
 func (x *RoomWindow) Reset() {
 	*x = RoomWindow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6907,7 +7139,7 @@ func (x *RoomWindow) String() string {
 func (*RoomWindow) ProtoMessage() {}
 
 func (x *RoomWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6920,7 +7152,7 @@ func (x *RoomWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindow.ProtoReflect.Descriptor instead.
 func (*RoomWindow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RoomWindow) GetRoom() string {
@@ -6958,7 +7190,7 @@ type RoomWindowReply struct {
 	Count uint32 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
 	// True if there is another page.
 	More bool `protobuf:"varint,5,opt,name=more,proto3" json:"more,omitempty"`
-	// How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`:
+	// How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`:
 	// changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is
 	// pushed, every 2 seconds, and only `room.window` returns names.
 	Mode          string `protobuf:"bytes,6,opt,name=mode,proto3" json:"mode,omitempty"`
@@ -6968,7 +7200,7 @@ type RoomWindowReply struct {
 
 func (x *RoomWindowReply) Reset() {
 	*x = RoomWindowReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6980,7 +7212,7 @@ func (x *RoomWindowReply) String() string {
 func (*RoomWindowReply) ProtoMessage() {}
 
 func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6993,7 +7225,7 @@ func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindowReply.ProtoReflect.Descriptor instead.
 func (*RoomWindowReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RoomWindowReply) GetRoom() string {
@@ -7069,7 +7301,7 @@ type RoomCreate struct {
 
 func (x *RoomCreate) Reset() {
 	*x = RoomCreate{}
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7081,7 +7313,7 @@ func (x *RoomCreate) String() string {
 func (*RoomCreate) ProtoMessage() {}
 
 func (x *RoomCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7094,7 +7326,7 @@ func (x *RoomCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCreate.ProtoReflect.Descriptor instead.
 func (*RoomCreate) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RoomCreate) GetKind() string {
@@ -7176,7 +7408,7 @@ type RoomOpen struct {
 
 func (x *RoomOpen) Reset() {
 	*x = RoomOpen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7188,7 +7420,7 @@ func (x *RoomOpen) String() string {
 func (*RoomOpen) ProtoMessage() {}
 
 func (x *RoomOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7201,7 +7433,7 @@ func (x *RoomOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOpen.ProtoReflect.Descriptor instead.
 func (*RoomOpen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RoomOpen) GetRoom() string {
@@ -7244,7 +7476,7 @@ type RoomClear struct {
 
 func (x *RoomClear) Reset() {
 	*x = RoomClear{}
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7256,7 +7488,7 @@ func (x *RoomClear) String() string {
 func (*RoomClear) ProtoMessage() {}
 
 func (x *RoomClear) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7269,7 +7501,7 @@ func (x *RoomClear) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomClear.ProtoReflect.Descriptor instead.
 func (*RoomClear) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RoomClear) GetRoom() string {
@@ -7311,7 +7543,7 @@ type RoomGet struct {
 
 func (x *RoomGet) Reset() {
 	*x = RoomGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7323,7 +7555,7 @@ func (x *RoomGet) String() string {
 func (*RoomGet) ProtoMessage() {}
 
 func (x *RoomGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7336,7 +7568,7 @@ func (x *RoomGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomGet.ProtoReflect.Descriptor instead.
 func (*RoomGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *RoomGet) GetRoom() string {
@@ -7400,7 +7632,7 @@ type RoomState struct {
 
 func (x *RoomState) Reset() {
 	*x = RoomState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7412,7 +7644,7 @@ func (x *RoomState) String() string {
 func (*RoomState) ProtoMessage() {}
 
 func (x *RoomState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7425,7 +7657,7 @@ func (x *RoomState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomState.ProtoReflect.Descriptor instead.
 func (*RoomState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RoomState) GetRoom() string {
@@ -7585,7 +7817,7 @@ type RoomDocument struct {
 
 func (x *RoomDocument) Reset() {
 	*x = RoomDocument{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7597,7 +7829,7 @@ func (x *RoomDocument) String() string {
 func (*RoomDocument) ProtoMessage() {}
 
 func (x *RoomDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7610,7 +7842,7 @@ func (x *RoomDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomDocument.ProtoReflect.Descriptor instead.
 func (*RoomDocument) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RoomDocument) GetPublic() string {
@@ -7671,7 +7903,7 @@ type RoomSet struct {
 
 func (x *RoomSet) Reset() {
 	*x = RoomSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7683,7 +7915,7 @@ func (x *RoomSet) String() string {
 func (*RoomSet) ProtoMessage() {}
 
 func (x *RoomSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7696,7 +7928,7 @@ func (x *RoomSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSet.ProtoReflect.Descriptor instead.
 func (*RoomSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RoomSet) GetRoom() string {
@@ -7798,7 +8030,7 @@ type RoomSettings struct {
 
 func (x *RoomSettings) Reset() {
 	*x = RoomSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7810,7 +8042,7 @@ func (x *RoomSettings) String() string {
 func (*RoomSettings) ProtoMessage() {}
 
 func (x *RoomSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7823,7 +8055,7 @@ func (x *RoomSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSettings.ProtoReflect.Descriptor instead.
 func (*RoomSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RoomSettings) GetSend() string {
@@ -8009,7 +8241,7 @@ type LobbySettings struct {
 
 func (x *LobbySettings) Reset() {
 	*x = LobbySettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8021,7 +8253,7 @@ func (x *LobbySettings) String() string {
 func (*LobbySettings) ProtoMessage() {}
 
 func (x *LobbySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8034,7 +8266,7 @@ func (x *LobbySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySettings.ProtoReflect.Descriptor instead.
 func (*LobbySettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *LobbySettings) GetCapacity() uint32 {
@@ -8280,7 +8512,7 @@ type SeatType struct {
 
 func (x *SeatType) Reset() {
 	*x = SeatType{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8292,7 +8524,7 @@ func (x *SeatType) String() string {
 func (*SeatType) ProtoMessage() {}
 
 func (x *SeatType) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8305,7 +8537,7 @@ func (x *SeatType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatType.ProtoReflect.Descriptor instead.
 func (*SeatType) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *SeatType) GetType() string {
@@ -8353,7 +8585,7 @@ type MemberData struct {
 
 func (x *MemberData) Reset() {
 	*x = MemberData{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8365,7 +8597,7 @@ func (x *MemberData) String() string {
 func (*MemberData) ProtoMessage() {}
 
 func (x *MemberData) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8378,7 +8610,7 @@ func (x *MemberData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberData.ProtoReflect.Descriptor instead.
 func (*MemberData) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *MemberData) GetPublic() string {
@@ -8418,7 +8650,7 @@ type MatchPreferences struct {
 
 func (x *MatchPreferences) Reset() {
 	*x = MatchPreferences{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8430,7 +8662,7 @@ func (x *MatchPreferences) String() string {
 func (*MatchPreferences) ProtoMessage() {}
 
 func (x *MatchPreferences) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8443,7 +8675,7 @@ func (x *MatchPreferences) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchPreferences.ProtoReflect.Descriptor instead.
 func (*MatchPreferences) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *MatchPreferences) GetAttributes() string {
@@ -8489,7 +8721,7 @@ type LobbySeat struct {
 
 func (x *LobbySeat) Reset() {
 	*x = LobbySeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8501,7 +8733,7 @@ func (x *LobbySeat) String() string {
 func (*LobbySeat) ProtoMessage() {}
 
 func (x *LobbySeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8514,7 +8746,7 @@ func (x *LobbySeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySeat.ProtoReflect.Descriptor instead.
 func (*LobbySeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *LobbySeat) GetRoom() string {
@@ -8565,7 +8797,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8577,7 +8809,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8590,7 +8822,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Move) GetUser() string {
@@ -8630,7 +8862,7 @@ type LobbyReserve struct {
 
 func (x *LobbyReserve) Reset() {
 	*x = LobbyReserve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8642,7 +8874,7 @@ func (x *LobbyReserve) String() string {
 func (*LobbyReserve) ProtoMessage() {}
 
 func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8655,7 +8887,7 @@ func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReserve.ProtoReflect.Descriptor instead.
 func (*LobbyReserve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *LobbyReserve) GetRoom() string {
@@ -8731,7 +8963,7 @@ type LobbyInvite struct {
 
 func (x *LobbyInvite) Reset() {
 	*x = LobbyInvite{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8743,7 +8975,7 @@ func (x *LobbyInvite) String() string {
 func (*LobbyInvite) ProtoMessage() {}
 
 func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8756,7 +8988,7 @@ func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyInvite.ProtoReflect.Descriptor instead.
 func (*LobbyInvite) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *LobbyInvite) GetRoom() string {
@@ -8868,7 +9100,7 @@ type Lobby struct {
 
 func (x *Lobby) Reset() {
 	*x = Lobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8880,7 +9112,7 @@ func (x *Lobby) String() string {
 func (*Lobby) ProtoMessage() {}
 
 func (x *Lobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8893,7 +9125,7 @@ func (x *Lobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lobby.ProtoReflect.Descriptor instead.
 func (*Lobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Lobby) GetSeats() []*Seat {
@@ -9061,7 +9293,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9073,7 +9305,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9086,7 +9318,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Seat) GetUser() string {
@@ -9181,7 +9413,7 @@ type LobbyMatch struct {
 
 func (x *LobbyMatch) Reset() {
 	*x = LobbyMatch{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9193,7 +9425,7 @@ func (x *LobbyMatch) String() string {
 func (*LobbyMatch) ProtoMessage() {}
 
 func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9206,7 +9438,7 @@ func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMatch.ProtoReflect.Descriptor instead.
 func (*LobbyMatch) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *LobbyMatch) GetPool() string {
@@ -9247,7 +9479,7 @@ type MatchDetails struct {
 
 func (x *MatchDetails) Reset() {
 	*x = MatchDetails{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9259,7 +9491,7 @@ func (x *MatchDetails) String() string {
 func (*MatchDetails) ProtoMessage() {}
 
 func (x *MatchDetails) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9272,7 +9504,7 @@ func (x *MatchDetails) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchDetails.ProtoReflect.Descriptor instead.
 func (*MatchDetails) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *MatchDetails) GetPool() string {
@@ -9324,7 +9556,7 @@ type MatchPlayer struct {
 
 func (x *MatchPlayer) Reset() {
 	*x = MatchPlayer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9336,7 +9568,7 @@ func (x *MatchPlayer) String() string {
 func (*MatchPlayer) ProtoMessage() {}
 
 func (x *MatchPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9349,7 +9581,7 @@ func (x *MatchPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchPlayer.ProtoReflect.Descriptor instead.
 func (*MatchPlayer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *MatchPlayer) GetUser() string {
@@ -9403,7 +9635,7 @@ type LobbyMine struct {
 
 func (x *LobbyMine) Reset() {
 	*x = LobbyMine{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9415,7 +9647,7 @@ func (x *LobbyMine) String() string {
 func (*LobbyMine) ProtoMessage() {}
 
 func (x *LobbyMine) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9428,7 +9660,7 @@ func (x *LobbyMine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMine.ProtoReflect.Descriptor instead.
 func (*LobbyMine) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 // LobbyMineReply lists a user's lobby seats and matchmaking tickets.
@@ -9448,7 +9680,7 @@ type LobbyMineReply struct {
 
 func (x *LobbyMineReply) Reset() {
 	*x = LobbyMineReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9460,7 +9692,7 @@ func (x *LobbyMineReply) String() string {
 func (*LobbyMineReply) ProtoMessage() {}
 
 func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9473,7 +9705,7 @@ func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMineReply.ProtoReflect.Descriptor instead.
 func (*LobbyMineReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *LobbyMineReply) GetSeats() []*OwnSeat {
@@ -9522,7 +9754,7 @@ type Cooldown struct {
 
 func (x *Cooldown) Reset() {
 	*x = Cooldown{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9534,7 +9766,7 @@ func (x *Cooldown) String() string {
 func (*Cooldown) ProtoMessage() {}
 
 func (x *Cooldown) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9547,7 +9779,7 @@ func (x *Cooldown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cooldown.ProtoReflect.Descriptor instead.
 func (*Cooldown) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Cooldown) GetPool() string {
@@ -9591,7 +9823,7 @@ type OwnSeat struct {
 
 func (x *OwnSeat) Reset() {
 	*x = OwnSeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9603,7 +9835,7 @@ func (x *OwnSeat) String() string {
 func (*OwnSeat) ProtoMessage() {}
 
 func (x *OwnSeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9616,7 +9848,7 @@ func (x *OwnSeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnSeat.ProtoReflect.Descriptor instead.
 func (*OwnSeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *OwnSeat) GetRoom() string {
@@ -9668,7 +9900,7 @@ type QueueJoin struct {
 
 func (x *QueueJoin) Reset() {
 	*x = QueueJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9680,7 +9912,7 @@ func (x *QueueJoin) String() string {
 func (*QueueJoin) ProtoMessage() {}
 
 func (x *QueueJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9693,7 +9925,7 @@ func (x *QueueJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueJoin.ProtoReflect.Descriptor instead.
 func (*QueueJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *QueueJoin) GetPool() string {
@@ -9774,7 +10006,7 @@ type QueueLeave struct {
 
 func (x *QueueLeave) Reset() {
 	*x = QueueLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9786,7 +10018,7 @@ func (x *QueueLeave) String() string {
 func (*QueueLeave) ProtoMessage() {}
 
 func (x *QueueLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9799,7 +10031,7 @@ func (x *QueueLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueLeave.ProtoReflect.Descriptor instead.
 func (*QueueLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *QueueLeave) GetPool() string {
@@ -9872,7 +10104,7 @@ type Ticket struct {
 
 func (x *Ticket) Reset() {
 	*x = Ticket{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9884,7 +10116,7 @@ func (x *Ticket) String() string {
 func (*Ticket) ProtoMessage() {}
 
 func (x *Ticket) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9897,7 +10129,7 @@ func (x *Ticket) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticket.ProtoReflect.Descriptor instead.
 func (*Ticket) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Ticket) GetId() uint64 {
@@ -10057,7 +10289,7 @@ type TicketMember struct {
 
 func (x *TicketMember) Reset() {
 	*x = TicketMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10069,7 +10301,7 @@ func (x *TicketMember) String() string {
 func (*TicketMember) ProtoMessage() {}
 
 func (x *TicketMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10082,7 +10314,7 @@ func (x *TicketMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketMember.ProtoReflect.Descriptor instead.
 func (*TicketMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *TicketMember) GetUser() string {
@@ -10128,7 +10360,7 @@ type SeatAssignment struct {
 
 func (x *SeatAssignment) Reset() {
 	*x = SeatAssignment{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10140,7 +10372,7 @@ func (x *SeatAssignment) String() string {
 func (*SeatAssignment) ProtoMessage() {}
 
 func (x *SeatAssignment) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10153,7 +10385,7 @@ func (x *SeatAssignment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatAssignment.ProtoReflect.Descriptor instead.
 func (*SeatAssignment) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *SeatAssignment) GetUser() string {
@@ -10188,7 +10420,7 @@ type QueueStatus struct {
 
 func (x *QueueStatus) Reset() {
 	*x = QueueStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10200,7 +10432,7 @@ func (x *QueueStatus) String() string {
 func (*QueueStatus) ProtoMessage() {}
 
 func (x *QueueStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10213,7 +10445,7 @@ func (x *QueueStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueStatus.ProtoReflect.Descriptor instead.
 func (*QueueStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *QueueStatus) GetPool() string {
@@ -10245,7 +10477,7 @@ type PoolStatus struct {
 
 func (x *PoolStatus) Reset() {
 	*x = PoolStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10257,7 +10489,7 @@ func (x *PoolStatus) String() string {
 func (*PoolStatus) ProtoMessage() {}
 
 func (x *PoolStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10270,7 +10502,7 @@ func (x *PoolStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoolStatus.ProtoReflect.Descriptor instead.
 func (*PoolStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *PoolStatus) GetPool() string {
@@ -10336,7 +10568,7 @@ type Vacancy struct {
 
 func (x *Vacancy) Reset() {
 	*x = Vacancy{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10348,7 +10580,7 @@ func (x *Vacancy) String() string {
 func (*Vacancy) ProtoMessage() {}
 
 func (x *Vacancy) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10361,7 +10593,7 @@ func (x *Vacancy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vacancy.ProtoReflect.Descriptor instead.
 func (*Vacancy) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Vacancy) GetRoom() string {
@@ -10422,7 +10654,7 @@ type QueueClaim struct {
 
 func (x *QueueClaim) Reset() {
 	*x = QueueClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10434,7 +10666,7 @@ func (x *QueueClaim) String() string {
 func (*QueueClaim) ProtoMessage() {}
 
 func (x *QueueClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10447,7 +10679,7 @@ func (x *QueueClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaim.ProtoReflect.Descriptor instead.
 func (*QueueClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *QueueClaim) GetPool() string {
@@ -10488,7 +10720,7 @@ type QueueClaimReply struct {
 
 func (x *QueueClaimReply) Reset() {
 	*x = QueueClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10500,7 +10732,7 @@ func (x *QueueClaimReply) String() string {
 func (*QueueClaimReply) ProtoMessage() {}
 
 func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10513,7 +10745,7 @@ func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaimReply.ProtoReflect.Descriptor instead.
 func (*QueueClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *QueueClaimReply) GetClaim() uint64 {
@@ -10565,7 +10797,7 @@ type QueueCommit struct {
 
 func (x *QueueCommit) Reset() {
 	*x = QueueCommit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10577,7 +10809,7 @@ func (x *QueueCommit) String() string {
 func (*QueueCommit) ProtoMessage() {}
 
 func (x *QueueCommit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10590,7 +10822,7 @@ func (x *QueueCommit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommit.ProtoReflect.Descriptor instead.
 func (*QueueCommit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *QueueCommit) GetPool() string {
@@ -10652,7 +10884,7 @@ type TicketPick struct {
 
 func (x *TicketPick) Reset() {
 	*x = TicketPick{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10664,7 +10896,7 @@ func (x *TicketPick) String() string {
 func (*TicketPick) ProtoMessage() {}
 
 func (x *TicketPick) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10677,7 +10909,7 @@ func (x *TicketPick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketPick.ProtoReflect.Descriptor instead.
 func (*TicketPick) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *TicketPick) GetId() uint64 {
@@ -10719,7 +10951,7 @@ type QueueCommitReply struct {
 
 func (x *QueueCommitReply) Reset() {
 	*x = QueueCommitReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10731,7 +10963,7 @@ func (x *QueueCommitReply) String() string {
 func (*QueueCommitReply) ProtoMessage() {}
 
 func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10744,7 +10976,7 @@ func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommitReply.ProtoReflect.Descriptor instead.
 func (*QueueCommitReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *QueueCommitReply) GetRoom() string {
@@ -10769,7 +11001,7 @@ type QueueRelease struct {
 
 func (x *QueueRelease) Reset() {
 	*x = QueueRelease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10781,7 +11013,7 @@ func (x *QueueRelease) String() string {
 func (*QueueRelease) ProtoMessage() {}
 
 func (x *QueueRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10794,7 +11026,7 @@ func (x *QueueRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRelease.ProtoReflect.Descriptor instead.
 func (*QueueRelease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *QueueRelease) GetPool() string {
@@ -10860,7 +11092,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10872,7 +11104,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10885,7 +11117,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -10991,7 +11223,7 @@ type QuickJoin struct {
 
 func (x *QuickJoin) Reset() {
 	*x = QuickJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11003,7 +11235,7 @@ func (x *QuickJoin) String() string {
 func (*QuickJoin) ProtoMessage() {}
 
 func (x *QuickJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11016,7 +11248,7 @@ func (x *QuickJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
 func (*QuickJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *QuickJoin) GetKind() string {
@@ -11060,7 +11292,7 @@ type NewLobby struct {
 
 func (x *NewLobby) Reset() {
 	*x = NewLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11072,7 +11304,7 @@ func (x *NewLobby) String() string {
 func (*NewLobby) ProtoMessage() {}
 
 func (x *NewLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11085,7 +11317,7 @@ func (x *NewLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
 func (*NewLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *NewLobby) GetSettings() *RoomSettings {
@@ -11135,7 +11367,7 @@ type LobbyList struct {
 
 func (x *LobbyList) Reset() {
 	*x = LobbyList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11147,7 +11379,7 @@ func (x *LobbyList) String() string {
 func (*LobbyList) ProtoMessage() {}
 
 func (x *LobbyList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11160,7 +11392,7 @@ func (x *LobbyList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
 func (*LobbyList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *LobbyList) GetKind() string {
@@ -11250,7 +11482,7 @@ type LobbyFilter struct {
 
 func (x *LobbyFilter) Reset() {
 	*x = LobbyFilter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11262,7 +11494,7 @@ func (x *LobbyFilter) String() string {
 func (*LobbyFilter) ProtoMessage() {}
 
 func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11275,7 +11507,7 @@ func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
 func (*LobbyFilter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *LobbyFilter) GetKey() string {
@@ -11316,7 +11548,7 @@ type LobbyPage struct {
 
 func (x *LobbyPage) Reset() {
 	*x = LobbyPage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11328,7 +11560,7 @@ func (x *LobbyPage) String() string {
 func (*LobbyPage) ProtoMessage() {}
 
 func (x *LobbyPage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11341,7 +11573,7 @@ func (x *LobbyPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
 func (*LobbyPage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *LobbyPage) GetLobbies() []*ListedLobby {
@@ -11410,7 +11642,7 @@ type ListedLobby struct {
 
 func (x *ListedLobby) Reset() {
 	*x = ListedLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11422,7 +11654,7 @@ func (x *ListedLobby) String() string {
 func (*ListedLobby) ProtoMessage() {}
 
 func (x *ListedLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11435,7 +11667,7 @@ func (x *ListedLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
 func (*ListedLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ListedLobby) GetRoom() string {
@@ -11549,7 +11781,7 @@ type FreeSeats struct {
 
 func (x *FreeSeats) Reset() {
 	*x = FreeSeats{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11561,7 +11793,7 @@ func (x *FreeSeats) String() string {
 func (*FreeSeats) ProtoMessage() {}
 
 func (x *FreeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11574,7 +11806,7 @@ func (x *FreeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
 func (*FreeSeats) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *FreeSeats) GetType() string {
@@ -11608,7 +11840,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11620,7 +11852,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11633,7 +11865,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -11672,7 +11904,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11684,7 +11916,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11697,7 +11929,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -11755,7 +11987,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11767,7 +11999,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11780,7 +12012,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -11851,7 +12083,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11863,7 +12095,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11876,7 +12108,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -11928,7 +12160,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11940,7 +12172,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11953,7 +12185,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -12011,7 +12243,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12023,7 +12255,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12036,7 +12268,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -12103,7 +12335,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12115,7 +12347,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12128,7 +12360,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -12206,7 +12438,7 @@ type Pile struct {
 
 func (x *Pile) Reset() {
 	*x = Pile{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12218,7 +12450,7 @@ func (x *Pile) String() string {
 func (*Pile) ProtoMessage() {}
 
 func (x *Pile) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12231,7 +12463,7 @@ func (x *Pile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pile.ProtoReflect.Descriptor instead.
 func (*Pile) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Pile) GetName() string {
@@ -12302,7 +12534,7 @@ type LobbyMove struct {
 
 func (x *LobbyMove) Reset() {
 	*x = LobbyMove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12314,7 +12546,7 @@ func (x *LobbyMove) String() string {
 func (*LobbyMove) ProtoMessage() {}
 
 func (x *LobbyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12327,7 +12559,7 @@ func (x *LobbyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMove.ProtoReflect.Descriptor instead.
 func (*LobbyMove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *LobbyMove) GetRoom() string {
@@ -12418,7 +12650,7 @@ type Draw struct {
 
 func (x *Draw) Reset() {
 	*x = Draw{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12430,7 +12662,7 @@ func (x *Draw) String() string {
 func (*Draw) ProtoMessage() {}
 
 func (x *Draw) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12443,7 +12675,7 @@ func (x *Draw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Draw.ProtoReflect.Descriptor instead.
 func (*Draw) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Draw) GetPile() string {
@@ -12487,7 +12719,7 @@ type GameItem struct {
 
 func (x *GameItem) Reset() {
 	*x = GameItem{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12499,7 +12731,7 @@ func (x *GameItem) String() string {
 func (*GameItem) ProtoMessage() {}
 
 func (x *GameItem) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12512,7 +12744,7 @@ func (x *GameItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameItem.ProtoReflect.Descriptor instead.
 func (*GameItem) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *GameItem) GetPile() string {
@@ -12542,7 +12774,7 @@ type GameResult struct {
 
 func (x *GameResult) Reset() {
 	*x = GameResult{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12554,7 +12786,7 @@ func (x *GameResult) String() string {
 func (*GameResult) ProtoMessage() {}
 
 func (x *GameResult) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12567,7 +12799,7 @@ func (x *GameResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameResult.ProtoReflect.Descriptor instead.
 func (*GameResult) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *GameResult) GetWinners() []uint64 {
@@ -12599,7 +12831,7 @@ type LobbyMoveReply struct {
 
 func (x *LobbyMoveReply) Reset() {
 	*x = LobbyMoveReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12611,7 +12843,7 @@ func (x *LobbyMoveReply) String() string {
 func (*LobbyMoveReply) ProtoMessage() {}
 
 func (x *LobbyMoveReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12624,7 +12856,7 @@ func (x *LobbyMoveReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMoveReply.ProtoReflect.Descriptor instead.
 func (*LobbyMoveReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *LobbyMoveReply) GetHead() uint64 {
@@ -12694,7 +12926,7 @@ type Game struct {
 
 func (x *Game) Reset() {
 	*x = Game{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12706,7 +12938,7 @@ func (x *Game) String() string {
 func (*Game) ProtoMessage() {}
 
 func (x *Game) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12719,7 +12951,7 @@ func (x *Game) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Game.ProtoReflect.Descriptor instead.
 func (*Game) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Game) GetStart() uint64 {
@@ -12864,7 +13096,7 @@ type GamePlayer struct {
 
 func (x *GamePlayer) Reset() {
 	*x = GamePlayer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12876,7 +13108,7 @@ func (x *GamePlayer) String() string {
 func (*GamePlayer) ProtoMessage() {}
 
 func (x *GamePlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12889,7 +13121,7 @@ func (x *GamePlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamePlayer.ProtoReflect.Descriptor instead.
 func (*GamePlayer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *GamePlayer) GetSeat() uint64 {
@@ -12966,7 +13198,7 @@ type GameMove struct {
 
 func (x *GameMove) Reset() {
 	*x = GameMove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12978,7 +13210,7 @@ func (x *GameMove) String() string {
 func (*GameMove) ProtoMessage() {}
 
 func (x *GameMove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12991,7 +13223,7 @@ func (x *GameMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameMove.ProtoReflect.Descriptor instead.
 func (*GameMove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *GameMove) GetTurn() uint64 {
@@ -13084,7 +13316,7 @@ type LobbyTurns struct {
 
 func (x *LobbyTurns) Reset() {
 	*x = LobbyTurns{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13096,7 +13328,7 @@ func (x *LobbyTurns) String() string {
 func (*LobbyTurns) ProtoMessage() {}
 
 func (x *LobbyTurns) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13109,7 +13341,7 @@ func (x *LobbyTurns) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyTurns.ProtoReflect.Descriptor instead.
 func (*LobbyTurns) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *LobbyTurns) GetAll() bool {
@@ -13130,7 +13362,7 @@ type LobbyTurnsReply struct {
 
 func (x *LobbyTurnsReply) Reset() {
 	*x = LobbyTurnsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13142,7 +13374,7 @@ func (x *LobbyTurnsReply) String() string {
 func (*LobbyTurnsReply) ProtoMessage() {}
 
 func (x *LobbyTurnsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13155,7 +13387,7 @@ func (x *LobbyTurnsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyTurnsReply.ProtoReflect.Descriptor instead.
 func (*LobbyTurnsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *LobbyTurnsReply) GetGames() []*OwnGame {
@@ -13184,7 +13416,7 @@ type OwnGame struct {
 
 func (x *OwnGame) Reset() {
 	*x = OwnGame{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13196,7 +13428,7 @@ func (x *OwnGame) String() string {
 func (*OwnGame) ProtoMessage() {}
 
 func (x *OwnGame) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13209,7 +13441,7 @@ func (x *OwnGame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnGame.ProtoReflect.Descriptor instead.
 func (*OwnGame) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *OwnGame) GetRoom() string {
@@ -13259,7 +13491,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13271,7 +13503,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13284,7 +13516,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -13320,7 +13552,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13332,7 +13564,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13345,7 +13577,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -13426,7 +13658,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13438,7 +13670,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13451,7 +13683,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -13504,7 +13736,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13516,7 +13748,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13529,7 +13761,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -13569,7 +13801,7 @@ type RoomList struct {
 
 func (x *RoomList) Reset() {
 	*x = RoomList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13581,7 +13813,7 @@ func (x *RoomList) String() string {
 func (*RoomList) ProtoMessage() {}
 
 func (x *RoomList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13594,7 +13826,7 @@ func (x *RoomList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomList.ProtoReflect.Descriptor instead.
 func (*RoomList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *RoomList) GetKind() string {
@@ -13652,7 +13884,7 @@ type RoomListReply struct {
 
 func (x *RoomListReply) Reset() {
 	*x = RoomListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13664,7 +13896,7 @@ func (x *RoomListReply) String() string {
 func (*RoomListReply) ProtoMessage() {}
 
 func (x *RoomListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13677,7 +13909,7 @@ func (x *RoomListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomListReply.ProtoReflect.Descriptor instead.
 func (*RoomListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *RoomListReply) GetRooms() []*RoomSummary {
@@ -13724,7 +13956,7 @@ type RoomSummary struct {
 
 func (x *RoomSummary) Reset() {
 	*x = RoomSummary{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13736,7 +13968,7 @@ func (x *RoomSummary) String() string {
 func (*RoomSummary) ProtoMessage() {}
 
 func (x *RoomSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13749,7 +13981,7 @@ func (x *RoomSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSummary.ProtoReflect.Descriptor instead.
 func (*RoomSummary) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *RoomSummary) GetRoom() string {
@@ -13841,7 +14073,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13853,7 +14085,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13866,7 +14098,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -13917,7 +14149,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13929,7 +14161,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13942,7 +14174,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -13982,7 +14214,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13994,7 +14226,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14007,7 +14239,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -14120,7 +14352,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14132,7 +14364,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14145,7 +14377,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Send) GetRoom() string {
@@ -14289,7 +14521,7 @@ type Recipients struct {
 
 func (x *Recipients) Reset() {
 	*x = Recipients{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14301,7 +14533,7 @@ func (x *Recipients) String() string {
 func (*Recipients) ProtoMessage() {}
 
 func (x *Recipients) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14314,7 +14546,7 @@ func (x *Recipients) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recipients.ProtoReflect.Descriptor instead.
 func (*Recipients) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Recipients) GetUsers() []string {
@@ -14356,7 +14588,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14368,7 +14600,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14381,7 +14613,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Forward) GetRoom() string {
@@ -14430,7 +14662,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14442,7 +14674,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14455,7 +14687,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -14503,7 +14735,7 @@ type Attachment struct {
 
 func (x *Attachment) Reset() {
 	*x = Attachment{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14515,7 +14747,7 @@ func (x *Attachment) String() string {
 func (*Attachment) ProtoMessage() {}
 
 func (x *Attachment) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14528,7 +14760,7 @@ func (x *Attachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attachment.ProtoReflect.Descriptor instead.
 func (*Attachment) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Attachment) GetId() string {
@@ -14582,7 +14814,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14594,7 +14826,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14607,7 +14839,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Upload) GetRoom() string {
@@ -14669,7 +14901,7 @@ type UploadReply struct {
 
 func (x *UploadReply) Reset() {
 	*x = UploadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14681,7 +14913,7 @@ func (x *UploadReply) String() string {
 func (*UploadReply) ProtoMessage() {}
 
 func (x *UploadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14694,7 +14926,7 @@ func (x *UploadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadReply.ProtoReflect.Descriptor instead.
 func (*UploadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *UploadReply) GetFile() *Attachment {
@@ -14738,7 +14970,7 @@ type UploadHeader struct {
 
 func (x *UploadHeader) Reset() {
 	*x = UploadHeader{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14750,7 +14982,7 @@ func (x *UploadHeader) String() string {
 func (*UploadHeader) ProtoMessage() {}
 
 func (x *UploadHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14763,7 +14995,7 @@ func (x *UploadHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadHeader.ProtoReflect.Descriptor instead.
 func (*UploadHeader) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *UploadHeader) GetName() string {
@@ -14796,7 +15028,7 @@ type Download struct {
 
 func (x *Download) Reset() {
 	*x = Download{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14808,7 +15040,7 @@ func (x *Download) String() string {
 func (*Download) ProtoMessage() {}
 
 func (x *Download) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14821,7 +15053,7 @@ func (x *Download) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Download.ProtoReflect.Descriptor instead.
 func (*Download) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Download) GetRoom() string {
@@ -14858,7 +15090,7 @@ type DownloadReply struct {
 
 func (x *DownloadReply) Reset() {
 	*x = DownloadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14870,7 +15102,7 @@ func (x *DownloadReply) String() string {
 func (*DownloadReply) ProtoMessage() {}
 
 func (x *DownloadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14883,7 +15115,7 @@ func (x *DownloadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadReply.ProtoReflect.Descriptor instead.
 func (*DownloadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *DownloadReply) GetFiles() []*DownloadLink {
@@ -14914,7 +15146,7 @@ type DownloadLink struct {
 
 func (x *DownloadLink) Reset() {
 	*x = DownloadLink{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14926,7 +15158,7 @@ func (x *DownloadLink) String() string {
 func (*DownloadLink) ProtoMessage() {}
 
 func (x *DownloadLink) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14939,7 +15171,7 @@ func (x *DownloadLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadLink.ProtoReflect.Descriptor instead.
 func (*DownloadLink) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *DownloadLink) GetFile() *Attachment {
@@ -14988,7 +15220,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15000,7 +15232,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15013,7 +15245,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Edit) GetRoom() string {
@@ -15100,7 +15332,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15112,7 +15344,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15125,7 +15357,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Delete) GetRoom() string {
@@ -15180,7 +15412,7 @@ type DeleteAll struct {
 
 func (x *DeleteAll) Reset() {
 	*x = DeleteAll{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15192,7 +15424,7 @@ func (x *DeleteAll) String() string {
 func (*DeleteAll) ProtoMessage() {}
 
 func (x *DeleteAll) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15205,7 +15437,7 @@ func (x *DeleteAll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAll.ProtoReflect.Descriptor instead.
 func (*DeleteAll) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *DeleteAll) GetRoom() string {
@@ -15240,7 +15472,7 @@ type DeleteAllReply struct {
 
 func (x *DeleteAllReply) Reset() {
 	*x = DeleteAllReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15252,7 +15484,7 @@ func (x *DeleteAllReply) String() string {
 func (*DeleteAllReply) ProtoMessage() {}
 
 func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15265,7 +15497,7 @@ func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAllReply.ProtoReflect.Descriptor instead.
 func (*DeleteAllReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *DeleteAllReply) GetPending() bool {
@@ -15304,7 +15536,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15316,7 +15548,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15329,7 +15561,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Report) GetRoom() string {
@@ -15399,7 +15631,7 @@ type ReportReply struct {
 
 func (x *ReportReply) Reset() {
 	*x = ReportReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15411,7 +15643,7 @@ func (x *ReportReply) String() string {
 func (*ReportReply) ProtoMessage() {}
 
 func (x *ReportReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15424,7 +15656,7 @@ func (x *ReportReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportReply.ProtoReflect.Descriptor instead.
 func (*ReportReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *ReportReply) GetId() uint64 {
@@ -15451,7 +15683,7 @@ type ReportList struct {
 
 func (x *ReportList) Reset() {
 	*x = ReportList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15463,7 +15695,7 @@ func (x *ReportList) String() string {
 func (*ReportList) ProtoMessage() {}
 
 func (x *ReportList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15476,7 +15708,7 @@ func (x *ReportList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportList.ProtoReflect.Descriptor instead.
 func (*ReportList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *ReportList) GetAfter() uint64 {
@@ -15520,7 +15752,7 @@ type ReportListReply struct {
 
 func (x *ReportListReply) Reset() {
 	*x = ReportListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15532,7 +15764,7 @@ func (x *ReportListReply) String() string {
 func (*ReportListReply) ProtoMessage() {}
 
 func (x *ReportListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15545,7 +15777,7 @@ func (x *ReportListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportListReply.ProtoReflect.Descriptor instead.
 func (*ReportListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *ReportListReply) GetReports() []*OpenReport {
@@ -15573,7 +15805,7 @@ type ReportGet struct {
 
 func (x *ReportGet) Reset() {
 	*x = ReportGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15585,7 +15817,7 @@ func (x *ReportGet) String() string {
 func (*ReportGet) ProtoMessage() {}
 
 func (x *ReportGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15598,7 +15830,7 @@ func (x *ReportGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportGet.ProtoReflect.Descriptor instead.
 func (*ReportGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ReportGet) GetReport() uint64 {
@@ -15620,7 +15852,7 @@ type ReportFiles struct {
 
 func (x *ReportFiles) Reset() {
 	*x = ReportFiles{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15632,7 +15864,7 @@ func (x *ReportFiles) String() string {
 func (*ReportFiles) ProtoMessage() {}
 
 func (x *ReportFiles) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15645,7 +15877,7 @@ func (x *ReportFiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportFiles.ProtoReflect.Descriptor instead.
 func (*ReportFiles) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ReportFiles) GetReport() uint64 {
@@ -15671,7 +15903,7 @@ type ReportResolve struct {
 
 func (x *ReportResolve) Reset() {
 	*x = ReportResolve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15683,7 +15915,7 @@ func (x *ReportResolve) String() string {
 func (*ReportResolve) ProtoMessage() {}
 
 func (x *ReportResolve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15696,7 +15928,7 @@ func (x *ReportResolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResolve.ProtoReflect.Descriptor instead.
 func (*ReportResolve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ReportResolve) GetReports() []uint64 {
@@ -15757,7 +15989,7 @@ type OpenReport struct {
 
 func (x *OpenReport) Reset() {
 	*x = OpenReport{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15769,7 +16001,7 @@ func (x *OpenReport) String() string {
 func (*OpenReport) ProtoMessage() {}
 
 func (x *OpenReport) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15782,7 +16014,7 @@ func (x *OpenReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenReport.ProtoReflect.Descriptor instead.
 func (*OpenReport) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *OpenReport) GetId() uint64 {
@@ -15896,7 +16128,7 @@ type ReportAddition struct {
 
 func (x *ReportAddition) Reset() {
 	*x = ReportAddition{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15908,7 +16140,7 @@ func (x *ReportAddition) String() string {
 func (*ReportAddition) ProtoMessage() {}
 
 func (x *ReportAddition) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15921,7 +16153,7 @@ func (x *ReportAddition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportAddition.ProtoReflect.Descriptor instead.
 func (*ReportAddition) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ReportAddition) GetAt() uint64 {
@@ -15990,7 +16222,7 @@ type ReportedContent struct {
 
 func (x *ReportedContent) Reset() {
 	*x = ReportedContent{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16002,7 +16234,7 @@ func (x *ReportedContent) String() string {
 func (*ReportedContent) ProtoMessage() {}
 
 func (x *ReportedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16015,7 +16247,7 @@ func (x *ReportedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportedContent.ProtoReflect.Descriptor instead.
 func (*ReportedContent) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ReportedContent) GetProfile() *Profile {
@@ -16121,7 +16353,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16133,7 +16365,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16146,7 +16378,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *React) GetRoom() string {
@@ -16213,7 +16445,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16225,7 +16457,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16238,7 +16470,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -16278,7 +16510,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16290,7 +16522,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16303,7 +16535,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Reaction) GetKey() string {
@@ -16346,7 +16578,7 @@ type Reactions struct {
 
 func (x *Reactions) Reset() {
 	*x = Reactions{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16358,7 +16590,7 @@ func (x *Reactions) String() string {
 func (*Reactions) ProtoMessage() {}
 
 func (x *Reactions) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16371,7 +16603,7 @@ func (x *Reactions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reactions.ProtoReflect.Descriptor instead.
 func (*Reactions) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Reactions) GetRoom() string {
@@ -16422,7 +16654,7 @@ type ReactionsReply struct {
 
 func (x *ReactionsReply) Reset() {
 	*x = ReactionsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16434,7 +16666,7 @@ func (x *ReactionsReply) String() string {
 func (*ReactionsReply) ProtoMessage() {}
 
 func (x *ReactionsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16447,7 +16679,7 @@ func (x *ReactionsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionsReply.ProtoReflect.Descriptor instead.
 func (*ReactionsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *ReactionsReply) GetReactors() []*Reactor {
@@ -16477,7 +16709,7 @@ type Reactor struct {
 
 func (x *Reactor) Reset() {
 	*x = Reactor{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16489,7 +16721,7 @@ func (x *Reactor) String() string {
 func (*Reactor) ProtoMessage() {}
 
 func (x *Reactor) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16502,7 +16734,7 @@ func (x *Reactor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reactor.ProtoReflect.Descriptor instead.
 func (*Reactor) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Reactor) GetUser() string {
@@ -16536,7 +16768,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16548,7 +16780,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16561,7 +16793,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Threads) GetRoom() string {
@@ -16605,7 +16837,7 @@ type ThreadsReply struct {
 
 func (x *ThreadsReply) Reset() {
 	*x = ThreadsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16617,7 +16849,7 @@ func (x *ThreadsReply) String() string {
 func (*ThreadsReply) ProtoMessage() {}
 
 func (x *ThreadsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16630,7 +16862,7 @@ func (x *ThreadsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadsReply.ProtoReflect.Descriptor instead.
 func (*ThreadsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ThreadsReply) GetThreads() []*RoomThread {
@@ -16667,7 +16899,7 @@ type ThreadRead struct {
 
 func (x *ThreadRead) Reset() {
 	*x = ThreadRead{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16679,7 +16911,7 @@ func (x *ThreadRead) String() string {
 func (*ThreadRead) ProtoMessage() {}
 
 func (x *ThreadRead) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16692,7 +16924,7 @@ func (x *ThreadRead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadRead.ProtoReflect.Descriptor instead.
 func (*ThreadRead) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ThreadRead) GetRoom() string {
@@ -16751,7 +16983,7 @@ type ThreadFollow struct {
 
 func (x *ThreadFollow) Reset() {
 	*x = ThreadFollow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16763,7 +16995,7 @@ func (x *ThreadFollow) String() string {
 func (*ThreadFollow) ProtoMessage() {}
 
 func (x *ThreadFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16776,7 +17008,7 @@ func (x *ThreadFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadFollow.ProtoReflect.Descriptor instead.
 func (*ThreadFollow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ThreadFollow) GetRoom() string {
@@ -16825,7 +17057,7 @@ type UnreadThreads struct {
 
 func (x *UnreadThreads) Reset() {
 	*x = UnreadThreads{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16837,7 +17069,7 @@ func (x *UnreadThreads) String() string {
 func (*UnreadThreads) ProtoMessage() {}
 
 func (x *UnreadThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16850,7 +17082,7 @@ func (x *UnreadThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadThreads.ProtoReflect.Descriptor instead.
 func (*UnreadThreads) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *UnreadThreads) GetAfter() string {
@@ -16873,7 +17105,7 @@ type UnreadThreadsReply struct {
 
 func (x *UnreadThreadsReply) Reset() {
 	*x = UnreadThreadsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16885,7 +17117,7 @@ func (x *UnreadThreadsReply) String() string {
 func (*UnreadThreadsReply) ProtoMessage() {}
 
 func (x *UnreadThreadsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16898,7 +17130,7 @@ func (x *UnreadThreadsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadThreadsReply.ProtoReflect.Descriptor instead.
 func (*UnreadThreadsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *UnreadThreadsReply) GetThreads() []*RoomThread {
@@ -16943,7 +17175,7 @@ type RoomThread struct {
 
 func (x *RoomThread) Reset() {
 	*x = RoomThread{}
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16955,7 +17187,7 @@ func (x *RoomThread) String() string {
 func (*RoomThread) ProtoMessage() {}
 
 func (x *RoomThread) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16968,7 +17200,7 @@ func (x *RoomThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomThread.ProtoReflect.Descriptor instead.
 func (*RoomThread) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *RoomThread) GetRoom() string {
@@ -17053,7 +17285,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17065,7 +17297,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17078,7 +17310,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Pin) GetRoom() string {
@@ -17127,7 +17359,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17139,7 +17371,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17152,7 +17384,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -17198,7 +17430,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17210,7 +17442,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17223,7 +17455,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Pins) GetRoom() string {
@@ -17260,7 +17492,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17272,7 +17504,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17285,7 +17517,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -17318,7 +17550,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17330,7 +17562,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17343,7 +17575,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -17380,7 +17612,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17392,7 +17624,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17405,7 +17637,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -17438,7 +17670,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17450,7 +17682,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17463,7 +17695,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -17527,7 +17759,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17539,7 +17771,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17552,7 +17784,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Append) GetRoom() string {
@@ -17659,7 +17891,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17671,7 +17903,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17684,7 +17916,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -17724,7 +17956,7 @@ type BotClaim struct {
 
 func (x *BotClaim) Reset() {
 	*x = BotClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17736,7 +17968,7 @@ func (x *BotClaim) String() string {
 func (*BotClaim) ProtoMessage() {}
 
 func (x *BotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17749,7 +17981,7 @@ func (x *BotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotClaim.ProtoReflect.Descriptor instead.
 func (*BotClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *BotClaim) GetBot() string {
@@ -17805,7 +18037,7 @@ type BotClaimReply struct {
 
 func (x *BotClaimReply) Reset() {
 	*x = BotClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17817,7 +18049,7 @@ func (x *BotClaimReply) String() string {
 func (*BotClaimReply) ProtoMessage() {}
 
 func (x *BotClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17830,7 +18062,7 @@ func (x *BotClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotClaimReply.ProtoReflect.Descriptor instead.
 func (*BotClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *BotClaimReply) GetLeases() []*BotLease {
@@ -17872,7 +18104,7 @@ type BotLease struct {
 
 func (x *BotLease) Reset() {
 	*x = BotLease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17884,7 +18116,7 @@ func (x *BotLease) String() string {
 func (*BotLease) ProtoMessage() {}
 
 func (x *BotLease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17897,7 +18129,7 @@ func (x *BotLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotLease.ProtoReflect.Descriptor instead.
 func (*BotLease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *BotLease) GetRoom() string {
@@ -17997,7 +18229,7 @@ type BotRenew struct {
 
 func (x *BotRenew) Reset() {
 	*x = BotRenew{}
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18009,7 +18241,7 @@ func (x *BotRenew) String() string {
 func (*BotRenew) ProtoMessage() {}
 
 func (x *BotRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18022,7 +18254,7 @@ func (x *BotRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotRenew.ProtoReflect.Descriptor instead.
 func (*BotRenew) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *BotRenew) GetRoom() string {
@@ -18064,7 +18296,7 @@ type BotRenewReply struct {
 
 func (x *BotRenewReply) Reset() {
 	*x = BotRenewReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18076,7 +18308,7 @@ func (x *BotRenewReply) String() string {
 func (*BotRenewReply) ProtoMessage() {}
 
 func (x *BotRenewReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18089,7 +18321,7 @@ func (x *BotRenewReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotRenewReply.ProtoReflect.Descriptor instead.
 func (*BotRenewReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *BotRenewReply) GetLeaseMs() uint32 {
@@ -18124,7 +18356,7 @@ type BotDone struct {
 
 func (x *BotDone) Reset() {
 	*x = BotDone{}
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18136,7 +18368,7 @@ func (x *BotDone) String() string {
 func (*BotDone) ProtoMessage() {}
 
 func (x *BotDone) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18149,7 +18381,7 @@ func (x *BotDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotDone.ProtoReflect.Descriptor instead.
 func (*BotDone) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *BotDone) GetRoom() string {
@@ -18211,7 +18443,7 @@ type BotResult struct {
 
 func (x *BotResult) Reset() {
 	*x = BotResult{}
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18223,7 +18455,7 @@ func (x *BotResult) String() string {
 func (*BotResult) ProtoMessage() {}
 
 func (x *BotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18236,7 +18468,7 @@ func (x *BotResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotResult.ProtoReflect.Descriptor instead.
 func (*BotResult) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *BotResult) GetRetry() bool {
@@ -18281,7 +18513,7 @@ type RoomStop struct {
 
 func (x *RoomStop) Reset() {
 	*x = RoomStop{}
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18293,7 +18525,7 @@ func (x *RoomStop) String() string {
 func (*RoomStop) ProtoMessage() {}
 
 func (x *RoomStop) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18306,7 +18538,7 @@ func (x *RoomStop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomStop.ProtoReflect.Descriptor instead.
 func (*RoomStop) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *RoomStop) GetRoom() string {
@@ -18362,7 +18594,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18374,7 +18606,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18387,7 +18619,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -18448,7 +18680,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18460,7 +18692,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18473,7 +18705,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -18552,7 +18784,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18564,7 +18796,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18577,7 +18809,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -18607,7 +18839,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18619,7 +18851,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18632,7 +18864,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -18677,7 +18909,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[175]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18689,7 +18921,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[175]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18702,7 +18934,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{175}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Cast) GetRoom() string {
@@ -18778,7 +19010,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[176]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18790,7 +19022,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[176]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18803,7 +19035,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{176}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -18891,7 +19123,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[177]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18903,7 +19135,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[177]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18916,7 +19148,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{177}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *History) GetRoom() string {
@@ -19002,7 +19234,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[178]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19014,7 +19246,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[178]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19027,7 +19259,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{178}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -19055,7 +19287,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[179]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19067,7 +19299,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[179]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19080,7 +19312,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{179}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -19122,7 +19354,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_clients_wire_muster_proto_msgTypes[180]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19134,7 +19366,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[180]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19147,7 +19379,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{180}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Search) GetQuery() string {
@@ -19236,7 +19468,7 @@ type SearchReply struct {
 
 func (x *SearchReply) Reset() {
 	*x = SearchReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[181]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19248,7 +19480,7 @@ func (x *SearchReply) String() string {
 func (*SearchReply) ProtoMessage() {}
 
 func (x *SearchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[181]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19261,7 +19493,7 @@ func (x *SearchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchReply.ProtoReflect.Descriptor instead.
 func (*SearchReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{181}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *SearchReply) GetMessages() []*RoomMessage {
@@ -19298,7 +19530,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[182]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19310,7 +19542,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[182]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19323,7 +19555,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{182}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -19357,7 +19589,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[183]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19369,7 +19601,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[183]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19382,7 +19614,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{183}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *Read) GetRoom() string {
@@ -19429,7 +19661,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[184]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19441,7 +19673,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[184]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19454,7 +19686,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{184}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -19493,7 +19725,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[185]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19505,7 +19737,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[185]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19518,7 +19750,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{185}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -19595,7 +19827,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[186]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19607,7 +19839,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[186]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19620,7 +19852,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{186}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -19777,7 +20009,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[187]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19789,7 +20021,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[187]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19802,7 +20034,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{187}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -19876,7 +20108,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[188]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19888,7 +20120,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[188]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19901,7 +20133,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{188}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -19976,7 +20208,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_clients_wire_muster_proto_msgTypes[189]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19988,7 +20220,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[189]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20001,7 +20233,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{189}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{191}
 }
 
 // NotificationsSet replaces the user's notification settings.
@@ -20021,7 +20253,7 @@ type NotificationsSet struct {
 
 func (x *NotificationsSet) Reset() {
 	*x = NotificationsSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[190]
+	mi := &file_clients_wire_muster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20033,7 +20265,7 @@ func (x *NotificationsSet) String() string {
 func (*NotificationsSet) ProtoMessage() {}
 
 func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[190]
+	mi := &file_clients_wire_muster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20046,7 +20278,7 @@ func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationsSet.ProtoReflect.Descriptor instead.
 func (*NotificationsSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{190}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *NotificationsSet) GetLevel() string {
@@ -20083,7 +20315,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[191]
+	mi := &file_clients_wire_muster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20095,7 +20327,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[191]
+	mi := &file_clients_wire_muster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20108,7 +20340,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{191}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *NotificationSettings) GetLevel() string {
@@ -20154,7 +20386,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_clients_wire_muster_proto_msgTypes[192]
+	mi := &file_clients_wire_muster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20166,7 +20398,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[192]
+	mi := &file_clients_wire_muster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20179,7 +20411,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{192}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *QuietHours) GetStart() string {
@@ -20266,7 +20498,7 @@ type QuietPeriod struct {
 
 func (x *QuietPeriod) Reset() {
 	*x = QuietPeriod{}
-	mi := &file_clients_wire_muster_proto_msgTypes[193]
+	mi := &file_clients_wire_muster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20278,7 +20510,7 @@ func (x *QuietPeriod) String() string {
 func (*QuietPeriod) ProtoMessage() {}
 
 func (x *QuietPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[193]
+	mi := &file_clients_wire_muster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20291,7 +20523,7 @@ func (x *QuietPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietPeriod.ProtoReflect.Descriptor instead.
 func (*QuietPeriod) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{193}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *QuietPeriod) GetStart() string {
@@ -20344,7 +20576,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	mi := &file_clients_wire_muster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20356,7 +20588,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	mi := &file_clients_wire_muster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20369,7 +20601,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{194}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -20562,7 +20794,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	mi := &file_clients_wire_muster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20574,7 +20806,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	mi := &file_clients_wire_muster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20587,7 +20819,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{195}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -20862,7 +21094,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	mi := &file_clients_wire_muster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20874,7 +21106,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	mi := &file_clients_wire_muster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20887,7 +21119,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{196}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -20917,7 +21149,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	mi := &file_clients_wire_muster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20929,7 +21161,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	mi := &file_clients_wire_muster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20942,7 +21174,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{197}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -20972,7 +21204,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[198]
+	mi := &file_clients_wire_muster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20984,7 +21216,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[198]
+	mi := &file_clients_wire_muster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20997,7 +21229,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{198}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -21037,7 +21269,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[199]
+	mi := &file_clients_wire_muster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21049,7 +21281,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[199]
+	mi := &file_clients_wire_muster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21062,7 +21294,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{199}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -21126,7 +21358,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[200]
+	mi := &file_clients_wire_muster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21138,7 +21370,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[200]
+	mi := &file_clients_wire_muster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21151,7 +21383,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{200}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *Contact) GetUser() string {
@@ -21186,7 +21418,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[201]
+	mi := &file_clients_wire_muster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21198,7 +21430,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[201]
+	mi := &file_clients_wire_muster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21211,7 +21443,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{201}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -21234,7 +21466,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[202]
+	mi := &file_clients_wire_muster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21246,7 +21478,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[202]
+	mi := &file_clients_wire_muster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21259,7 +21491,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{202}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -21289,7 +21521,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[203]
+	mi := &file_clients_wire_muster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21301,7 +21533,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[203]
+	mi := &file_clients_wire_muster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21314,7 +21546,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{203}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -21354,7 +21586,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[204]
+	mi := &file_clients_wire_muster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21366,7 +21598,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[204]
+	mi := &file_clients_wire_muster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21379,7 +21611,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{204}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -21441,7 +21673,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[205]
+	mi := &file_clients_wire_muster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21453,7 +21685,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[205]
+	mi := &file_clients_wire_muster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21466,7 +21698,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{205}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *Block) GetAdd() []string {
@@ -21519,7 +21751,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[206]
+	mi := &file_clients_wire_muster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21531,7 +21763,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[206]
+	mi := &file_clients_wire_muster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21544,7 +21776,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{206}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *Publish) GetUser() string {
@@ -21609,7 +21841,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[207]
+	mi := &file_clients_wire_muster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21621,7 +21853,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[207]
+	mi := &file_clients_wire_muster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21634,7 +21866,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{207}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -21672,7 +21904,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[208]
+	mi := &file_clients_wire_muster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21684,7 +21916,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[208]
+	mi := &file_clients_wire_muster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21697,7 +21929,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{208}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -21741,7 +21973,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[209]
+	mi := &file_clients_wire_muster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21753,7 +21985,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[209]
+	mi := &file_clients_wire_muster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21766,7 +21998,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{209}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -21806,7 +22038,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[210]
+	mi := &file_clients_wire_muster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21818,7 +22050,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[210]
+	mi := &file_clients_wire_muster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21831,7 +22063,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{210}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -21887,7 +22119,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[211]
+	mi := &file_clients_wire_muster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21899,7 +22131,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[211]
+	mi := &file_clients_wire_muster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21912,7 +22144,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{211}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *Device) GetProvider() string {
@@ -21953,7 +22185,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[212]
+	mi := &file_clients_wire_muster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21965,7 +22197,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[212]
+	mi := &file_clients_wire_muster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21978,7 +22210,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{212}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{214}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -21992,7 +22224,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[213]
+	mi := &file_clients_wire_muster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22004,7 +22236,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[213]
+	mi := &file_clients_wire_muster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22017,7 +22249,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{213}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -22048,7 +22280,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[214]
+	mi := &file_clients_wire_muster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22060,7 +22292,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[214]
+	mi := &file_clients_wire_muster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22073,7 +22305,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{214}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -22127,7 +22359,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[215]
+	mi := &file_clients_wire_muster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22139,7 +22371,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[215]
+	mi := &file_clients_wire_muster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22152,7 +22384,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{215}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -22206,7 +22438,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[216]
+	mi := &file_clients_wire_muster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22218,7 +22450,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[216]
+	mi := &file_clients_wire_muster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22231,7 +22463,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{216}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -22322,7 +22554,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[217]
+	mi := &file_clients_wire_muster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22334,7 +22566,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[217]
+	mi := &file_clients_wire_muster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22347,7 +22579,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{217}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *Occupant) GetUser() string {
@@ -22391,7 +22623,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[218]
+	mi := &file_clients_wire_muster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22403,7 +22635,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[218]
+	mi := &file_clients_wire_muster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22416,7 +22648,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{218}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -22440,9 +22672,11 @@ type Presence struct {
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// The user's presence state.
 	State State `protobuf:"varint,2,opt,name=state,proto3,enum=muster.v1.State" json:"state,omitempty"`
-	// The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have.
+	// The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. A
+	// newer version does not imply a change.
 	Ver []uint64 `protobuf:"varint,3,rep,packed,name=ver,proto3" json:"ver,omitempty"`
-	// When the user entered the current state, in Unix milliseconds.
+	// When the user entered the current state, in Unix milliseconds. For `away` and `offline`, only watchers who may see
+	// the last-seen time receive it.
 	SinceAt uint64 `protobuf:"varint,4,opt,name=since_at,json=sinceAt,proto3" json:"since_at,omitempty"`
 	// When the user was last active, in Unix milliseconds. For other users it is rounded down to the minute.
 	LastSeenAt uint64 `protobuf:"varint,5,opt,name=last_seen_at,json=lastSeenAt,proto3" json:"last_seen_at,omitempty"`
@@ -22471,7 +22705,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[219]
+	mi := &file_clients_wire_muster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22483,7 +22717,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[219]
+	mi := &file_clients_wire_muster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22496,7 +22730,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{219}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *Presence) GetUser() string {
@@ -22607,14 +22841,20 @@ type Self struct {
 	// The user's active status claims, in order of priority.
 	Claims []*Claim `protobuf:"bytes,3,rep,name=claims,proto3" json:"claims,omitempty"`
 	// The user's privacy rules. Absent while the user has the app's default rules.
-	Audience      *Audience `protobuf:"bytes,4,opt,name=audience,proto3" json:"audience,omitempty"`
+	Audience *Audience `protobuf:"bytes,4,opt,name=audience,proto3" json:"audience,omitempty"`
+	// When a timed `status.update` of the state ends, in Unix milliseconds.
+	StateUntil uint64 `protobuf:"varint,5,opt,name=state_until,json=stateUntil,proto3" json:"state_until,omitempty"`
+	// When a timed `status.update` of the text ends, in Unix milliseconds.
+	TextUntil uint64 `protobuf:"varint,6,opt,name=text_until,json=textUntil,proto3" json:"text_until,omitempty"`
+	// When a timed `status.update` of the emoji ends, in Unix milliseconds.
+	EmojiUntil    uint64 `protobuf:"varint,7,opt,name=emoji_until,json=emojiUntil,proto3" json:"emoji_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[220]
+	mi := &file_clients_wire_muster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22626,7 +22866,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[220]
+	mi := &file_clients_wire_muster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22639,7 +22879,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{220}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -22670,6 +22910,27 @@ func (x *Self) GetAudience() *Audience {
 	return nil
 }
 
+func (x *Self) GetStateUntil() uint64 {
+	if x != nil {
+		return x.StateUntil
+	}
+	return 0
+}
+
+func (x *Self) GetTextUntil() uint64 {
+	if x != nil {
+		return x.TextUntil
+	}
+	return 0
+}
+
+func (x *Self) GetEmojiUntil() uint64 {
+	if x != nil {
+		return x.EmojiUntil
+	}
+	return 0
+}
+
 // TypingPush reports that a user started or stopped typing.
 type TypingPush struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -22689,7 +22950,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[221]
+	mi := &file_clients_wire_muster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22701,7 +22962,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[221]
+	mi := &file_clients_wire_muster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22714,7 +22975,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{221}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -22771,7 +23032,7 @@ type RoomPush struct {
 	// when changes may have been lost. If `mode` is `merged` or `counted`, `enter` is empty; reload the list with
 	// `room.window`.
 	All bool `protobuf:"varint,7,opt,name=all,proto3" json:"all,omitempty"`
-	// How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`:
+	// How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`:
 	// changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is
 	// pushed, every 2 seconds, and only `room.window` returns names.
 	Mode          string `protobuf:"bytes,8,opt,name=mode,proto3" json:"mode,omitempty"`
@@ -22781,7 +23042,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[222]
+	mi := &file_clients_wire_muster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22793,7 +23054,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[222]
+	mi := &file_clients_wire_muster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22806,7 +23067,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{222}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -22878,7 +23139,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[223]
+	mi := &file_clients_wire_muster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22890,7 +23151,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[223]
+	mi := &file_clients_wire_muster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22903,7 +23164,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{223}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -22936,7 +23197,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[224]
+	mi := &file_clients_wire_muster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22948,7 +23209,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[224]
+	mi := &file_clients_wire_muster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22961,7 +23222,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{224}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -23002,7 +23263,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[225]
+	mi := &file_clients_wire_muster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23014,7 +23275,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[225]
+	mi := &file_clients_wire_muster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23027,7 +23288,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{225}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -23069,7 +23330,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[226]
+	mi := &file_clients_wire_muster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23081,7 +23342,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[226]
+	mi := &file_clients_wire_muster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23094,7 +23355,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{226}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -23119,7 +23380,7 @@ type StaleQuery struct {
 
 func (x *StaleQuery) Reset() {
 	*x = StaleQuery{}
-	mi := &file_clients_wire_muster_proto_msgTypes[227]
+	mi := &file_clients_wire_muster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23131,7 +23392,7 @@ func (x *StaleQuery) String() string {
 func (*StaleQuery) ProtoMessage() {}
 
 func (x *StaleQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[227]
+	mi := &file_clients_wire_muster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23144,7 +23405,7 @@ func (x *StaleQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaleQuery.ProtoReflect.Descriptor instead.
 func (*StaleQuery) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{227}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *StaleQuery) GetCommand() string {
@@ -23222,7 +23483,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[228]
+	mi := &file_clients_wire_muster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23234,7 +23495,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[228]
+	mi := &file_clients_wire_muster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23247,7 +23508,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{228}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -23440,7 +23701,7 @@ type QueueRules_Undo struct {
 
 func (x *QueueRules_Undo) Reset() {
 	*x = QueueRules_Undo{}
-	mi := &file_clients_wire_muster_proto_msgTypes[229]
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23452,7 +23713,7 @@ func (x *QueueRules_Undo) String() string {
 func (*QueueRules_Undo) ProtoMessage() {}
 
 func (x *QueueRules_Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[229]
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23465,7 +23726,7 @@ func (x *QueueRules_Undo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRules_Undo.ProtoReflect.Descriptor instead.
 func (*QueueRules_Undo) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2, 0}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3, 0}
 }
 
 func (x *QueueRules_Undo) GetCommand() string {
@@ -23652,7 +23913,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04CAST\x10\n" +
 	"\x12\v\n" +
 	"\aPUBLISH\x10\v\x12\b\n" +
-	"\x04MOVE\x10\f\"\xf9\a\n" +
+	"\x04MOVE\x10\f\"\xad\b\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
@@ -23668,7 +23929,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05queue\x18\n" +
 	" \x01(\v2\x15.muster.v1.QueueRulesR\x05queue\x12\x16\n" +
 	"\x06pushes\x18\v \x01(\tR\x06pushes\x12;\n" +
-	"\bexposure\x18\f \x01(\x0e2\x1f.muster.v1.CommandSpec.ExposureR\bexposure\"\x97\x01\n" +
+	"\bexposure\x18\f \x01(\x0e2\x1f.muster.v1.CommandSpec.ExposureR\bexposure\x122\n" +
+	"\breplaces\x18\r \x01(\v2\x16.muster.v1.ReplacementR\breplaces\"\x97\x01\n" +
 	"\x05Owner\x12\x15\n" +
 	"\x11OWNER_UNSPECIFIED\x10\x00\x12\b\n" +
 	"\x04EDGE\x10\x01\x12\b\n" +
@@ -23708,7 +23970,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\x06ACTION\x10\x01\x12\v\n" +
 	"\aCONTENT\x10\x02B\t\n" +
-	"\a_writes\"\x9a\x06\n" +
+	"\a_writes\"!\n" +
+	"\vReplacement\x12\x12\n" +
+	"\x04same\x18\x01 \x03(\tR\x04same\"\x9a\x06\n" +
 	"\n" +
 	"QueueRules\x121\n" +
 	"\x05order\x18\x01 \x01(\x0e2\x1b.muster.v1.QueueRules.OrderR\x05order\x124\n" +
@@ -23774,7 +24038,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xfe\xad\x01\n" +
+	"\x04NONE\x10\x02\"\x94\xb1\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -23790,11 +24054,18 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04ping\x18\x05 \x01(\v2\x0f.muster.v1.PingB\x10\x9a\xb5\x18\f\b\x01\x10\x01\x18\x000\x018\x01@\x03H\x00R\x04ping\x126\n" +
 	"\x05watch\x18\x06 \x01(\v2\x10.muster.v1.WatchB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00H\x01H\x00R\x05watch\x12\xc7\x02\n" +
 	"\x05query\x18\a \x01(\v2\x10.muster.v1.QueryB\x9c\x02\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\x8b\x02\n" +
-	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesJ\bpresenceH\x00R\x05query\x12\xa3\x02\n" +
-	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\xf5\x01\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02\xa2\xb5\x18\xc9\x01\n" +
+	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesJ\bpresenceH\x00R\x05query\x12\xaf\x02\n" +
+	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\x81\x02\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02\xa2\xb5\x18\xd5\x01\n" +
 	"\n" +
-	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"lSets the claim with the source manual. Any state other than invisible makes an invisible user visible again.B\tsetStatusR\bpresenceH\x00R\x06status\x12\xc8\x03\n" +
-	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\x9d\x03\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02\xa2\xb5\x18\xf1\x02\n" +
+	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"xReplaces the claim with the source manual. An explicit state other than invisible makes an invisible user visible again.B\tsetStatusR\bpresenceH\x00R\x06status\x12\xd3\x02\n" +
+	"\rstatus_update\x18\x90\x03 \x01(\v2\x17.muster.v1.StatusUpdateB\x90\x02\x9a\xb5\x18C\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02j\x1e\n" +
+	"\x05state\n" +
+	"\x06ttl_ms\n" +
+	"\rend_invisible\xa2\xb5\x18\xc0\x01\n" +
+	"\rupdate-status\x12!POST /v1/users/{id}/status/update\x1a\x1eChange part of a user's status\"\\Changes only the fields that you send. With ttl_ms, their previous values return afterwards.*\x04userR\bpresence\xf0\xb6\x18\x05H\x00R\rstatus.update\x12\xd6\x03\n" +
+	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\xab\x03\x9a\xb5\x181\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02j\f\n" +
+	"\x02id\n" +
+	"\x06ttl_ms\xa2\xb5\x18\xf1\x02\n" +
 	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimR\bpresenceH\x00R\x05claim\x12\xc1\x01\n" +
 	"\tclaim_end\x18\n" +
 	" \x01(\v2\x13.muster.v1.ClaimEndB\x8b\x01\x9a\xb5\x18'\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\b\b\x03\x10\x01B\x02idZ\rself presence\xa2\xb5\x18\\\n" +
@@ -23806,10 +24077,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xdd\x01\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x01Z\rself presence`\x02\xa2\xb5\x18\xb1\x01\n" +
 	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceR\x05usersH\x00R\baudience\x12;\n" +
 	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x02\x18\x00@\x02`\x02H\x00R\x06typing\x12F\n" +
+	"\b\x01\x10\x02\x18\x00@\x02`\x02H\x00R\x06typing\x12j\n" +
 	"\n" +
-	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x02\x18\x00H\x01`\x01H\x00R\n" +
+	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB2\x9a\xb5\x18.\b\x01\x10\x02\x18\x00H\x01`\x01j\"\n" +
+	"\x04room\n" +
+	"\x0esubscribe_only\n" +
+	"\n" +
+	"enter_onlyH\x00R\n" +
 	"room.enter\x12F\n" +
 	"\n" +
 	"room_leave\x18\x10 \x01(\v2\x14.muster.v1.RoomLeaveB\x0e\x9a\xb5\x18\n" +
@@ -23895,9 +24169,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\b\x01\x10\x02\x18\x000\x018\x01\xa2\xb5\x18\xd0\x01\n" +
 	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsJ\x05roomsH\x00R\rconversations\x12\xe3\x01\n" +
 	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB\xa0\x01\x9a\xb5\x18,\b\x04\x10\x02\x18\x01 \x02H\x01R\x11\b\x02\x10\x01J\vmarked_fromZ\rconversations\xa2\xb5\x18l\n" +
-	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationR\x05roomsH\x00R\fconversation\x12\xe7\x01\n" +
-	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\xaa\x01\x9a\xb5\x18\x1c\b\n" +
-	"\x10\x04\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\bprofiles`\x02\xa2\xb5\x18\x85\x01\n" +
+	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationR\x05roomsH\x00R\fconversation\x12\xe9\x01\n" +
+	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\xac\x01\x9a\xb5\x18\x1e\b\n" +
+	"\x10\x04\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\bprofiles`\x02j\x00\xa2\xb5\x18\x85\x01\n" +
 	"\vset-profile\x12\x1aPUT /v1/users/{id}/profile\x1a\x14Set a user's profile\"7Replaces the whole profile. An empty object removes it.*\x04userR\x05usersH\x00R\vprofile.set\x12\xbf\x01\n" +
 	"\bprofiles\x18\x9c\x01 \x01(\v2\x13.muster.v1.ProfilesB\x8a\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x01H\x01\xa2\xb5\x18v\n" +
 	"\bprofiles\x12\x11POST /v1/profiles\x1a#Get the profiles of up to 200 users\"%Users without a profile are left out.*\x04userJ\x05usersH\x00R\bprofiles\x12\xd5\x01\n" +
@@ -24023,7 +24297,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.R\x05roomsH\x00R\x05unpin\x12\xce\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\xa6\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x95\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.J\x05roomsH\x00R\x04pinsB\b\n" +
-	"\x06method\"\xce(\n" +
+	"\x06method\"\x89)\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -24035,7 +24309,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05query\x18\b \x01(\v2\x15.muster.v1.QueryReplyH\x00R\x05query\x12*\n" +
 	"\x06status\x18\t \x01(\v2\x10.muster.v1.EmptyH\x00R\x06status\x12(\n" +
 	"\x05claim\x18\n" +
-	" \x01(\v2\x10.muster.v1.EmptyH\x00R\x05claim\x120\n" +
+	" \x01(\v2\x10.muster.v1.EmptyH\x00R\x05claim\x129\n" +
+	"\rstatus_update\x18\x90\x03 \x01(\v2\x10.muster.v1.EmptyH\x00R\rstatus.update\x120\n" +
 	"\tclaim_end\x18\v \x01(\v2\x10.muster.v1.EmptyH\x00R\tclaim.end\x12.\n" +
 	"\bactivity\x18\f \x01(\v2\x10.muster.v1.EmptyH\x00R\bactivity\x125\n" +
 	"\fclient_state\x18\r \x01(\v2\x10.muster.v1.EmptyH\x00R\vclientState\x12.\n" +
@@ -24201,13 +24476,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\x12\x1b\n" +
 	"\brevision\x18\x8c\x01 \x01(\rR\brevision\x121\n" +
-	"\x06limits\x18\x8d\x01 \x01(\v2\x18.muster.v1.SessionLimitsR\x06limits\"\xec\x01\n" +
+	"\x06limits\x18\x8d\x01 \x01(\v2\x18.muster.v1.SessionLimitsR\x06limits\"\x9e\x02\n" +
 	"\rSessionLimits\x126\n" +
 	"\bcommands\x18\x01 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\bcommands\x120\n" +
 	"\x05casts\x18\x02 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\x05casts\x12.\n" +
 	"\x04acks\x18\x03 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\x04acks\x12!\n" +
 	"\ttyping_ms\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\btypingMs\x12\x1e\n" +
-	"\awatches\x18\x05 \x01(\rB\x04\xa8\xb5\x18\x01R\awatches\"N\n" +
+	"\awatches\x18\x05 \x01(\rB\x04\xa8\xb5\x18\x01R\awatches\x12\x17\n" +
+	"\aaway_ms\x18\x06 \x01(\x04R\x06awayMs\x12\x17\n" +
+	"\ainfo_ms\x18\a \x01(\x04R\x06infoMs\"N\n" +
 	"\tRateLimit\x12%\n" +
 	"\vinterval_us\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\n" +
 	"intervalUs\x12\x1a\n" +
@@ -24264,7 +24541,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04text\x18\x02 \x01(\tB\x04\xc0\xb7\x18\aR\x04text\x12\x1a\n" +
 	"\x05emoji\x18\x03 \x01(\tB\x04\xc0\xb7\x18\aR\x05emoji\x12\x15\n" +
 	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x1b\n" +
-	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\xe9\x02\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\x8d\x02\n" +
+	"\fStatusUpdate\x12Q\n" +
+	"\x05state\x18\x01 \x01(\tB;\xb2\xb5\x187online away dnd invisible idle xa unavailable busy chatR\x05state\x12\x1d\n" +
+	"\x04text\x18\x02 \x01(\tB\x04\xc0\xb7\x18\aH\x00R\x04text\x88\x01\x01\x12\x1f\n" +
+	"\x05emoji\x18\x03 \x01(\tB\x04\xc0\xb7\x18\aH\x01R\x05emoji\x88\x01\x01\x12\x15\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12#\n" +
+	"\rend_invisible\x18\x05 \x01(\bR\fendInvisible\x12\x1b\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientIdB\a\n" +
+	"\x05_textB\b\n" +
+	"\x06_emoji\"\xe9\x02\n" +
 	"\x05Claim\x12\x14\n" +
 	"\x02id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x02id\x129\n" +
 	"\x06source\x18\x02 \x01(\tB!\xb2\xb5\x18\x1dmanual call calendar game apiR\x06source\x12Q\n" +
@@ -24278,14 +24564,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\t_priority\"=\n" +
 	"\bClaimEnd\x12\x14\n" +
 	"\x02id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x02id\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\x1e\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"E\n" +
 	"\bActivity\x12\x12\n" +
-	"\x04away\x18\x01 \x01(\bR\x04away\"/\n" +
+	"\x04away\x18\x01 \x01(\bR\x04away\x12%\n" +
+	"\aidle_ms\x18\x02 \x01(\x04B\f\xf0\xb6\x18\x04\x92\xb8\x18\x04awayR\x06idleMs\"/\n" +
 	"\vClientState\x12 \n" +
 	"\binactive\x18\x01 \x01(\bB\x04\xa8\xb5\x18\x01R\binactive\"g\n" +
 	"\x04Rule\x12I\n" +
 	"\x04rule\x18\x01 \x01(\tB5\xa8\xb5\x18\x01\xb2\xb5\x18-everyone contacts contacts_except only nobodyR\x04rule\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\"\x9e\x03\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\"\xcf\x03\n" +
 	"\bAudience\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.muster.v1.RuleR\x05state\x12,\n" +
 	"\tlast_seen\x18\x02 \x01(\v2\x0f.muster.v1.RuleR\blastSeen\x12'\n" +
@@ -24295,7 +24582,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06typing\x18\x06 \x01(\v2\x0f.muster.v1.RuleR\x06typing\x12+\n" +
 	"\breceipts\x18\a \x01(\v2\x0f.muster.v1.RuleR\breceipts\x12&\n" +
 	"\x05grant\x18\b \x03(\v2\x10.muster.v1.GrantR\x05grant\x12!\n" +
-	"\x03add\x18\t \x01(\v2\x0f.muster.v1.RuleR\x03add\x12\x1b\n" +
+	"\x03add\x18\t \x01(\v2\x0f.muster.v1.RuleR\x03add\x12/\n" +
+	"\aprofile\x18\v \x01(\v2\x0f.muster.v1.RuleB\x04\xf0\xb6\x18\x05R\aprofile\x12\x1b\n" +
 	"\tclient_id\x18\n" +
 	" \x01(\tR\bclientId\"\x99\x01\n" +
 	"\x05Grant\x12\x14\n" +
@@ -24307,13 +24595,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12(\n" +
 	"\x04kind\x18\x03 \x01(\tB\x14\xb2\xb5\x18\x10text audio videoR\x04kind\x12\x12\n" +
-	"\x04stop\x18\x04 \x01(\bR\x04stop\"\x9b\x01\n" +
+	"\x04stop\x18\x04 \x01(\bR\x04stop\"\xbe\x01\n" +
 	"\tRoomEnter\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12%\n" +
 	"\x0esubscribe_only\x18\x02 \x01(\bR\rsubscribeOnly\x12\x1d\n" +
 	"\n" +
 	"enter_only\x18\x03 \x01(\bR\tenterOnly\x12.\n" +
-	"\x04info\x18\x04 \x01(\tB\x1a\x88\xb5\x18\x01\xc0\xb7\x18\t\x92\xb8\x18\x0esubscribe_onlyR\x04info\"\xda\x01\n" +
+	"\x04info\x18\x04 \x01(\tB\x1a\x88\xb5\x18\x01\xc0\xb7\x18\t\x92\xb8\x18\x0esubscribe_onlyR\x04info\x12!\n" +
+	"\tinfo_only\x18\x05 \x01(\bB\x04\xf0\xb6\x18\x05R\binfoOnly\"\xda\x01\n" +
 	"\x0eRoomEnterReply\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x121\n" +
@@ -25626,12 +25915,18 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06reason\x18\v \x01(\x0e2\x16.muster.v1.LeaveReasonR\x06reason\x12\x14\n" +
 	"\x05stale\x18\f \x01(\bR\x05stale\x12\x18\n" +
 	"\bas_of_at\x18\r \x01(\x04R\x06asOfAt\x12\x1a\n" +
-	"\bjoinable\x182 \x01(\bR\bjoinable\"\xb0\x01\n" +
+	"\bjoinable\x182 \x01(\bR\bjoinable\"\x91\x02\n" +
 	"\x04Self\x12/\n" +
 	"\bpresence\x18\x01 \x01(\v2\x13.muster.v1.PresenceR\bpresence\x12\x1c\n" +
 	"\tinvisible\x18\x02 \x01(\bR\tinvisible\x12(\n" +
 	"\x06claims\x18\x03 \x03(\v2\x10.muster.v1.ClaimR\x06claims\x12/\n" +
-	"\baudience\x18\x04 \x01(\v2\x13.muster.v1.AudienceR\baudience\"\x8f\x01\n" +
+	"\baudience\x18\x04 \x01(\v2\x13.muster.v1.AudienceR\baudience\x12\x1f\n" +
+	"\vstate_until\x18\x05 \x01(\x04R\n" +
+	"stateUntil\x12\x1d\n" +
+	"\n" +
+	"text_until\x18\x06 \x01(\x04R\ttextUntil\x12\x1f\n" +
+	"\vemoji_until\x18\a \x01(\x04R\n" +
+	"emojiUntil\"\x8f\x01\n" +
 	"\n" +
 	"TypingPush\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x12\n" +
@@ -25747,7 +26042,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 230)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 232)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -25765,645 +26060,651 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(Route_Body)(0),                   // 13: muster.v1.Route.Body
 	(*Content)(nil),                   // 14: muster.v1.Content
 	(*CommandSpec)(nil),               // 15: muster.v1.CommandSpec
-	(*QueueRules)(nil),                // 16: muster.v1.QueueRules
-	(*Route)(nil),                     // 17: muster.v1.Route
-	(*Command)(nil),                   // 18: muster.v1.Command
-	(*Reply)(nil),                     // 19: muster.v1.Reply
-	(*Empty)(nil),                     // 20: muster.v1.Empty
-	(*Error)(nil),                     // 21: muster.v1.Error
-	(*Connect)(nil),                   // 22: muster.v1.Connect
-	(*OutboxPosition)(nil),            // 23: muster.v1.OutboxPosition
-	(*ConnectReply)(nil),              // 24: muster.v1.ConnectReply
-	(*SessionLimits)(nil),             // 25: muster.v1.SessionLimits
-	(*RateLimit)(nil),                 // 26: muster.v1.RateLimit
-	(*Refresh)(nil),                   // 27: muster.v1.Refresh
-	(*RefreshReply)(nil),              // 28: muster.v1.RefreshReply
-	(*Bye)(nil),                       // 29: muster.v1.Bye
-	(*Ping)(nil),                      // 30: muster.v1.Ping
-	(*PingReply)(nil),                 // 31: muster.v1.PingReply
-	(*Watch)(nil),                     // 32: muster.v1.Watch
-	(*WatchReply)(nil),                // 33: muster.v1.WatchReply
-	(*Query)(nil),                     // 34: muster.v1.Query
-	(*QueryReply)(nil),                // 35: muster.v1.QueryReply
-	(*Profile)(nil),                   // 36: muster.v1.Profile
-	(*ProfileSet)(nil),                // 37: muster.v1.ProfileSet
-	(*Profiles)(nil),                  // 38: muster.v1.Profiles
-	(*ProfilesReply)(nil),             // 39: muster.v1.ProfilesReply
-	(*Status)(nil),                    // 40: muster.v1.Status
-	(*Claim)(nil),                     // 41: muster.v1.Claim
-	(*ClaimEnd)(nil),                  // 42: muster.v1.ClaimEnd
-	(*Activity)(nil),                  // 43: muster.v1.Activity
-	(*ClientState)(nil),               // 44: muster.v1.ClientState
-	(*Rule)(nil),                      // 45: muster.v1.Rule
-	(*Audience)(nil),                  // 46: muster.v1.Audience
-	(*Grant)(nil),                     // 47: muster.v1.Grant
-	(*Typing)(nil),                    // 48: muster.v1.Typing
-	(*RoomEnter)(nil),                 // 49: muster.v1.RoomEnter
-	(*RoomEnterReply)(nil),            // 50: muster.v1.RoomEnterReply
-	(*RoomLeave)(nil),                 // 51: muster.v1.RoomLeave
-	(*RoomWindow)(nil),                // 52: muster.v1.RoomWindow
-	(*RoomWindowReply)(nil),           // 53: muster.v1.RoomWindowReply
-	(*RoomCreate)(nil),                // 54: muster.v1.RoomCreate
-	(*RoomOpen)(nil),                  // 55: muster.v1.RoomOpen
-	(*RoomClear)(nil),                 // 56: muster.v1.RoomClear
-	(*RoomGet)(nil),                   // 57: muster.v1.RoomGet
-	(*RoomState)(nil),                 // 58: muster.v1.RoomState
-	(*RoomDocument)(nil),              // 59: muster.v1.RoomDocument
-	(*RoomSet)(nil),                   // 60: muster.v1.RoomSet
-	(*RoomSettings)(nil),              // 61: muster.v1.RoomSettings
-	(*LobbySettings)(nil),             // 62: muster.v1.LobbySettings
-	(*SeatType)(nil),                  // 63: muster.v1.SeatType
-	(*MemberData)(nil),                // 64: muster.v1.MemberData
-	(*MatchPreferences)(nil),          // 65: muster.v1.MatchPreferences
-	(*LobbySeat)(nil),                 // 66: muster.v1.LobbySeat
-	(*Move)(nil),                      // 67: muster.v1.Move
-	(*LobbyReserve)(nil),              // 68: muster.v1.LobbyReserve
-	(*LobbyInvite)(nil),               // 69: muster.v1.LobbyInvite
-	(*Lobby)(nil),                     // 70: muster.v1.Lobby
-	(*Seat)(nil),                      // 71: muster.v1.Seat
-	(*LobbyMatch)(nil),                // 72: muster.v1.LobbyMatch
-	(*MatchDetails)(nil),              // 73: muster.v1.MatchDetails
-	(*MatchPlayer)(nil),               // 74: muster.v1.MatchPlayer
-	(*LobbyMine)(nil),                 // 75: muster.v1.LobbyMine
-	(*LobbyMineReply)(nil),            // 76: muster.v1.LobbyMineReply
-	(*Cooldown)(nil),                  // 77: muster.v1.Cooldown
-	(*OwnSeat)(nil),                   // 78: muster.v1.OwnSeat
-	(*QueueJoin)(nil),                 // 79: muster.v1.QueueJoin
-	(*QueueLeave)(nil),                // 80: muster.v1.QueueLeave
-	(*Ticket)(nil),                    // 81: muster.v1.Ticket
-	(*TicketMember)(nil),              // 82: muster.v1.TicketMember
-	(*SeatAssignment)(nil),            // 83: muster.v1.SeatAssignment
-	(*QueueStatus)(nil),               // 84: muster.v1.QueueStatus
-	(*PoolStatus)(nil),                // 85: muster.v1.PoolStatus
-	(*Vacancy)(nil),                   // 86: muster.v1.Vacancy
-	(*QueueClaim)(nil),                // 87: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 88: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 89: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 90: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 91: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 92: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 93: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 94: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 95: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 96: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 97: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 98: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 99: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 100: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 101: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 102: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 103: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 104: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 105: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 106: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 107: muster.v1.LobbyServer
-	(*Pile)(nil),                      // 108: muster.v1.Pile
-	(*LobbyMove)(nil),                 // 109: muster.v1.LobbyMove
-	(*Draw)(nil),                      // 110: muster.v1.Draw
-	(*GameItem)(nil),                  // 111: muster.v1.GameItem
-	(*GameResult)(nil),                // 112: muster.v1.GameResult
-	(*LobbyMoveReply)(nil),            // 113: muster.v1.LobbyMoveReply
-	(*Game)(nil),                      // 114: muster.v1.Game
-	(*GamePlayer)(nil),                // 115: muster.v1.GamePlayer
-	(*GameMove)(nil),                  // 116: muster.v1.GameMove
-	(*LobbyTurns)(nil),                // 117: muster.v1.LobbyTurns
-	(*LobbyTurnsReply)(nil),           // 118: muster.v1.LobbyTurnsReply
-	(*OwnGame)(nil),                   // 119: muster.v1.OwnGame
-	(*LobbyToken)(nil),                // 120: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 121: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 122: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 123: muster.v1.RoomEnd
-	(*RoomList)(nil),                  // 124: muster.v1.RoomList
-	(*RoomListReply)(nil),             // 125: muster.v1.RoomListReply
-	(*RoomSummary)(nil),               // 126: muster.v1.RoomSummary
-	(*RoomMembers)(nil),               // 127: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 128: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 129: muster.v1.RoomMember
-	(*Send)(nil),                      // 130: muster.v1.Send
-	(*Recipients)(nil),                // 131: muster.v1.Recipients
-	(*Forward)(nil),                   // 132: muster.v1.Forward
-	(*SendReply)(nil),                 // 133: muster.v1.SendReply
-	(*Attachment)(nil),                // 134: muster.v1.Attachment
-	(*Upload)(nil),                    // 135: muster.v1.Upload
-	(*UploadReply)(nil),               // 136: muster.v1.UploadReply
-	(*UploadHeader)(nil),              // 137: muster.v1.UploadHeader
-	(*Download)(nil),                  // 138: muster.v1.Download
-	(*DownloadReply)(nil),             // 139: muster.v1.DownloadReply
-	(*DownloadLink)(nil),              // 140: muster.v1.DownloadLink
-	(*Edit)(nil),                      // 141: muster.v1.Edit
-	(*Delete)(nil),                    // 142: muster.v1.Delete
-	(*DeleteAll)(nil),                 // 143: muster.v1.DeleteAll
-	(*DeleteAllReply)(nil),            // 144: muster.v1.DeleteAllReply
-	(*Report)(nil),                    // 145: muster.v1.Report
-	(*ReportReply)(nil),               // 146: muster.v1.ReportReply
-	(*ReportList)(nil),                // 147: muster.v1.ReportList
-	(*ReportListReply)(nil),           // 148: muster.v1.ReportListReply
-	(*ReportGet)(nil),                 // 149: muster.v1.ReportGet
-	(*ReportFiles)(nil),               // 150: muster.v1.ReportFiles
-	(*ReportResolve)(nil),             // 151: muster.v1.ReportResolve
-	(*OpenReport)(nil),                // 152: muster.v1.OpenReport
-	(*ReportAddition)(nil),            // 153: muster.v1.ReportAddition
-	(*ReportedContent)(nil),           // 154: muster.v1.ReportedContent
-	(*React)(nil),                     // 155: muster.v1.React
-	(*Reacted)(nil),                   // 156: muster.v1.Reacted
-	(*Reaction)(nil),                  // 157: muster.v1.Reaction
-	(*Reactions)(nil),                 // 158: muster.v1.Reactions
-	(*ReactionsReply)(nil),            // 159: muster.v1.ReactionsReply
-	(*Reactor)(nil),                   // 160: muster.v1.Reactor
-	(*Threads)(nil),                   // 161: muster.v1.Threads
-	(*ThreadsReply)(nil),              // 162: muster.v1.ThreadsReply
-	(*ThreadRead)(nil),                // 163: muster.v1.ThreadRead
-	(*ThreadFollow)(nil),              // 164: muster.v1.ThreadFollow
-	(*UnreadThreads)(nil),             // 165: muster.v1.UnreadThreads
-	(*UnreadThreadsReply)(nil),        // 166: muster.v1.UnreadThreadsReply
-	(*RoomThread)(nil),                // 167: muster.v1.RoomThread
-	(*Pin)(nil),                       // 168: muster.v1.Pin
-	(*Unpin)(nil),                     // 169: muster.v1.Unpin
-	(*Pins)(nil),                      // 170: muster.v1.Pins
-	(*PinsReply)(nil),                 // 171: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 172: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 173: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 174: muster.v1.Ticks
-	(*Append)(nil),                    // 175: muster.v1.Append
-	(*AppendReply)(nil),               // 176: muster.v1.AppendReply
-	(*BotClaim)(nil),                  // 177: muster.v1.BotClaim
-	(*BotClaimReply)(nil),             // 178: muster.v1.BotClaimReply
-	(*BotLease)(nil),                  // 179: muster.v1.BotLease
-	(*BotRenew)(nil),                  // 180: muster.v1.BotRenew
-	(*BotRenewReply)(nil),             // 181: muster.v1.BotRenewReply
-	(*BotDone)(nil),                   // 182: muster.v1.BotDone
-	(*BotResult)(nil),                 // 183: muster.v1.BotResult
-	(*RoomStop)(nil),                  // 184: muster.v1.RoomStop
-	(*AppendPush)(nil),                // 185: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 186: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 187: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 188: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 189: muster.v1.Cast
-	(*CastPush)(nil),                  // 190: muster.v1.CastPush
-	(*History)(nil),                   // 191: muster.v1.History
-	(*Histories)(nil),                 // 192: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 193: muster.v1.HistoriesReply
-	(*Search)(nil),                    // 194: muster.v1.Search
-	(*SearchReply)(nil),               // 195: muster.v1.SearchReply
-	(*RoomOffset)(nil),                // 196: muster.v1.RoomOffset
-	(*Read)(nil),                      // 197: muster.v1.Read
-	(*Conversations)(nil),             // 198: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 199: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 200: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 201: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 202: muster.v1.ConversationSet
-	(*Notifications)(nil),             // 203: muster.v1.Notifications
-	(*NotificationsSet)(nil),          // 204: muster.v1.NotificationsSet
-	(*NotificationSettings)(nil),      // 205: muster.v1.NotificationSettings
-	(*QuietHours)(nil),                // 206: muster.v1.QuietHours
-	(*QuietPeriod)(nil),               // 207: muster.v1.QuietPeriod
-	(*HistoryReply)(nil),              // 208: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 209: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 210: muster.v1.Reload
-	(*Trimmed)(nil),                   // 211: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 212: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 213: muster.v1.MemberChange
-	(*Contact)(nil),                   // 214: muster.v1.Contact
-	(*ContactReply)(nil),              // 215: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 216: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 217: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 218: muster.v1.ContactRow
-	(*Block)(nil),                     // 219: muster.v1.Block
-	(*Publish)(nil),                   // 220: muster.v1.Publish
-	(*PublishReply)(nil),              // 221: muster.v1.PublishReply
-	(*Ack)(nil),                       // 222: muster.v1.Ack
-	(*RoomAck)(nil),                   // 223: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 224: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 225: muster.v1.Device
-	(*WebpushKey)(nil),                // 226: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 227: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 228: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 229: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 230: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 231: muster.v1.Occupant
-	(*DeviceState)(nil),               // 232: muster.v1.DeviceState
-	(*Presence)(nil),                  // 233: muster.v1.Presence
-	(*Self)(nil),                      // 234: muster.v1.Self
-	(*TypingPush)(nil),                // 235: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 236: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 237: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 238: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 239: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 240: muster.v1.SessionRevokedPush
-	(*StaleQuery)(nil),                // 241: muster.v1.StaleQuery
-	(*Push)(nil),                      // 242: muster.v1.Push
-	(*QueueRules_Undo)(nil),           // 243: muster.v1.QueueRules.Undo
-	(*descriptorpb.FieldOptions)(nil), // 244: google.protobuf.FieldOptions
+	(*Replacement)(nil),               // 16: muster.v1.Replacement
+	(*QueueRules)(nil),                // 17: muster.v1.QueueRules
+	(*Route)(nil),                     // 18: muster.v1.Route
+	(*Command)(nil),                   // 19: muster.v1.Command
+	(*Reply)(nil),                     // 20: muster.v1.Reply
+	(*Empty)(nil),                     // 21: muster.v1.Empty
+	(*Error)(nil),                     // 22: muster.v1.Error
+	(*Connect)(nil),                   // 23: muster.v1.Connect
+	(*OutboxPosition)(nil),            // 24: muster.v1.OutboxPosition
+	(*ConnectReply)(nil),              // 25: muster.v1.ConnectReply
+	(*SessionLimits)(nil),             // 26: muster.v1.SessionLimits
+	(*RateLimit)(nil),                 // 27: muster.v1.RateLimit
+	(*Refresh)(nil),                   // 28: muster.v1.Refresh
+	(*RefreshReply)(nil),              // 29: muster.v1.RefreshReply
+	(*Bye)(nil),                       // 30: muster.v1.Bye
+	(*Ping)(nil),                      // 31: muster.v1.Ping
+	(*PingReply)(nil),                 // 32: muster.v1.PingReply
+	(*Watch)(nil),                     // 33: muster.v1.Watch
+	(*WatchReply)(nil),                // 34: muster.v1.WatchReply
+	(*Query)(nil),                     // 35: muster.v1.Query
+	(*QueryReply)(nil),                // 36: muster.v1.QueryReply
+	(*Profile)(nil),                   // 37: muster.v1.Profile
+	(*ProfileSet)(nil),                // 38: muster.v1.ProfileSet
+	(*Profiles)(nil),                  // 39: muster.v1.Profiles
+	(*ProfilesReply)(nil),             // 40: muster.v1.ProfilesReply
+	(*Status)(nil),                    // 41: muster.v1.Status
+	(*StatusUpdate)(nil),              // 42: muster.v1.StatusUpdate
+	(*Claim)(nil),                     // 43: muster.v1.Claim
+	(*ClaimEnd)(nil),                  // 44: muster.v1.ClaimEnd
+	(*Activity)(nil),                  // 45: muster.v1.Activity
+	(*ClientState)(nil),               // 46: muster.v1.ClientState
+	(*Rule)(nil),                      // 47: muster.v1.Rule
+	(*Audience)(nil),                  // 48: muster.v1.Audience
+	(*Grant)(nil),                     // 49: muster.v1.Grant
+	(*Typing)(nil),                    // 50: muster.v1.Typing
+	(*RoomEnter)(nil),                 // 51: muster.v1.RoomEnter
+	(*RoomEnterReply)(nil),            // 52: muster.v1.RoomEnterReply
+	(*RoomLeave)(nil),                 // 53: muster.v1.RoomLeave
+	(*RoomWindow)(nil),                // 54: muster.v1.RoomWindow
+	(*RoomWindowReply)(nil),           // 55: muster.v1.RoomWindowReply
+	(*RoomCreate)(nil),                // 56: muster.v1.RoomCreate
+	(*RoomOpen)(nil),                  // 57: muster.v1.RoomOpen
+	(*RoomClear)(nil),                 // 58: muster.v1.RoomClear
+	(*RoomGet)(nil),                   // 59: muster.v1.RoomGet
+	(*RoomState)(nil),                 // 60: muster.v1.RoomState
+	(*RoomDocument)(nil),              // 61: muster.v1.RoomDocument
+	(*RoomSet)(nil),                   // 62: muster.v1.RoomSet
+	(*RoomSettings)(nil),              // 63: muster.v1.RoomSettings
+	(*LobbySettings)(nil),             // 64: muster.v1.LobbySettings
+	(*SeatType)(nil),                  // 65: muster.v1.SeatType
+	(*MemberData)(nil),                // 66: muster.v1.MemberData
+	(*MatchPreferences)(nil),          // 67: muster.v1.MatchPreferences
+	(*LobbySeat)(nil),                 // 68: muster.v1.LobbySeat
+	(*Move)(nil),                      // 69: muster.v1.Move
+	(*LobbyReserve)(nil),              // 70: muster.v1.LobbyReserve
+	(*LobbyInvite)(nil),               // 71: muster.v1.LobbyInvite
+	(*Lobby)(nil),                     // 72: muster.v1.Lobby
+	(*Seat)(nil),                      // 73: muster.v1.Seat
+	(*LobbyMatch)(nil),                // 74: muster.v1.LobbyMatch
+	(*MatchDetails)(nil),              // 75: muster.v1.MatchDetails
+	(*MatchPlayer)(nil),               // 76: muster.v1.MatchPlayer
+	(*LobbyMine)(nil),                 // 77: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 78: muster.v1.LobbyMineReply
+	(*Cooldown)(nil),                  // 79: muster.v1.Cooldown
+	(*OwnSeat)(nil),                   // 80: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 81: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 82: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 83: muster.v1.Ticket
+	(*TicketMember)(nil),              // 84: muster.v1.TicketMember
+	(*SeatAssignment)(nil),            // 85: muster.v1.SeatAssignment
+	(*QueueStatus)(nil),               // 86: muster.v1.QueueStatus
+	(*PoolStatus)(nil),                // 87: muster.v1.PoolStatus
+	(*Vacancy)(nil),                   // 88: muster.v1.Vacancy
+	(*QueueClaim)(nil),                // 89: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 90: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 91: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 92: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 93: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 94: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 95: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 96: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 97: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 98: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 99: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 100: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 101: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 102: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 103: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 104: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 105: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 106: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 107: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 108: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 109: muster.v1.LobbyServer
+	(*Pile)(nil),                      // 110: muster.v1.Pile
+	(*LobbyMove)(nil),                 // 111: muster.v1.LobbyMove
+	(*Draw)(nil),                      // 112: muster.v1.Draw
+	(*GameItem)(nil),                  // 113: muster.v1.GameItem
+	(*GameResult)(nil),                // 114: muster.v1.GameResult
+	(*LobbyMoveReply)(nil),            // 115: muster.v1.LobbyMoveReply
+	(*Game)(nil),                      // 116: muster.v1.Game
+	(*GamePlayer)(nil),                // 117: muster.v1.GamePlayer
+	(*GameMove)(nil),                  // 118: muster.v1.GameMove
+	(*LobbyTurns)(nil),                // 119: muster.v1.LobbyTurns
+	(*LobbyTurnsReply)(nil),           // 120: muster.v1.LobbyTurnsReply
+	(*OwnGame)(nil),                   // 121: muster.v1.OwnGame
+	(*LobbyToken)(nil),                // 122: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 123: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 124: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 125: muster.v1.RoomEnd
+	(*RoomList)(nil),                  // 126: muster.v1.RoomList
+	(*RoomListReply)(nil),             // 127: muster.v1.RoomListReply
+	(*RoomSummary)(nil),               // 128: muster.v1.RoomSummary
+	(*RoomMembers)(nil),               // 129: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 130: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 131: muster.v1.RoomMember
+	(*Send)(nil),                      // 132: muster.v1.Send
+	(*Recipients)(nil),                // 133: muster.v1.Recipients
+	(*Forward)(nil),                   // 134: muster.v1.Forward
+	(*SendReply)(nil),                 // 135: muster.v1.SendReply
+	(*Attachment)(nil),                // 136: muster.v1.Attachment
+	(*Upload)(nil),                    // 137: muster.v1.Upload
+	(*UploadReply)(nil),               // 138: muster.v1.UploadReply
+	(*UploadHeader)(nil),              // 139: muster.v1.UploadHeader
+	(*Download)(nil),                  // 140: muster.v1.Download
+	(*DownloadReply)(nil),             // 141: muster.v1.DownloadReply
+	(*DownloadLink)(nil),              // 142: muster.v1.DownloadLink
+	(*Edit)(nil),                      // 143: muster.v1.Edit
+	(*Delete)(nil),                    // 144: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 145: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 146: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 147: muster.v1.Report
+	(*ReportReply)(nil),               // 148: muster.v1.ReportReply
+	(*ReportList)(nil),                // 149: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 150: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 151: muster.v1.ReportGet
+	(*ReportFiles)(nil),               // 152: muster.v1.ReportFiles
+	(*ReportResolve)(nil),             // 153: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 154: muster.v1.OpenReport
+	(*ReportAddition)(nil),            // 155: muster.v1.ReportAddition
+	(*ReportedContent)(nil),           // 156: muster.v1.ReportedContent
+	(*React)(nil),                     // 157: muster.v1.React
+	(*Reacted)(nil),                   // 158: muster.v1.Reacted
+	(*Reaction)(nil),                  // 159: muster.v1.Reaction
+	(*Reactions)(nil),                 // 160: muster.v1.Reactions
+	(*ReactionsReply)(nil),            // 161: muster.v1.ReactionsReply
+	(*Reactor)(nil),                   // 162: muster.v1.Reactor
+	(*Threads)(nil),                   // 163: muster.v1.Threads
+	(*ThreadsReply)(nil),              // 164: muster.v1.ThreadsReply
+	(*ThreadRead)(nil),                // 165: muster.v1.ThreadRead
+	(*ThreadFollow)(nil),              // 166: muster.v1.ThreadFollow
+	(*UnreadThreads)(nil),             // 167: muster.v1.UnreadThreads
+	(*UnreadThreadsReply)(nil),        // 168: muster.v1.UnreadThreadsReply
+	(*RoomThread)(nil),                // 169: muster.v1.RoomThread
+	(*Pin)(nil),                       // 170: muster.v1.Pin
+	(*Unpin)(nil),                     // 171: muster.v1.Unpin
+	(*Pins)(nil),                      // 172: muster.v1.Pins
+	(*PinsReply)(nil),                 // 173: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 174: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 175: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 176: muster.v1.Ticks
+	(*Append)(nil),                    // 177: muster.v1.Append
+	(*AppendReply)(nil),               // 178: muster.v1.AppendReply
+	(*BotClaim)(nil),                  // 179: muster.v1.BotClaim
+	(*BotClaimReply)(nil),             // 180: muster.v1.BotClaimReply
+	(*BotLease)(nil),                  // 181: muster.v1.BotLease
+	(*BotRenew)(nil),                  // 182: muster.v1.BotRenew
+	(*BotRenewReply)(nil),             // 183: muster.v1.BotRenewReply
+	(*BotDone)(nil),                   // 184: muster.v1.BotDone
+	(*BotResult)(nil),                 // 185: muster.v1.BotResult
+	(*RoomStop)(nil),                  // 186: muster.v1.RoomStop
+	(*AppendPush)(nil),                // 187: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 188: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 189: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 190: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 191: muster.v1.Cast
+	(*CastPush)(nil),                  // 192: muster.v1.CastPush
+	(*History)(nil),                   // 193: muster.v1.History
+	(*Histories)(nil),                 // 194: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 195: muster.v1.HistoriesReply
+	(*Search)(nil),                    // 196: muster.v1.Search
+	(*SearchReply)(nil),               // 197: muster.v1.SearchReply
+	(*RoomOffset)(nil),                // 198: muster.v1.RoomOffset
+	(*Read)(nil),                      // 199: muster.v1.Read
+	(*Conversations)(nil),             // 200: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 201: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 202: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 203: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 204: muster.v1.ConversationSet
+	(*Notifications)(nil),             // 205: muster.v1.Notifications
+	(*NotificationsSet)(nil),          // 206: muster.v1.NotificationsSet
+	(*NotificationSettings)(nil),      // 207: muster.v1.NotificationSettings
+	(*QuietHours)(nil),                // 208: muster.v1.QuietHours
+	(*QuietPeriod)(nil),               // 209: muster.v1.QuietPeriod
+	(*HistoryReply)(nil),              // 210: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 211: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 212: muster.v1.Reload
+	(*Trimmed)(nil),                   // 213: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 214: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 215: muster.v1.MemberChange
+	(*Contact)(nil),                   // 216: muster.v1.Contact
+	(*ContactReply)(nil),              // 217: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 218: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 219: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 220: muster.v1.ContactRow
+	(*Block)(nil),                     // 221: muster.v1.Block
+	(*Publish)(nil),                   // 222: muster.v1.Publish
+	(*PublishReply)(nil),              // 223: muster.v1.PublishReply
+	(*Ack)(nil),                       // 224: muster.v1.Ack
+	(*RoomAck)(nil),                   // 225: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 226: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 227: muster.v1.Device
+	(*WebpushKey)(nil),                // 228: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 229: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 230: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 231: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 232: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 233: muster.v1.Occupant
+	(*DeviceState)(nil),               // 234: muster.v1.DeviceState
+	(*Presence)(nil),                  // 235: muster.v1.Presence
+	(*Self)(nil),                      // 236: muster.v1.Self
+	(*TypingPush)(nil),                // 237: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 238: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 239: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 240: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 241: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 242: muster.v1.SessionRevokedPush
+	(*StaleQuery)(nil),                // 243: muster.v1.StaleQuery
+	(*Push)(nil),                      // 244: muster.v1.Push
+	(*QueueRules_Undo)(nil),           // 245: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 246: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	5,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
 	6,   // 1: muster.v1.CommandSpec.permission:type_name -> muster.v1.CommandSpec.Permission
 	7,   // 2: muster.v1.CommandSpec.retry:type_name -> muster.v1.CommandSpec.Retry
 	8,   // 3: muster.v1.CommandSpec.overload:type_name -> muster.v1.CommandSpec.Overload
-	16,  // 4: muster.v1.CommandSpec.queue:type_name -> muster.v1.QueueRules
+	17,  // 4: muster.v1.CommandSpec.queue:type_name -> muster.v1.QueueRules
 	9,   // 5: muster.v1.CommandSpec.exposure:type_name -> muster.v1.CommandSpec.Exposure
-	10,  // 6: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
-	11,  // 7: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
-	243, // 8: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
-	13,  // 9: muster.v1.Route.body:type_name -> muster.v1.Route.Body
-	22,  // 10: muster.v1.Command.connect:type_name -> muster.v1.Connect
-	27,  // 11: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
-	29,  // 12: muster.v1.Command.bye:type_name -> muster.v1.Bye
-	30,  // 13: muster.v1.Command.ping:type_name -> muster.v1.Ping
-	32,  // 14: muster.v1.Command.watch:type_name -> muster.v1.Watch
-	34,  // 15: muster.v1.Command.query:type_name -> muster.v1.Query
-	40,  // 16: muster.v1.Command.status:type_name -> muster.v1.Status
-	41,  // 17: muster.v1.Command.claim:type_name -> muster.v1.Claim
-	42,  // 18: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
-	43,  // 19: muster.v1.Command.activity:type_name -> muster.v1.Activity
-	44,  // 20: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
-	46,  // 21: muster.v1.Command.audience:type_name -> muster.v1.Audience
-	48,  // 22: muster.v1.Command.typing:type_name -> muster.v1.Typing
-	49,  // 23: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
-	51,  // 24: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
-	52,  // 25: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	214, // 26: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	216, // 27: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	219, // 28: muster.v1.Command.block:type_name -> muster.v1.Block
-	220, // 29: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	222, // 30: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	224, // 31: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	225, // 32: muster.v1.Command.device:type_name -> muster.v1.Device
-	54,  // 33: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
-	57,  // 34: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	130, // 35: muster.v1.Command.send:type_name -> muster.v1.Send
-	191, // 36: muster.v1.Command.history:type_name -> muster.v1.History
-	124, // 37: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
-	143, // 38: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
-	145, // 39: muster.v1.Command.report:type_name -> muster.v1.Report
-	147, // 40: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
-	149, // 41: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
-	150, // 42: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
-	151, // 43: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
-	93,  // 44: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	101, // 45: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	102, // 46: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	103, // 47: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	127, // 48: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	197, // 49: muster.v1.Command.read:type_name -> muster.v1.Read
-	198, // 50: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	202, // 51: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
-	37,  // 52: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
-	38,  // 53: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
-	203, // 54: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
-	204, // 55: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
-	55,  // 56: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
-	56,  // 57: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
-	158, // 58: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
-	161, // 59: muster.v1.Command.threads:type_name -> muster.v1.Threads
-	164, // 60: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
-	165, // 61: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
-	163, // 62: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
-	60,  // 63: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	123, // 64: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	135, // 65: muster.v1.Command.upload:type_name -> muster.v1.Upload
-	138, // 66: muster.v1.Command.download:type_name -> muster.v1.Download
-	141, // 67: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	142, // 68: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	189, // 69: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	192, // 70: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	194, // 71: muster.v1.Command.search:type_name -> muster.v1.Search
-	155, // 72: muster.v1.Command.react:type_name -> muster.v1.React
-	172, // 73: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	177, // 74: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
-	180, // 75: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
-	182, // 76: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
-	184, // 77: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
-	175, // 78: muster.v1.Command.append:type_name -> muster.v1.Append
-	186, // 79: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	122, // 80: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	104, // 81: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	105, // 82: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	106, // 83: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	107, // 84: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	109, // 85: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
-	117, // 86: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
-	120, // 87: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	66,  // 88: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	68,  // 89: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	69,  // 90: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	226, // 91: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	96,  // 92: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	75,  // 93: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	79,  // 94: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	80,  // 95: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	87,  // 96: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	89,  // 97: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	92,  // 98: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	84,  // 99: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	168, // 100: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	169, // 101: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	170, // 102: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	21,  // 103: muster.v1.Reply.error:type_name -> muster.v1.Error
-	24,  // 104: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	28,  // 105: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	20,  // 106: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	31,  // 107: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	33,  // 108: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	35,  // 109: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	20,  // 110: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	20,  // 111: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	20,  // 112: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	20,  // 113: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	20,  // 114: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	20,  // 115: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	20,  // 116: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	50,  // 117: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	20,  // 118: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	53,  // 119: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	215, // 120: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	217, // 121: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	20,  // 122: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	221, // 123: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	20,  // 124: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	20,  // 125: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	20,  // 126: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	242, // 127: muster.v1.Reply.push:type_name -> muster.v1.Push
-	58,  // 128: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	58,  // 129: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	133, // 130: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	208, // 131: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	58,  // 132: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	20,  // 133: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	58,  // 134: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	58,  // 135: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	128, // 136: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	125, // 137: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	144, // 138: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	146, // 139: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	148, // 140: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	152, // 141: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	139, // 142: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
-	20,  // 143: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	200, // 144: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	199, // 145: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	20,  // 146: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 147: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
-	39,  // 148: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
-	205, // 149: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
-	205, // 150: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
-	58,  // 151: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
-	200, // 152: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
-	159, // 153: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
-	162, // 154: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
-	167, // 155: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
-	167, // 156: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
-	166, // 157: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
-	58,  // 158: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	20,  // 159: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	136, // 160: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	139, // 161: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	133, // 162: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	133, // 163: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	20,  // 164: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	193, // 165: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	195, // 166: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
-	156, // 167: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	173, // 168: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	176, // 169: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	178, // 170: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
-	181, // 171: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
-	20,  // 172: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
-	20,  // 173: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
-	187, // 174: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	20,  // 175: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	58,  // 176: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	58,  // 177: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	58,  // 178: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	58,  // 179: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	113, // 180: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
-	118, // 181: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
-	121, // 182: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	20,  // 183: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	58,  // 184: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	20,  // 185: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	227, // 186: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	98,  // 187: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	76,  // 188: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	81,  // 189: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	20,  // 190: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	88,  // 191: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	91,  // 192: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	20,  // 193: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	85,  // 194: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	20,  // 195: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	20,  // 196: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	171, // 197: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	99,  // 198: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 199: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	49,  // 200: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	23,  // 201: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	233, // 202: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	50,  // 203: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	234, // 204: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	228, // 205: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	199, // 206: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	25,  // 207: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
-	26,  // 208: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
-	26,  // 209: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
-	26,  // 210: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
-	233, // 211: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	233, // 212: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	36,  // 213: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
-	45,  // 214: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	45,  // 215: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	45,  // 216: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	45,  // 217: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	45,  // 218: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	45,  // 219: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	45,  // 220: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	47,  // 221: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	45,  // 222: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	231, // 223: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	21,  // 224: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	231, // 225: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	61,  // 226: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	59,  // 227: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	64,  // 228: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	61,  // 229: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	59,  // 230: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	70,  // 231: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	114, // 232: muster.v1.RoomState.game:type_name -> muster.v1.Game
-	73,  // 233: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	61,  // 234: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	59,  // 235: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	62,  // 236: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	63,  // 237: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	108, // 238: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
-	65,  // 239: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
-	67,  // 240: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	64,  // 241: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	71,  // 242: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	72,  // 243: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	74,  // 244: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	78,  // 245: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	81,  // 246: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	81,  // 247: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	77,  // 248: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
-	82,  // 249: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
-	83,  // 250: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
-	82,  // 251: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	100, // 252: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	82,  // 253: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	83,  // 254: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
-	81,  // 255: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	86,  // 256: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	90,  // 257: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	83,  // 258: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
-	64,  // 259: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	94,  // 260: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	96,  // 261: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	97,  // 262: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	95,  // 263: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	61,  // 264: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	59,  // 265: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	97,  // 266: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	99,  // 267: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	100, // 268: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	110, // 269: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
-	111, // 270: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
-	112, // 271: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
-	111, // 272: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
-	115, // 273: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
-	112, // 274: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
-	112, // 275: muster.v1.Game.result:type_name -> muster.v1.GameResult
-	111, // 276: muster.v1.Game.hand:type_name -> muster.v1.GameItem
-	116, // 277: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
-	110, // 278: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
-	111, // 279: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
-	111, // 280: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
-	112, // 281: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
-	119, // 282: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
-	126, // 283: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	61,  // 284: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	129, // 285: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	131, // 286: muster.v1.Send.only:type_name -> muster.v1.Recipients
-	132, // 287: muster.v1.Send.forward:type_name -> muster.v1.Forward
-	183, // 288: muster.v1.Send.done:type_name -> muster.v1.BotResult
-	134, // 289: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	137, // 290: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	140, // 291: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	134, // 292: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	152, // 293: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	209, // 294: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	154, // 295: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
-	153, // 296: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
-	209, // 297: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
-	154, // 298: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
-	36,  // 299: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
-	59,  // 300: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
-	157, // 301: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	160, // 302: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
-	167, // 303: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
-	167, // 304: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
-	209, // 305: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
-	209, // 306: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
-	209, // 307: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	183, // 308: muster.v1.Append.done:type_name -> muster.v1.BotResult
-	179, // 309: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
-	209, // 310: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
-	188, // 311: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	130, // 312: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	131, // 313: muster.v1.Cast.only:type_name -> muster.v1.Recipients
-	131, // 314: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
-	196, // 315: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	208, // 316: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	209, // 317: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
-	200, // 318: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	200, // 319: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
-	209, // 320: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	201, // 321: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	174, // 322: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	206, // 323: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
-	206, // 324: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
-	207, // 325: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
-	207, // 326: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
-	207, // 327: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
-	207, // 328: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
-	207, // 329: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
-	207, // 330: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
-	207, // 331: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
-	209, // 332: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	21,  // 333: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	174, // 334: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	167, // 335: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
-	213, // 336: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	131, // 337: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
-	134, // 338: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	212, // 339: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	157, // 340: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	156, // 341: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	70,  // 342: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	116, // 343: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
-	114, // 344: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
-	210, // 345: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	61,  // 346: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	59,  // 347: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	71,  // 348: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	218, // 349: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	218, // 350: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	223, // 351: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	230, // 352: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	229, // 353: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 354: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 355: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 356: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 357: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 358: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	232, // 359: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 360: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	233, // 361: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	41,  // 362: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	46,  // 363: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	231, // 364: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	231, // 365: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	237, // 366: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 367: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	233, // 368: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	234, // 369: muster.v1.Push.self:type_name -> muster.v1.Self
-	235, // 370: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	236, // 371: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	238, // 372: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	239, // 373: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	240, // 374: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	228, // 375: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	218, // 376: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	209, // 377: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	200, // 378: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	190, // 379: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	36,  // 380: muster.v1.Push.profiles:type_name -> muster.v1.Profile
-	205, // 381: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
-	167, // 382: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
-	174, // 383: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	156, // 384: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	185, // 385: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	98,  // 386: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	81,  // 387: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	211, // 388: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	241, // 389: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
-	12,  // 390: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
-	244, // 391: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	244, // 392: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	244, // 393: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	244, // 394: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	244, // 395: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	244, // 396: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	244, // 397: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	244, // 398: muster.v1.shown:extendee -> google.protobuf.FieldOptions
-	244, // 399: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
-	15,  // 400: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	17,  // 401: muster.v1.http:type_name -> muster.v1.Route
-	4,   // 402: muster.v1.shown:type_name -> muster.v1.Content.Kind
-	403, // [403:403] is the sub-list for method output_type
-	403, // [403:403] is the sub-list for method input_type
-	400, // [400:403] is the sub-list for extension type_name
-	391, // [391:400] is the sub-list for extension extendee
-	0,   // [0:391] is the sub-list for field type_name
+	16,  // 6: muster.v1.CommandSpec.replaces:type_name -> muster.v1.Replacement
+	10,  // 7: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
+	11,  // 8: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
+	245, // 9: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	13,  // 10: muster.v1.Route.body:type_name -> muster.v1.Route.Body
+	23,  // 11: muster.v1.Command.connect:type_name -> muster.v1.Connect
+	28,  // 12: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
+	30,  // 13: muster.v1.Command.bye:type_name -> muster.v1.Bye
+	31,  // 14: muster.v1.Command.ping:type_name -> muster.v1.Ping
+	33,  // 15: muster.v1.Command.watch:type_name -> muster.v1.Watch
+	35,  // 16: muster.v1.Command.query:type_name -> muster.v1.Query
+	41,  // 17: muster.v1.Command.status:type_name -> muster.v1.Status
+	42,  // 18: muster.v1.Command.status_update:type_name -> muster.v1.StatusUpdate
+	43,  // 19: muster.v1.Command.claim:type_name -> muster.v1.Claim
+	44,  // 20: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
+	45,  // 21: muster.v1.Command.activity:type_name -> muster.v1.Activity
+	46,  // 22: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
+	48,  // 23: muster.v1.Command.audience:type_name -> muster.v1.Audience
+	50,  // 24: muster.v1.Command.typing:type_name -> muster.v1.Typing
+	51,  // 25: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
+	53,  // 26: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
+	54,  // 27: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
+	216, // 28: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	218, // 29: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	221, // 30: muster.v1.Command.block:type_name -> muster.v1.Block
+	222, // 31: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	224, // 32: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	226, // 33: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	227, // 34: muster.v1.Command.device:type_name -> muster.v1.Device
+	56,  // 35: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
+	59,  // 36: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
+	132, // 37: muster.v1.Command.send:type_name -> muster.v1.Send
+	193, // 38: muster.v1.Command.history:type_name -> muster.v1.History
+	126, // 39: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
+	145, // 40: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	147, // 41: muster.v1.Command.report:type_name -> muster.v1.Report
+	149, // 42: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	151, // 43: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	152, // 44: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
+	153, // 45: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	95,  // 46: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	103, // 47: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	104, // 48: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	105, // 49: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	129, // 50: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	199, // 51: muster.v1.Command.read:type_name -> muster.v1.Read
+	200, // 52: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	204, // 53: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	38,  // 54: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
+	39,  // 55: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
+	205, // 56: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
+	206, // 57: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
+	57,  // 58: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
+	58,  // 59: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
+	160, // 60: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
+	163, // 61: muster.v1.Command.threads:type_name -> muster.v1.Threads
+	166, // 62: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
+	167, // 63: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
+	165, // 64: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
+	62,  // 65: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
+	125, // 66: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	137, // 67: muster.v1.Command.upload:type_name -> muster.v1.Upload
+	140, // 68: muster.v1.Command.download:type_name -> muster.v1.Download
+	143, // 69: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	144, // 70: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	191, // 71: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	194, // 72: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	196, // 73: muster.v1.Command.search:type_name -> muster.v1.Search
+	157, // 74: muster.v1.Command.react:type_name -> muster.v1.React
+	174, // 75: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	179, // 76: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
+	182, // 77: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
+	184, // 78: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
+	186, // 79: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
+	177, // 80: muster.v1.Command.append:type_name -> muster.v1.Append
+	188, // 81: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	124, // 82: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	106, // 83: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	107, // 84: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	108, // 85: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	109, // 86: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	111, // 87: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
+	119, // 88: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
+	122, // 89: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	68,  // 90: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	70,  // 91: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	71,  // 92: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	228, // 93: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	98,  // 94: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	77,  // 95: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	81,  // 96: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	82,  // 97: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	89,  // 98: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	91,  // 99: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	94,  // 100: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	86,  // 101: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	170, // 102: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	171, // 103: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	172, // 104: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	22,  // 105: muster.v1.Reply.error:type_name -> muster.v1.Error
+	25,  // 106: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	29,  // 107: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	21,  // 108: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	32,  // 109: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	34,  // 110: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	36,  // 111: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	21,  // 112: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	21,  // 113: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	21,  // 114: muster.v1.Reply.status_update:type_name -> muster.v1.Empty
+	21,  // 115: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	21,  // 116: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	21,  // 117: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	21,  // 118: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	21,  // 119: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	52,  // 120: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	21,  // 121: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	55,  // 122: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	217, // 123: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	219, // 124: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	21,  // 125: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	223, // 126: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	21,  // 127: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	21,  // 128: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	21,  // 129: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	244, // 130: muster.v1.Reply.push:type_name -> muster.v1.Push
+	60,  // 131: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	60,  // 132: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	135, // 133: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	210, // 134: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	60,  // 135: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	21,  // 136: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	60,  // 137: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	60,  // 138: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	130, // 139: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	127, // 140: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	146, // 141: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	148, // 142: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	150, // 143: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	154, // 144: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	141, // 145: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
+	21,  // 146: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	202, // 147: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	201, // 148: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	21,  // 149: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	37,  // 150: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
+	40,  // 151: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
+	207, // 152: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
+	207, // 153: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
+	60,  // 154: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
+	202, // 155: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
+	161, // 156: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
+	164, // 157: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
+	169, // 158: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
+	169, // 159: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
+	168, // 160: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
+	60,  // 161: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	21,  // 162: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	138, // 163: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	141, // 164: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	135, // 165: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	135, // 166: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	21,  // 167: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	195, // 168: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	197, // 169: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	158, // 170: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	175, // 171: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	178, // 172: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	180, // 173: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
+	183, // 174: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
+	21,  // 175: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
+	21,  // 176: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
+	189, // 177: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	21,  // 178: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	60,  // 179: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	60,  // 180: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	60,  // 181: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	60,  // 182: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	115, // 183: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
+	120, // 184: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
+	123, // 185: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	21,  // 186: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	60,  // 187: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	21,  // 188: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	229, // 189: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	100, // 190: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	78,  // 191: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	83,  // 192: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	21,  // 193: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	90,  // 194: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	93,  // 195: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	21,  // 196: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	87,  // 197: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	21,  // 198: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	21,  // 199: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	173, // 200: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	101, // 201: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 202: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	51,  // 203: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	24,  // 204: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	235, // 205: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	52,  // 206: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	236, // 207: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	230, // 208: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	201, // 209: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	26,  // 210: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
+	27,  // 211: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
+	27,  // 212: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
+	27,  // 213: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
+	235, // 214: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	235, // 215: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	37,  // 216: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
+	47,  // 217: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	47,  // 218: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	47,  // 219: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	47,  // 220: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	47,  // 221: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	47,  // 222: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	47,  // 223: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	49,  // 224: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	47,  // 225: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	47,  // 226: muster.v1.Audience.profile:type_name -> muster.v1.Rule
+	233, // 227: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	22,  // 228: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	233, // 229: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	63,  // 230: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	61,  // 231: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	66,  // 232: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	63,  // 233: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	61,  // 234: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	72,  // 235: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	116, // 236: muster.v1.RoomState.game:type_name -> muster.v1.Game
+	75,  // 237: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	63,  // 238: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	61,  // 239: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	64,  // 240: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	65,  // 241: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	110, // 242: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
+	67,  // 243: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
+	69,  // 244: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	66,  // 245: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	73,  // 246: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	74,  // 247: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	76,  // 248: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	80,  // 249: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	83,  // 250: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	83,  // 251: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	79,  // 252: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
+	84,  // 253: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
+	85,  // 254: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
+	84,  // 255: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	102, // 256: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	84,  // 257: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	85,  // 258: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
+	83,  // 259: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	88,  // 260: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	92,  // 261: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	85,  // 262: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
+	66,  // 263: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	96,  // 264: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	98,  // 265: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	99,  // 266: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	97,  // 267: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	63,  // 268: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	61,  // 269: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	99,  // 270: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	101, // 271: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	102, // 272: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	112, // 273: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
+	113, // 274: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
+	114, // 275: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
+	113, // 276: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
+	117, // 277: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
+	114, // 278: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
+	114, // 279: muster.v1.Game.result:type_name -> muster.v1.GameResult
+	113, // 280: muster.v1.Game.hand:type_name -> muster.v1.GameItem
+	118, // 281: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
+	112, // 282: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
+	113, // 283: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
+	113, // 284: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
+	114, // 285: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
+	121, // 286: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
+	128, // 287: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	63,  // 288: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	131, // 289: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	133, // 290: muster.v1.Send.only:type_name -> muster.v1.Recipients
+	134, // 291: muster.v1.Send.forward:type_name -> muster.v1.Forward
+	185, // 292: muster.v1.Send.done:type_name -> muster.v1.BotResult
+	136, // 293: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	139, // 294: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	142, // 295: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	136, // 296: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	154, // 297: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	211, // 298: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	156, // 299: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
+	155, // 300: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
+	211, // 301: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
+	156, // 302: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
+	37,  // 303: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
+	61,  // 304: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
+	159, // 305: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	162, // 306: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
+	169, // 307: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
+	169, // 308: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
+	211, // 309: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
+	211, // 310: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
+	211, // 311: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	185, // 312: muster.v1.Append.done:type_name -> muster.v1.BotResult
+	181, // 313: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
+	211, // 314: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
+	190, // 315: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	132, // 316: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	133, // 317: muster.v1.Cast.only:type_name -> muster.v1.Recipients
+	133, // 318: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
+	198, // 319: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	210, // 320: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	211, // 321: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	202, // 322: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	202, // 323: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
+	211, // 324: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	203, // 325: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	176, // 326: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	208, // 327: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
+	208, // 328: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
+	209, // 329: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
+	209, // 330: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
+	209, // 331: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
+	209, // 332: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
+	209, // 333: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
+	209, // 334: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
+	209, // 335: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
+	211, // 336: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	22,  // 337: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	176, // 338: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	169, // 339: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
+	215, // 340: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	133, // 341: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
+	136, // 342: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	214, // 343: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	159, // 344: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	158, // 345: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	72,  // 346: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	118, // 347: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
+	116, // 348: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
+	212, // 349: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	63,  // 350: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	61,  // 351: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	73,  // 352: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	220, // 353: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	220, // 354: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	225, // 355: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	232, // 356: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	231, // 357: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 358: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 359: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 360: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 361: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 362: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	234, // 363: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 364: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	235, // 365: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	43,  // 366: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	48,  // 367: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	233, // 368: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	233, // 369: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	239, // 370: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 371: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	235, // 372: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	236, // 373: muster.v1.Push.self:type_name -> muster.v1.Self
+	237, // 374: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	238, // 375: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	240, // 376: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	241, // 377: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	242, // 378: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	230, // 379: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	220, // 380: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	211, // 381: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	202, // 382: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	192, // 383: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	37,  // 384: muster.v1.Push.profiles:type_name -> muster.v1.Profile
+	207, // 385: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
+	169, // 386: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
+	176, // 387: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	158, // 388: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	187, // 389: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	100, // 390: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	83,  // 391: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	213, // 392: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	243, // 393: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
+	12,  // 394: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	246, // 395: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	246, // 396: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	246, // 397: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	246, // 398: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	246, // 399: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	246, // 400: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	246, // 401: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	246, // 402: muster.v1.shown:extendee -> google.protobuf.FieldOptions
+	246, // 403: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
+	15,  // 404: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	18,  // 405: muster.v1.http:type_name -> muster.v1.Route
+	4,   // 406: muster.v1.shown:type_name -> muster.v1.Content.Kind
+	407, // [407:407] is the sub-list for method output_type
+	407, // [407:407] is the sub-list for method input_type
+	404, // [404:407] is the sub-list for extension type_name
+	395, // [395:404] is the sub-list for extension extendee
+	0,   // [0:395] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -26412,7 +26713,7 @@ func file_clients_wire_muster_proto_init() {
 		return
 	}
 	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{
+	file_clients_wire_muster_proto_msgTypes[5].OneofWrappers = []any{
 		(*Command_Connect)(nil),
 		(*Command_Refresh)(nil),
 		(*Command_Bye)(nil),
@@ -26420,6 +26721,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Watch)(nil),
 		(*Command_Query)(nil),
 		(*Command_Status)(nil),
+		(*Command_StatusUpdate)(nil),
 		(*Command_Claim)(nil),
 		(*Command_ClaimEnd)(nil),
 		(*Command_Activity)(nil),
@@ -26507,7 +26809,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Unpin)(nil),
 		(*Command_Pins)(nil),
 	}
-	file_clients_wire_muster_proto_msgTypes[5].OneofWrappers = []any{
+	file_clients_wire_muster_proto_msgTypes[6].OneofWrappers = []any{
 		(*Reply_Error)(nil),
 		(*Reply_Connect)(nil),
 		(*Reply_Refresh)(nil),
@@ -26517,6 +26819,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Query)(nil),
 		(*Reply_Status)(nil),
 		(*Reply_Claim)(nil),
+		(*Reply_StatusUpdate)(nil),
 		(*Reply_ClaimEnd)(nil),
 		(*Reply_Activity)(nil),
 		(*Reply_ClientState)(nil),
@@ -26604,26 +26907,27 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Unpin)(nil),
 		(*Reply_Pins)(nil),
 	}
-	file_clients_wire_muster_proto_msgTypes[8].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[18].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[27].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[33].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[47].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[48].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[71].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[93].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[163].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[166].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[177].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[184].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[188].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[9].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[19].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[28].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[29].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[49].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[50].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[73].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[95].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[165].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[168].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[179].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[186].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[190].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   230,
+			NumMessages:   232,
 			NumExtensions: 9,
 			NumServices:   0,
 		},

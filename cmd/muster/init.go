@@ -125,6 +125,9 @@ tls-key: {{path .dir "tls.key"}}
 # What one user's clients can store in all rooms together: about 2.5 million short messages.
 max-user-message-bytes: 512MiB
 
+# Up to 10,000 visitors on one page, instead of 200.
+large-ephemeral-rooms: true
+
 # Origins of web pages that may connect, in addition to the server's own host:
 {{if .origins}}origin: [{{list .origins}}]
 {{- else}}# origin: [https://app.example]

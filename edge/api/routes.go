@@ -22,8 +22,22 @@ func (a *API) addCommandRoutes() {
 	handle(a, access.Writes(access.Presence), huma.Operation{
 		OperationID: "set-status", Method: "POST", Path: "/v1/users/{id}/status", Tags: []string{"user"},
 		Summary:     "Set or clear a user's status",
-		Description: "Sets the claim with the source manual. Any state other than invisible makes an invisible user visible again.",
+		Description: "Replaces the claim with the source manual. An explicit state other than invisible makes an invisible user visible again.",
 	}, a.setStatus)
+
+	handle(a, access.Writes(access.Presence), huma.Operation{
+		OperationID: "update-status", Method: "POST", Path: "/v1/users/{id}/status/update", Tags: []string{"user"},
+		Summary:     "Change part of a user's status",
+		Description: "Changes only the fields that you send. With ttl_ms, their previous values return afterwards.",
+		RequestBody: commandBody(new(wire.StatusUpdate)),
+	}, func(ctx context.Context, in *struct {
+		UserPath
+		Body command[wire.StatusUpdate, *wire.StatusUpdate]
+	}) (empty, error) {
+		m := in.Body.message()
+		_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_StatusUpdate{StatusUpdate: m}})
+		return empty{}, err
+	})
 
 	handle(a, access.Writes(access.Presence), huma.Operation{
 		OperationID: "set-claim", Method: "POST", Path: "/v1/users/{id}/claims", Tags: []string{"user"},

@@ -12,6 +12,8 @@ import (
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/access"
+	"muster/edge/request"
+	"muster/internal/release"
 )
 
 type disconnectRequest struct {
@@ -24,6 +26,15 @@ type disconnectBody struct {
 	SessionID string `json:"session_id,omitempty" maxLength:"128" doc:"End only this session."`
 	Reason    string `json:"reason,omitempty" maxLength:"64" doc:"A reason that is sent to the client."`
 	Code      uint32 `json:"code,omitempty" minimum:"4000" maximum:"4999" default:"4505" doc:"The WebSocket close code. The client reconnects if it is below 4500."`
+}
+
+type activityRequest struct {
+	UserPath
+	Body *activityBody
+}
+
+type activityBody struct {
+	DeviceID string `json:"device_id,omitempty" maxLength:"128" doc:"The device on which the user has acted. Defaults to the connected device that they used last."`
 }
 
 type revokeRequest struct {
@@ -52,6 +63,21 @@ func (a *API) addSessionRoutes() {
 		Description: "Revokes the tokens issued before a time, or one token by its jti. By default it revokes all " +
 			"tokens issued until now. Sessions that use a revoked token end.",
 	}, a.revoke)
+	handle(a, access.Writes(access.Presence), huma.Operation{
+		OperationID: "report-activity", Method: http.MethodPost, Path: "/v1/users/{id}/activity", Tags: user,
+		Summary: "Count a user's action as activity",
+		Description: "Call it when your backend acts for a user who is present, for example to post their message. " +
+			"A connected user returns from away. An offline user stays offline, and their last-seen time advances. " +
+			"Others see nothing of an invisible user.",
+	}, a.reportActivity)
+}
+
+func (a *API) reportActivity(ctx context.Context, in *activityRequest) (empty, error) {
+	if bad := (request.Caller{Level: a.cfg.Level}).Require(release.V05, "reporting activity"); bad != nil {
+		return empty{}, Fail(bad.Code, bad.Retry, "%s", bad.Message)
+	}
+	input := &link.Act_RelayInput{RelayInput: orEmpty(in.Body).DeviceID}
+	return empty{}, a.applyUserCommand(ctx, &link.Act{User: in.ID, What: input})
 }
 
 func (a *API) disconnect(ctx context.Context, in *disconnectRequest) (empty, error) {

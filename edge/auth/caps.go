@@ -51,7 +51,7 @@ func grants(granted, method string) bool {
 	if family, ok := strings.CutSuffix(granted, "*"); ok {
 		return strings.HasSuffix(family, ".") && strings.HasPrefix(method, family) && !needsName(method)
 	}
-	return granted == method
+	return granted == method || (granted == "status" && method == "status.update")
 }
 
 var commandNames = sync.OnceValue(wire.Methods)

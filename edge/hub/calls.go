@@ -150,6 +150,8 @@ func methodOf(act *link.Act) string {
 		return "claim.end"
 	case *link.Act_Invisible:
 		return "status"
+	case *link.Act_StatusUpdate:
+		return "status.update"
 	case *link.Act_Audience:
 		return "audience"
 	case *link.Act_Relations:

@@ -86,6 +86,44 @@ func show(from Caller, m *wire.Status) *link.Act {
 	return &link.Act{What: &link.Act_Invisible{Invisible: false}}
 }
 
+func hides(m *wire.StatusUpdate) bool { return strings.EqualFold(m.State, "invisible") }
+
+func checkStatusUpdate(_ Caller, m *wire.StatusUpdate) *Fault {
+	_, ok := stateWord(m.State)
+	switch {
+	case m.State == "" && m.Text == nil && m.Emoji == nil && !m.EndInvisible:
+		return Bad("status.update: requires state, text, emoji or end_invisible")
+	case !ok && !hides(m) && m.State != "":
+		return Bad("status.update.state: must be online, away, dnd or invisible")
+	case hides(m) && m.EndInvisible:
+		return Bad("status.update.end_invisible: cannot be used with invisible")
+	case (hides(m) || m.EndInvisible) && m.TtlMs != 0:
+		return Bad("status.update.ttl_ms: cannot be used with invisible or end_invisible")
+	case badText(m.GetText()):
+		return Bad("status.update.text: must be at most %d characters", wire.MaxText)
+	case len(m.GetEmoji()) > wire.MaxEmoji:
+		return Bad("status.update.emoji: must be at most %d bytes", wire.MaxEmoji)
+	case !goodTTL(m.TtlMs):
+		return Bad("status.update.ttl_ms: " + wantTTL)
+	}
+	return nil
+}
+
+func updateStatus(_ Caller, m *wire.StatusUpdate) *link.Act {
+	update := &link.StatusUpdate{Text: m.Text, Emoji: m.Emoji, TtlMs: int64(m.TtlMs)}
+	state, hasState := stateWord(m.State)
+	if hasState {
+		update.State = new(uint32(state))
+	}
+	switch {
+	case hides(m):
+		update.Invisible = new(true)
+	case m.EndInvisible, hasState && m.TtlMs == 0: // a timed state would leave the user visible for good
+		update.Invisible = new(false)
+	}
+	return &link.Act{What: &link.Act_StatusUpdate{StatusUpdate: update}}
+}
+
 func checkClaim(from Caller, m *wire.Claim) *Fault {
 	_, ok := stateWord(m.State)
 	switch m.Source {

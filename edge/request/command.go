@@ -164,11 +164,10 @@ func (l *Command) Done(c *wire.Command) *wire.Reply { return &wire.Reply{Id: c.I
 // commands that programs also send by themselves, for example when they connect.
 func (l *Command) Input(c *wire.Command) int64 {
 	switch c.Method.(type) {
-	case *wire.Command_Status:
-		return Now
 	case *wire.Command_Typing:
 		return typingInput(c)
-	case *wire.Command_Send, *wire.Command_Edit, *wire.Command_React, *wire.Command_Publish:
+	case *wire.Command_Send, *wire.Command_Edit, *wire.Command_React, *wire.Command_Publish,
+		*wire.Command_Status, *wire.Command_StatusUpdate:
 		return written(c)
 	}
 	return 0

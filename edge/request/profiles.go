@@ -42,11 +42,13 @@ func checkProfiles(from Caller, m *wire.Profiles) *Fault {
 	return cmp.Or(from.users("profiles.users", m.Users), from.users("profiles.unwatch", m.Unwatch))
 }
 
-// ProfileQueries returns one query for each shard that holds the profile of one of the users.
-func ProfileQueries(app string, users []string) []*link.Up {
+// ProfileQueries returns one query for each shard that holds the profile of one of the users. The viewer is empty for
+// the backend, which sees all profiles.
+func ProfileQueries(app, viewer string, users []string) []*link.Up {
 	distinct := slices.Compact(slices.Sorted(slices.Values(users)))
 	return AskByShard(app, link.KindUser, distinct, func(part []string) *link.Ask {
-		return &link.Ask{What: &link.Ask_Profiles{Profiles: &link.ProfilesQuery{Users: part}}}
+		query := &link.ProfilesQuery{Users: part, Viewer: viewer, Unfiltered: viewer == ""}
+		return &link.Ask{What: &link.Ask_Profiles{Profiles: query}}
 	})
 }
 

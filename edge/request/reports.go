@@ -84,7 +84,7 @@ func EvidenceQueries(from Caller, m *wire.Report) (queries []*link.Up) {
 		queries = append(queries, &link.Up{Shard: link.ShardOf(from.App, kind, id), Body: &link.Up_Ask{Ask: a}})
 	}
 	if wire.ReportSubject(m) == wire.SubjectUser {
-		queries = ProfileQueries(from.App, []string{m.User})
+		queries = ProfileQueries(from.App, "", []string{m.User})
 		ask(link.KindUser, m.User, &link.Ask{What: &link.Ask_User{User: m.User}})
 	}
 	if q := (&link.EvidenceQuery{Room: room, Reporter: from.User, Report: m}); room != "" {

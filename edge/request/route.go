@@ -19,16 +19,17 @@ type ask func(Caller, *wire.Command) *link.Up
 // translations holds the commands that have link messages of their own. Every other command, including any new one, is
 // forwarded to its owner as it is.
 var translations = map[string]exchange{
-	"status":      {asks: acts((*wire.Command).GetStatus, hide, setStatus, show)},
-	"claim":       {asks: acts((*wire.Command).GetClaim, setClaim)},
-	"claim.end":   {asks: acts((*wire.Command).GetClaimEnd, endClaim)},
-	"audience":    {asks: acts((*wire.Command).GetAudience, setAudience)},
-	"block":       {asks: acts((*wire.Command).GetBlock, block)},
-	"notify_when": {asks: acts((*wire.Command).GetNotifyWhen, notifyWhen)},
-	"device":      {asks: acts((*wire.Command).GetDevice, setDevice)},
-	"contact":     {acts((*wire.Command).GetContact, contact), contactReply},
-	"contacts":    {[]ask{askContacts}, contactsReply},
-	"webpush.key": {[]ask{askWebpushKey}, webpushKeyReply},
+	"status":        {asks: acts((*wire.Command).GetStatus, hide, setStatus, show)},
+	"status.update": {asks: acts((*wire.Command).GetStatusUpdate, updateStatus)},
+	"claim":         {asks: acts((*wire.Command).GetClaim, setClaim)},
+	"claim.end":     {asks: acts((*wire.Command).GetClaimEnd, endClaim)},
+	"audience":      {asks: acts((*wire.Command).GetAudience, setAudience)},
+	"block":         {asks: acts((*wire.Command).GetBlock, block)},
+	"notify_when":   {asks: acts((*wire.Command).GetNotifyWhen, notifyWhen)},
+	"device":        {asks: acts((*wire.Command).GetDevice, setDevice)},
+	"contact":       {acts((*wire.Command).GetContact, contact), contactReply},
+	"contacts":      {[]ask{askContacts}, contactsReply},
+	"webpush.key":   {[]ask{askWebpushKey}, webpushKeyReply},
 }
 
 // acts wraps functions that translate a method's message into changes of the caller's user. If a command

@@ -78,6 +78,8 @@ func (l *Command) exposes(c *wire.Command) bool {
 	switch method := c.Method.(type) {
 	case *wire.Command_Status:
 		return !hidden(method.Status)
+	case *wire.Command_StatusUpdate:
+		return !hides(method.StatusUpdate)
 	case *wire.Command_RoomEnter:
 		return !method.RoomEnter.SubscribeOnly
 	case *wire.Command_Scheduled:

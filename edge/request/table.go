@@ -15,6 +15,7 @@ var Table = []*Command{
 	declare("watch", (*wire.Command).GetWatch, checkWatch),
 	declare("query", (*wire.Command).GetQuery, checkQuery),
 	declare("status", (*wire.Command).GetStatus, checkStatus),
+	declare("status.update", (*wire.Command).GetStatusUpdate, checkStatusUpdate),
 	declare("claim", (*wire.Command).GetClaim, checkClaim),
 	declare("claim.end", (*wire.Command).GetClaimEnd, checkClaimEnd),
 	declare("activity", (*wire.Command).GetActivity, nil),

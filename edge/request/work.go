@@ -65,7 +65,7 @@ func Work(c *wire.Command) int {
 func usersInRules(m *wire.Audience) int {
 	n := len(m.Grant)
 	for _, rule := range []*wire.Rule{
-		m.State, m.LastSeen, m.Status, m.Devices, m.Activity, m.Typing, m.Receipts, m.Add,
+		m.State, m.LastSeen, m.Status, m.Devices, m.Activity, m.Typing, m.Receipts, m.Add, m.Profile,
 	} {
 		n += len(rule.GetUsers())
 	}

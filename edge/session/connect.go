@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
@@ -19,9 +21,13 @@ import (
 	"muster/edge/publish"
 	"muster/edge/request"
 	"muster/edge/transport/conn"
+	"muster/internal/release"
 )
 
-const maxGrace = 600_000 // ms
+const (
+	maxGrace        = 600_000 // ms
+	minInfoInterval = 25      // ms; rooms publish no faster
+)
 
 // opener is a connect command in progress. The socket is paused meanwhile, so the reply is the first frame that the
 // client receives.
@@ -123,6 +129,8 @@ func (d *Dispatcher) checkConnect(c *wire.Command, unknown []wire.UnknownField, 
 	switch {
 	case len(m.Rooms) > wire.MaxRooms:
 		return request.Over("connect.rooms: at most 100 rooms are allowed")
+	case slices.ContainsFunc(m.Rooms, (*wire.RoomEnter).GetInfoOnly):
+		return request.Bad("connect.rooms: info_only is not allowed")
 	case m.Conversations && !claims.Allows("conversations", false):
 		return request.Denied("the token does not allow conversations")
 	case claims.Device != "" && !wire.OfDevice(m.DeviceId, claims.Device):
@@ -282,7 +290,7 @@ func (sv *Service) finishConnect(o *opener) {
 			r.SessionId, r.Resumed, r.User, r.ExpAt = s.Session.ID, a.Resumed, s.User.Key.ID, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
 			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), true
-			r.Revision, r.Limits = wire.Revision, sv.all.limits
+			r.Revision, r.Limits = wire.Revision, sv.all.currentLimits()
 			if a.Self != nil {
 				r.Self = selfOf(o.attached.Term, a.Self)
 			}
@@ -302,6 +310,16 @@ func (sv *Service) finishConnect(o *opener) {
 	for _, c := range o.waiting {
 		sv.resumeCommand(s, c)
 	}
+}
+
+// currentLimits returns the limits to announce, without those of features that the cluster does not have yet.
+func (d *Dispatcher) currentLimits() *wire.SessionLimits {
+	if d.cfg.Level == nil || d.cfg.Level() >= release.V05 {
+		return d.limits
+	}
+	limits := proto.CloneOf(d.limits)
+	limits.InfoMs = 0
+	return limits
 }
 
 // serverTime returns the time to report to clients, in Unix ms.

@@ -54,11 +54,29 @@ func (d *Dispatcher) lastInput(s *conn.Socket) int64 {
 }
 
 // storeInput records an input at a time in clock ms. It reports whether the user's shard must be told, which is the
-// case for the first input in each minute and for the first after being away.
+// case for the first input in each minute and for the first after being away. Near the device limit, it is always so.
 func (d *Dispatcher) storeInput(s *conn.Socket, at int64) (report bool) {
 	minute := d.lastInput(s) / 60_000
 	stateOf(s).lastInput.Store(at)
-	return s.Is(away) || d.lastInput(s)/60_000 != minute
+	return s.Is(away) || d.lastInput(s)/60_000 != minute || userOf(s.User).nearDeviceLimit.Load()
+}
+
+// setNearDeviceLimit starts or stops reporting every input of a user. It starts with those that were left out.
+func (sv *Service) setNearDeviceLimit(u *conn.User, near bool) {
+	if was := userOf(u).nearDeviceLimit.Swap(near); was || !near {
+		return
+	}
+	for _, s := range u.Sockets() {
+		if attached(s) {
+			sv.reportActivity(s)
+		}
+	}
+}
+
+func (sv *Service) applyRelayedInput(m *link.RelayedInput) {
+	if s := sv.hub.Conns.Sockets.OfUser(m.Conn, conn.UserKey{App: m.App, ID: m.User}); s != nil {
+		sv.recordInput(s, sv.hub.Now())
+	}
 }
 
 // inputTime returns when a person gave the input that a command stands for, in clock ms, or 0 if it is no input.
@@ -79,8 +97,12 @@ func (sv *Service) recordInput(s *conn.Socket, at int64) {
 
 func (sv *Service) reportInput(s *conn.Socket) {
 	if attached(s) {
+		wasAway := s.Is(away)
 		s.Set(away, false)
 		sv.reportActivity(s)
+		if wasAway { // the idle timer has not been running
+			s.CheckTimers()
+		}
 	}
 }
 
@@ -108,7 +130,7 @@ func (d *Dispatcher) awayAt(s *conn.Socket) int64 {
 
 // activityCommand records an input. It involves the hub only if the shard must be told.
 func (d *Dispatcher) activityCommand(s *conn.Socket, c *wire.Command) (toHub bool) {
-	if c.GetActivity().Away {
+	if m := c.GetActivity(); m.Away || m.IdleMs > 0 {
 		return true
 	}
 	if d.storeInput(s, d.conns.Now()) {
@@ -132,6 +154,8 @@ func (*Dispatcher) clientStateCommand(s *conn.Socket, c *wire.Command) (toHub bo
 func (sv *Service) reportCommand(s *conn.Socket, c *wire.Command) *request.Fault {
 	if c.GetActivity().GetAway() {
 		s.Set(away, true)
+	} else if idle := c.GetActivity().GetIdleMs(); idle > 0 {
+		sv.recordInput(s, sv.hub.Now()-int64(min(idle, maxIdle)))
 	}
 	sv.reportActivity(s)
 	s.Reply(request.Of(c).Done(c))

@@ -28,6 +28,8 @@ func (sv *Service) enforceMute(s *conn.Socket, c *wire.Command) (answered bool) 
 	switch shows := len(request.ShownBy(c)) > 0; {
 	case c.GetTyping() != nil && !c.GetTyping().Stop: // as under a room's mute, it is dropped
 		s.Reply(request.Of(c).Done(c))
+	case c.GetRoomEnter().GetInfoOnly():
+		s.Reject(c.Id, denied)
 	case c.GetAppend() != nil && (shows || !c.GetAppend().End): // the room does not know of this mute
 		sv.newSocketCommand(s, c).StopStream(sv.caller(s), denied)
 	case !shows, c.GetLobbyMove() != nil: // a mute must not decide a game

@@ -17,11 +17,12 @@ func (sv *Service) applySelf(u *conn.User, term uint64, v *link.SelfView) (chang
 	st := userOf(u)
 	sum := sv.watch.Checksum(&link.SelfView{
 		View: v.View, Invisible: v.Invisible, Claims: v.Claims, Audience: v.Audience, Everyone: v.Everyone,
-		Hidden: v.Hidden,
+		Hidden: v.Hidden, StateUntil: v.StateUntil, TextUntil: v.TextUntil, EmojiUntil: v.EmojiUntil,
 	})
 	changed, st.selfSum = sum != st.selfSum, sum
 	sv.watch.SetHidden(u, v.Hidden)
 	sv.applyReceiptRule(u, v)
+	sv.setNearDeviceLimit(u, v.NearDeviceLimit)
 	for _, s := range u.Sockets() {
 		if attached(s) {
 			stateOf(s).syncClaims(sv.hub.Now(), v.Claims)
@@ -54,7 +55,8 @@ func (sv *Service) pushSelf(term uint64, v *link.SelfView) {
 func selfOf(term uint64, v *link.SelfView) *wire.Self {
 	self := &wire.Self{
 		Presence: watch.PresenceOf(v.User, term, v.Version, v.View), Invisible: v.Invisible,
-		Audience: request.AudienceOf(v.Audience),
+		Audience: request.AudienceOf(v.Audience), StateUntil: watch.Millis(v.StateUntil),
+		TextUntil: watch.Millis(v.TextUntil), EmojiUntil: watch.Millis(v.EmojiUntil),
 	}
 	for _, c := range v.Claims {
 		self.Claims = append(self.Claims, claimOf(c))

@@ -108,6 +108,8 @@ type Service struct {
 func New(cfg Config, g *hub.Group, f Features) *Dispatcher {
 	d := &Dispatcher{cfg: cfg, conns: g.Conns, hubs: g, features: f, limits: g.Conns.RateLimits()}
 	d.limits.TypingMs, d.limits.Watches = chat.TypingInterval, uint32(cfg.MaxWatches)
+	d.limits.AwayMs = uint64(cfg.IdleAfter.Milliseconds())
+	d.limits.InfoMs = max(3*d.limits.Casts.IntervalUs/1000, minInfoInterval) // casts keep two thirds of the budget
 	d.Services = hub.NewPerHub(g, func(h *hub.Hub, _ hub.PerHub[*Service]) *Service {
 		sv := &Service{
 			all: d, cfg: &d.cfg, hub: h, watch: f.Watch[h.Index], rooms: f.Rooms[h.Index], chat: f.Chat[h.Index],
@@ -143,6 +145,8 @@ func (sv *Service) receive(m *link.Down) bool {
 		sv.rooms.ApplyResight(b.Resight)
 	case *link.Down_Outbox:
 		sv.deliverOutbox(b.Outbox)
+	case *link.Down_Input:
+		sv.applyRelayedInput(b.Input)
 	case *link.Down_Close:
 		sv.closeSocket(b.Close)
 	default:

@@ -88,14 +88,15 @@ type userState struct {
 	watch.Watcher
 	rooms.Appearance
 
-	standing     *link.Standing // nil for most users
-	viewers      receiptViewers
-	ackBatch     uint32 // the batch that has the user's last ack; see Service.ackBatches
-	invisible    bool
-	largeReplies uint8 // running commands; see hasLargeReply
-	searches     uint8 // running searches
-	account      admission.Account
-	selfSum      uint64 // the checksum of the self view that all devices have, or 0 if some lack it
+	standing        *link.Standing // nil for most users
+	viewers         receiptViewers
+	ackBatch        uint32 // the batch that has the user's last ack; see Service.ackBatches
+	invisible       bool
+	largeReplies    uint8       // running commands; see hasLargeReply
+	searches        uint8       // running searches
+	nearDeviceLimit atomic.Bool // see link.SelfView; the reading goroutines read it too
+	account         admission.Account
+	selfSum         uint64 // the checksum of the self view that all devices have, or 0 if some lack it
 }
 
 // NewUser is the allocator for conn.Config.

@@ -158,7 +158,7 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 	for _, up := range x.Messages {
 		act := up.GetAct()
 		up.Heavy = x.heavy
-		if act.GetInvisible() {
+		if act.GetInvisible() || act.GetStatusUpdate().GetInvisible() {
 			for _, device := range s.User.Sockets() { // as after a goodbye
 				sv.chat.StopTyping(device, "")
 			}

@@ -31,6 +31,9 @@ func init() {
 		"status": {3, func(t *turn) object {
 			return object{"state": pick(t.run, "online", "away", "dnd"), "text": t.content()}
 		}, statusSet},
+		"status.update": {2, func(t *turn) object {
+			return object{"state": pick(t.run, "online", "away", "dnd"), "text": t.content()}
+		}, statusSet},
 		"claim": {2, func(t *turn) object {
 			return object{"id": "call", "source": "call", "text": t.content(), "ttl_ms": 3_600_000}
 		}, func(r *run, s *step) { r.reveal(s.args, statusAudience(s.user)) }},

@@ -111,7 +111,7 @@ func describeLastSeen(r inventory.Row) (any, error) {
 var fieldNames = map[presence.Mask]string{
 	presence.FieldState: "state", presence.FieldLastSeen: "last_seen", presence.FieldStatus: "status",
 	presence.FieldDevices: "devices", presence.FieldActivity: "activity", presence.FieldTyping: "typing",
-	presence.FieldReceipts: "receipts", presence.FieldAdd: "add",
+	presence.FieldReceipts: "receipts", presence.FieldAdd: "add", presence.FieldProfile: "profile",
 }
 
 func describeAudience(r presence.RulesSet) any {
@@ -127,7 +127,7 @@ func describeAudience(r presence.RulesSet) any {
 	for _, grant := range r.Grants {
 		fields := []string{}
 		for field, name := range fieldNames {
-			if grant.Fields&presence.AllFields&field != 0 {
+			if grant.Fields&presence.AllFields&field == field {
 				fields = append(fields, name)
 			}
 		}
@@ -145,6 +145,13 @@ func describeClaim(r presence.ClaimSet) any {
 	claim := object{
 		"source": c.Source, "text": c.Text, "emoji": c.Emoji, "activity": asJSON([]byte(c.Activity)),
 		"at": core.Millis(r.At), "until": core.Millis(r.Until),
+	}
+	var reverts []object
+	for _, revert := range r.Reverts {
+		reverts = append(reverts, object{"at": revert.At, revert.Part.String(): revert.Value})
+	}
+	if reverts != nil {
+		claim["reverts"] = reverts
 	}
 	if c.State != presence.Offline { // which means that the claim sets no state
 		claim["state"] = c.State.String()

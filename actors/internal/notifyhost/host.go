@@ -89,7 +89,7 @@ func (h *Host) knowsAuthor(k core.Key, message proto.Message, now time.Time) boo
 	if author == "" || h.users.ActiveUntil(k) > now.UnixMilli() { // an active user gets no push yet
 		return true
 	}
-	return h.profiles.Prefetch(core.Key{App: k.App, ID: author}, now)
+	return h.profiles.Prefetch(core.Key{App: k.App, ID: author}, k.ID, now)
 }
 
 // reachOf returns what a notifier needs to know about its user, or nil while the user is being erased.
@@ -122,7 +122,7 @@ func (h *Host) reachOf(k core.Key, now time.Time) *notify.Reach {
 		},
 		Profile: func(user string) (*wire.Profile, int64) {
 			retry := func(now time.Time) { h.notifiers.FireTimer(k, now) }
-			return h.profiles.Lookup(core.Key{App: k.App, ID: user}, retry, now)
+			return h.profiles.Lookup(core.Key{App: k.App, ID: user}, k.ID, retry, now)
 		},
 	}
 }

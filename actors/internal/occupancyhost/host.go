@@ -1,10 +1,11 @@
 // Package occupancyhost runs package occupancy in a shard, for rooms and for the channels of the Pusher protocol.
 //
-// Read host.go, route.go and room.go first. places.go stores the occupants for the next leader. channels.go and
-// channelrows.go add channels, and offers.go the enters that come with a lobby join.
+// Read host.go, route.go and room.go first. places.go stores the occupants for the next leader, and events.go reports
+// them to the backend. channels.go and channelrows.go add channels, and offers.go the enters of a lobby join.
 package occupancyhost
 
 import (
+	"cmp"
 	"sync/atomic"
 	"time"
 
@@ -21,11 +22,13 @@ import (
 
 // Config is shared by the hosts of all shards of a node.
 type Config struct {
-	Room     occupancy.Config
-	Channels bool          // enables channels
-	UserInfo int           // bytes of a channel member's info; 0 selects the default
-	Webhooks []string      // the Pusher webhook events to store, such as member_added
-	Active   *atomic.Int64 // the gauge that counts active rooms
+	Room         occupancy.Config
+	MaxEphemeral int           // occupants; beyond ListedOccupants, an ephemeral room reports only their count
+	Events       []string      // the kinds of rooms that report arrivals and departures, Ephemeral, or "*"
+	Channels     bool          // enables channels
+	UserInfo     int           // bytes of a channel member's info; 0 selects the default
+	Webhooks     []string      // the Pusher webhook events to store, such as member_added
+	Active       *atomic.Int64 // the gauge that counts active rooms
 }
 
 // Hooks connect a room's occupancy to the persistent room with the same ID. All of them must be set.
@@ -108,7 +111,7 @@ func (h *Host) activate(k core.Key, now time.Time) *room {
 		return r
 	}
 	cfg := h.roomConfig(k)
-	cfg.TracksConnected = cfg.Grows && h.On.TracksConnected(k)
+	cfg.TracksConnected = wire.ValidRoom(k.ID) && h.On.TracksConnected(k)
 	r := &room{host: h, state: occupancy.New(cfg, h.floor, h.settling)}
 	if name, ok := link.ChannelOf(k.ID); ok {
 		r.channel = &channel{name: name}
@@ -121,9 +124,18 @@ func (h *Host) roomConfig(k core.Key) occupancy.Config {
 	if link.IsChannel(k.ID) {
 		cfg.Channel, cfg.Places = true, 200_000
 		cfg.Info, cfg.Occupants = h.cfg.UserInfo, link.ChannelMembers(h.cfg.UserInfo)
-	} else {
-		cfg.Grows = wire.ValidRoom(k.ID) // a persistent room may have any size
-		cfg.Stored = h.places.enabled
+		return cfg
+	}
+	cfg.Stored = h.places.enabled
+	cfg.ReportsMoves = h.cfg.hasEvents(k.ID)
+	listed := cmp.Or(cfg.Occupants, occupancy.ListedOccupants)
+	switch {
+	case wire.ValidRoom(k.ID): // a persistent room may have any size
+		cfg.Grows = true
+	case h.cfg.MaxEphemeral > listed:
+		cfg.Grows = true
+		cfg.Most = h.cfg.MaxEphemeral
+		cfg.Names = listed // telling each visitor about all others would cost the square of their number
 	}
 	return cfg
 }

@@ -23,11 +23,16 @@ type placeStore struct {
 	host    *Host
 	enabled bool                 // the cluster level allows the rows
 	unsaved map[string]row.Write // by key
+	keys    map[subject][]string // of the unsaved rows, if any room has events
+	events  []event              // that belong to unsaved
 	due     time.Time            // of the urgent ones, or zero
 }
 
 func newPlaceStore(h *Host) placeStore {
-	return placeStore{host: h, enabled: h.shard.Config.Level() >= release.V05, unsaved: map[string]row.Write{}}
+	return placeStore{
+		host: h, enabled: h.shard.Config.Level() >= release.V05,
+		unsaved: map[string]row.Write{}, keys: map[subject][]string{},
+	}
 }
 
 // note records the current state of places that have changed.
@@ -41,7 +46,11 @@ func (ps *placeStore) note(r *room, changed []occupancy.Unsaved, now time.Time) 
 			put.Value = &link.StoredPlace{Place: encodePlace(r.Key, p, now), Generation: ps.host.shard.Generation()}
 		}
 		write := row.Puts(nil, core.Actor{Kind: row.PlacesKind, Key: r.Key}, []core.Put{put})[0]
-		ps.unsaved[string(write.Key)] = write
+		key := string(write.Key)
+		ps.unsaved[key] = write
+		if of := (subject{r.Key, c.User}); len(ps.host.cfg.Events) > 0 && !slices.Contains(ps.keys[of], key) {
+			ps.keys[of] = append(ps.keys[of], key)
+		}
 		if c.Urgent && ps.due.IsZero() {
 			ps.due = now.Truncate(saveEvery).Add(saveEvery)
 		}
@@ -71,17 +80,57 @@ func (ps *placeStore) flush(now time.Time) (busy bool) {
 			ps.note(r, r.state.AllUnsaved(), now)
 		}
 	}
-	if len(ps.unsaved) == 0 {
+	if len(ps.unsaved)+len(ps.events) == 0 {
 		return false
 	}
-	writes := make([]row.Write, 0, len(ps.unsaved))
-	for _, key := range slices.Sorted(maps.Keys(ps.unsaved)) {
-		writes = append(writes, ps.unsaved[key])
-	}
-	if _, err := s.Storage.NewProposal(writes).Propose(now); err == nil {
-		ps.unsaved = map[string]row.Write{}
+	if err := ps.proposeAll(now); err != nil {
+		ps.events = netEvents(ps.events)
 	}
 	return true
+}
+
+// proposeAll keeps a proposal with events small, because the shard would split a large one at any write.
+func (ps *placeStore) proposeAll(now time.Time) error {
+	const maxEvents = 200
+	for len(ps.events) > 0 {
+		batch := ps.events[:min(len(ps.events), maxEvents)]
+		var keys []string
+		for _, e := range batch {
+			keys = append(keys, ps.keys[e.subject]...)
+		}
+		if err := ps.propose(keys, batch, now); err != nil {
+			return err
+		}
+		ps.events = ps.events[len(batch):]
+	}
+	if err := ps.propose(slices.Sorted(maps.Keys(ps.unsaved)), nil, now); err != nil {
+		return err
+	}
+	ps.unsaved = map[string]row.Write{}
+	ps.keys = map[subject][]string{}
+	ps.events = nil
+	return nil
+}
+
+// propose proposes events, and those of some rows that are unsaved.
+func (ps *placeStore) propose(keys []string, events []event, now time.Time) error {
+	p := ps.host.shard.Storage.NewProposal(nil)
+	for _, key := range keys {
+		if write, ok := ps.unsaved[key]; ok {
+			p.Writes = append(p.Writes, write)
+		}
+	}
+	ps.addEvents(p, events)
+	if len(p.Writes) == 0 {
+		return nil
+	}
+	if _, err := p.Propose(now); err != nil {
+		return err
+	}
+	for _, key := range keys {
+		delete(ps.unsaved, key)
+	}
+	return nil
 }
 
 // restore activates the rooms that have rows in a range. It deletes the rows of an earlier generation, because a backup

@@ -7,6 +7,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/occupancy"
 	"muster/actors/shard"
+	"muster/clients/wire"
 )
 
 // room is an active room. It is passivated only when it has handled every input that was sent to it.
@@ -69,6 +70,7 @@ func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) *occupanc
 		r.storeChannel(now)
 	}
 	r.host.places.note(r, out.Unsaved, now)
+	r.host.places.noteMoves(r.Key, out.Moves, now)
 	r.UpdateDeadline()
 	if r.state.Empty() {
 		r.Emit(&emptied{room: r, handled: r.handled})
@@ -102,8 +104,8 @@ func (e *emptied) Publish(time.Time) {
 func encodeReply(c *link.RoomCommand, r *occupancy.Reply) *link.Down {
 	return &link.Down{Body: &link.Down_Room{Room: &link.RoomReply{Call: c.Call, Conn: c.Conn, App: c.App, Room: c.Room,
 		Code: link.Code(r.Code), Message: r.Message, Version: r.Version, Occupants: encodeOccupants(r.Occupants),
-		Count: uint32(r.Count), Partial: r.Partial, InfoAt: r.InfoAt, EnteredAt: r.EnteredAt, Mode: r.Mode.String(),
-		More: r.More}}}
+		Count: uint32(r.Count), Partial: r.Partial, InfoAt: r.InfoAt, EnteredAt: r.EnteredAt,
+		Mode: modeName(c.Room, r.Mode), More: r.More}}}
 }
 
 func encodeSend(k core.Key, s occupancy.Send) *link.Down {
@@ -114,7 +116,15 @@ func encodeSend(k core.Key, s occupancy.Send) *link.Down {
 	c := s.Change
 	return &link.Down{Body: &link.Down_RoomChange{RoomChange: &link.RoomChange{App: k.App, Room: k.ID,
 		Version: c.Version, Enter: encodeOccupants(c.Enter), Update: encodeOccupants(c.Update),
-		Leave: encodeOccupants(c.Leave), Count: uint32(c.Count), All: c.All, Mode: c.Mode.String()}}}
+		Leave: encodeOccupants(c.Leave), Count: uint32(c.Count), All: c.All, Mode: modeName(k.ID, c.Mode)}}}
+}
+
+// modeName leaves out the mode of an ephemeral room until it is large, as for one that cannot grow.
+func modeName(room string, mode occupancy.Mode) string {
+	if mode == occupancy.Full && !wire.ValidRoom(room) {
+		return ""
+	}
+	return mode.String()
 }
 
 func encodeOccupants(all []occupancy.Occupant) []*link.Occupant {

@@ -127,6 +127,8 @@ func (h *Host) decodeCommand(e core.Edge, c *link.RoomCommand) occupancy.Input {
 			in.Grace = new(h.users.Config().Grace(class, session.Inactive, asked, in.Cause))
 		}
 		return in
+	case *link.RoomCommand_Info:
+		return occupancy.SetInfo{User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), Info: w.Info}
 	case *link.RoomCommand_List:
 		return occupancy.List{After: c.After, Limit: int(min(c.Limit, math.MaxInt32))}
 	case *link.RoomCommand_Update:

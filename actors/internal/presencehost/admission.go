@@ -14,8 +14,8 @@ const Recovering = "the shard is still recovering"
 // admit returns OK if a user may be given an input now, and otherwise the rejection.
 func (h *Host) admit(in presence.Input) (link.Code, string) {
 	switch in.(type) {
-	case presence.Kick, presence.Erase, presence.ClearStatus: // these would miss unannounced sessions
-		if h.state.Settling() {
+	case presence.Kick, presence.Erase, presence.ClearStatus, presence.RelayInput:
+		if h.state.Settling() { // these would miss unannounced sessions
 			return link.Code_UNAVAILABLE, Recovering
 		}
 	}
@@ -48,6 +48,8 @@ func diskNeed(in presence.Input, cfg *presence.Config) shard.DiskNeed {
 		return shard.ReserveIf(!slices.ContainsFunc(in.Grants, func(g presence.Grant) bool { return g.TTL > 0 }))
 	case presence.SetInvisible:
 		return shard.ReserveIf(in.On)
+	case presence.UpdateStatus:
+		return shard.ReserveIf(in.Invisible != nil && *in.Invisible)
 	case presence.SetDevice:
 		return shard.ReserveIf(in.Forget || in.Token == "")
 	case presence.NotifyWhen:

@@ -54,6 +54,10 @@ func decodeAct(e core.Edge, a *link.Act) presence.Input {
 	switch w := a.GetWhat().(type) {
 	case *link.Act_Claim:
 		return presence.SetClaim{Session: session, Conn: c, Claim: decodeClaim(w.Claim)}
+	case *link.Act_StatusUpdate:
+		return decodeStatusUpdate(session, c, w.StatusUpdate)
+	case *link.Act_RelayInput:
+		return presence.RelayInput{Device: w.RelayInput}
 	case *link.Act_EndClaim:
 		return presence.EndClaim{Session: session, Conn: c, ID: w.EndClaim}
 	case *link.Act_Invisible:
@@ -116,6 +120,19 @@ func decodeAct(e core.Edge, a *link.Act) presence.Input {
 		return in
 	}
 	return nil
+}
+
+func decodeStatusUpdate(session string, c core.Conn, m *link.StatusUpdate) presence.Input {
+	if m == nil {
+		return nil
+	}
+	in := presence.UpdateStatus{
+		Session: session, Conn: c, Text: m.Text, Emoji: m.Emoji, TTL: Duration(m.TtlMs), Invisible: m.Invisible,
+	}
+	if m.State != nil {
+		in.State = new(Enum[presence.State](*m.State))
+	}
+	return in
 }
 
 // decodePublish returns nil if the client ID is invalid.

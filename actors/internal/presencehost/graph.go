@@ -67,6 +67,8 @@ func (g *graph) reload(k core.Key, now time.Time) {
 	if c := g.known[k]; c != nil {
 		c.at, c.requested = time.Time{}, false
 		g.request(k, now)
+	} else {
+		g.host.reportNewContacts(k, now)
 	}
 }
 
@@ -112,7 +114,12 @@ func (g *graph) applyAnswer(term uint64, app string, users []string, all map[str
 		}
 		if h.state.Known(k) && (was == nil || !slices.Equal(was, c.users)) {
 			h.send(k, presence.SetGraph{Contacts: c.users}, now)
+		} else if was != nil && !slices.Equal(was, c.users) {
+			h.reportNewContacts(k, now)
 		}
+	}
+	for _, f := range h.On.ContactsFetched {
+		f(now)
 	}
 }
 

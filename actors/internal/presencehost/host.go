@@ -53,6 +53,10 @@ type Hooks struct {
 	BlockHops shard.Hook[func(k core.Key, others []string) []shard.Hop]
 	// Stepped follows each step. lessActive is true if the step has lowered User.ActiveUntil.
 	Stepped shard.Hook[func(k core.Key, lessActive bool, records []presence.Record, now time.Time)]
+	// ProfileAudience is called once it may have changed who can see a user's profile.
+	ProfileAudience shard.Hook[func(k core.Key)]
+	// ContactsFetched follows each answer of the backend about contacts, and each failure to get one.
+	ContactsFetched shard.Hook[func(now time.Time)]
 	// Attached follows the step in which a session has connected or refreshed its token.
 	Attached shard.Hook[func(k core.Key, session *link.Attach, now time.Time)]
 	// Message decodes a message from a durable actor to a user. It returns nil for another feature's message.

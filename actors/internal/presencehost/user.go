@@ -42,6 +42,7 @@ type result struct {
 	effects *effects    // nil for most steps
 	seen    uint32      // inputs handled
 	rooms   *roomChange // usually nil
+	profile bool        // it may have changed who can see the profile
 	silent  bool        // the step handled no input and published nothing, so presence.Shard needs no report
 	idle    bool        // the user can be passivated
 	drained bool        // not a step: the user's last record was committed
@@ -50,8 +51,9 @@ type result struct {
 // effects is the less common output of a step.
 type effects struct {
 	closes   []presence.CloseConn // sent first
-	outbox   *presence.Delivery   // part of the reply
-	deliver  []presence.Delivery  // sent after the reply
+	input    *presence.Conn
+	outbox   *presence.Delivery  // part of the reply
+	deliver  []presence.Delivery // sent after the reply
 	contacts []presence.RelationRow
 	clientID string // of a published entry; audited before the reply
 }
@@ -105,6 +107,7 @@ func (u *user) Drained() {
 func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt, now time.Time) {
 	h, activeUntil := u.host, u.state.ActiveUntil()
 	facts := u.roomFacts(in)
+	profileAudience := u.state.ProfileAudience()
 	out, rejection := u.execute(in, cause.GetAct(), attempt, now)
 	out.Records = presence.Vacate(u.state, out.Records)
 	p, err := h.records.store(u, out.Records, rejection, now)
@@ -116,6 +119,7 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 	_, ticked := in.(presence.Tick)
 	r := &result{user: u, publish: out.Publish, effects: effectsOf(&out, cause), seen: u.state.Seen(),
 		silent: ticked && out.Publish == nil, idle: u.state.Idle(), rooms: u.roomChangeSince(facts)}
+	r.profile = u.state.ProfileAudience() != profileAudience
 	r.To, r.Reply = shard.Sender(cause), encodeReply(u.Key, cause, &out.Reply)
 	if p != nil {
 		r.Seq = h.storage.Status().Seq
@@ -181,10 +185,12 @@ func isReport(in presence.Input) bool {
 
 func effectsOf(out *presence.Output, cause *link.Up) *effects {
 	published := out.Reply.Published
-	if len(out.Closes)+len(out.Deliver)+len(out.Contacts) == 0 && out.Reply.Outbox == nil && published == nil {
+	listed := len(out.Closes) + len(out.Deliver) + len(out.Contacts)
+	if listed == 0 && out.Reply.Outbox == nil && out.Input == nil && published == nil {
 		return nil
 	}
 	e := &effects{closes: out.Closes, outbox: out.Reply.Outbox, deliver: out.Deliver, contacts: out.Contacts}
+	e.input = out.Input
 	if published != nil && !published.Duplicate {
 		e.clientID = cause.GetAct().GetPublish().GetClientId()
 	}
@@ -211,6 +217,9 @@ func (r *result) Publish(now time.Time) {
 	if r.rooms != nil {
 		h.publishRoomChange(u.Key, r.rooms, now)
 	}
+	if r.profile {
+		h.reportProfileAudience(u.Key)
+	}
 	if r.idle && u.Active() && u.Committed() && (r.silent && !r.drained || !u.linger(now)) {
 		h.step(presence.Passivate{Key: u.Key, Seen: r.seen}, nil, now)
 	}
@@ -228,6 +237,10 @@ func (r *result) replyWithEffects() {
 	u, e, s := r.user, r.effects, r.user.host.shard
 	if audit := u.host.cfg.Audit; audit != nil && e.clientID != "" && r.Seq != 0 {
 		audit(s.ID, s.Term(), s.Storage.Status().LogIndex, e.clientID)
+	}
+	if e.input != nil {
+		input := &link.RelayedInput{App: u.Key.App, User: u.Key.ID, Conn: e.input.ID}
+		s.Send(e.input.Holder(), &link.Down{Body: &link.Down_Input{Input: input}})
 	}
 	var batches []*link.OutboxBatch
 	if e.outbox != nil {

@@ -4,12 +4,14 @@
 // who watches whom. Queries and changes both carry the committed row, so the last one that an edge node receives is
 // the current profile.
 //
-//	host.go    queries, changes, erasure and removal
-//	shown.go   whose profiles a restricted token may see
-//	lookup.go  the profiles of other shards, for push notifications
+//	host.go     queries, changes, erasure and removal
+//	privacy.go  the privacy rule for profiles
+//	shown.go    whose profiles a restricted token may see
+//	lookup.go   the profiles of other shards, for push notifications
 package profileshost
 
 import (
+	"maps"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -33,7 +35,8 @@ type Host struct {
 	occupancy *occupancyhost.Host
 	chat      *chathost.Host
 	profiles  *shard.DurableKind
-	lookups   map[core.Key]*lookup
+	lookups   map[lookupKey]*lookup
+	waiting   []*shard.Query // for contacts
 }
 
 // New adds profiles to a shard.
@@ -42,11 +45,16 @@ func New(s *shard.Shard, users *presencehost.Host, occupancy *occupancyhost.Host
 	h.profiles = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: profiles.Kind, Owner: wire.CommandSpec_PROFILE, Admit: h.admit, Finish: h.finish,
 	})
-	s.On.Start.Add(func(shard.Start, time.Time) { h.lookups = map[core.Key]*lookup{} })
+	s.On.Start.Add(func(shard.Start, time.Time) {
+		h.lookups = map[lookupKey]*lookup{}
+		h.waiting = nil
+	})
 	s.On.Query.Add(h.answerQuery)
 	s.On.Message.Add(h.handleLookup)
 	s.On.Minute.Add(h.dropLookups)
 	users.On.Erased.Add(h.announceErasure)
+	users.On.ProfileAudience.Add(h.announce)
+	users.On.ContactsFetched.Add(h.retryWaiting)
 	users.On.Removed.Add(h.remove)
 	return h
 }
@@ -77,7 +85,8 @@ func (h *Host) committed(k core.Key) *wire.Profile {
 
 // announce sends a user's profile to all edge nodes.
 func (h *Host) announce(k core.Key) {
-	change := &link.ProfileChange{App: k.App, Profile: h.committed(k)}
+	change := &link.ProfileChange{App: k.App}
+	change.Profile, change.Private = h.seenBy(k, "", h.shard.Now())
 	for _, e := range h.shard.Edges() {
 		h.shard.Send(e, &link.Down{Body: &link.Down_Profile{Profile: change}})
 	}
@@ -102,9 +111,7 @@ func (h *Host) remove(k core.Key, room string, now time.Time) (done bool) {
 	if room != "" {
 		return true
 	}
-	if l := h.lookups[k]; l != nil && l.profile != nil {
-		delete(h.lookups, k)
-	}
+	maps.DeleteFunc(h.lookups, func(key lookupKey, l *lookup) bool { return key.user == k && l.profile != nil })
 	isEmpty := func() bool { return proto.Size(profiles.Read(h.profiles.Rows(k)).Profile) == 0 }
 	if !isEmpty() {
 		removed := profiles.Removed(now, profiles.Read(h.profiles.Rows(k)))
@@ -116,9 +123,7 @@ func (h *Host) remove(k core.Key, room string, now time.Time) (done bool) {
 func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 	switch w := q.Ask.GetWhat().(type) {
 	case *link.Ask_Profiles:
-		for _, user := range h.users.LocalUsers(q.Ask.App, w.Profiles.GetUsers()) {
-			q.Answer.Profiles = append(q.Answer.Profiles, h.committed(q.Key(user)))
-		}
+		h.queryProfiles(q, now)
 	case *link.Ask_TokenProfile:
 		if k := q.Key(w.TokenProfile.GetProfile().GetUser()); q.Holds(k, link.KindUser) {
 			h.applyToken(k, w.TokenProfile, now)

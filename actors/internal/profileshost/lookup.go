@@ -20,21 +20,28 @@ const (
 type lookup struct {
 	at      time.Time
 	profile *wire.Profile // nil until the answer arrives
+	private bool
 	waiters []func(now time.Time)
 }
 
-// Lookup returns the profile of a user of any shard, or nil if it is not available. If it has to be fetched, Lookup
-// returns until when to wait instead, in Unix ms, and calls arrived, which may be nil, if the answer comes.
-func (h *Host) Lookup(k core.Key, arrived func(now time.Time), now time.Time) (p *wire.Profile, waitUntil int64) {
+// lookupKey has a viewer only for a private profile, so that the members of a room share the lookup of any other.
+type lookupKey struct {
+	user   core.Key
+	viewer string
+}
+
+// Lookup returns the profile of a user of any shard as a viewer may see it, or nil if it is not available. If it has to
+// be fetched, Lookup returns until when to wait instead, in Unix ms, and calls arrived, which may be nil, if the answer
+// comes.
+func (h *Host) Lookup(k core.Key, viewer string, arrived func(now time.Time),
+	now time.Time) (p *wire.Profile, waitUntil int64) {
 	if h.shard.Holds(k, link.KindUser) {
-		return h.committed(k), 0
+		p, _ = h.seenBy(k, viewer, now)
+		return p, 0
 	}
-	l := h.lookups[k]
-	if l == nil || now.Sub(l.at) >= lookupKept || h.erasedSince(k, l) {
-		l = &lookup{at: now}
-		h.lookups[k] = l
-		request := &link.ProfileLookup{Source: h.shard.ID, App: k.App, User: k.ID}
-		h.route(link.ShardOf(k.App, link.KindUser, k.ID), request)
+	l := h.ensureLookup(lookupKey{user: k}, now)
+	if l.private {
+		l = h.ensureLookup(lookupKey{k, viewer}, now)
 	}
 	if timeout := l.at.Add(lookupTimeout).UnixMilli(); l.profile == nil && now.UnixMilli() < timeout {
 		if arrived != nil {
@@ -45,12 +52,24 @@ func (h *Host) Lookup(k core.Key, arrived func(now time.Time), now time.Time) (p
 	return l.profile, 0
 }
 
+func (h *Host) ensureLookup(key lookupKey, now time.Time) *lookup {
+	k := key.user
+	l := h.lookups[key]
+	if l == nil || now.Sub(l.at) >= lookupKept || h.erasedSince(k, l) {
+		l = &lookup{at: now}
+		h.lookups[key] = l
+		request := &link.ProfileLookup{Source: h.shard.ID, App: k.App, User: k.ID, Viewer: key.viewer}
+		h.route(link.ShardOf(k.App, link.KindUser, k.ID), request)
+	}
+	return l
+}
+
 // Prefetch reports whether Lookup would return without waiting, and otherwise requests the profile.
-func (h *Host) Prefetch(k core.Key, now time.Time) bool {
+func (h *Host) Prefetch(k core.Key, viewer string, now time.Time) bool {
 	if h.shard.Holds(k, link.KindUser) {
 		return true
 	}
-	_, waitUntil := h.Lookup(k, nil, now)
+	_, waitUntil := h.Lookup(k, viewer, nil, now)
 	return waitUntil == 0
 }
 
@@ -70,12 +89,15 @@ func (h *Host) handleLookup(up *link.Up, now time.Time) bool {
 		return false
 	}
 	k := core.Key{App: m.App, ID: m.User}
-	switch l := h.lookups[k]; {
+	switch l := h.lookups[lookupKey{k, m.Viewer}]; {
 	case m.Profile == nil:
-		h.route(m.Source, &link.ProfileLookup{App: m.App, User: m.User, Profile: h.committed(k)})
+		answer := &link.ProfileLookup{App: m.App, User: m.User, Viewer: m.Viewer}
+		answer.Profile, answer.Private = h.seenBy(k, m.Viewer, now)
+		h.route(m.Source, answer)
 	case l != nil:
 		waiters := l.waiters
 		l.profile, l.waiters = m.Profile, nil
+		l.private = m.Private
 		for _, arrived := range waiters {
 			arrived(now)
 		}
@@ -85,5 +107,5 @@ func (h *Host) handleLookup(up *link.Up, now time.Time) bool {
 }
 
 func (h *Host) dropLookups(now time.Time) {
-	maps.DeleteFunc(h.lookups, func(_ core.Key, l *lookup) bool { return now.Sub(l.at) >= lookupKept })
+	maps.DeleteFunc(h.lookups, func(_ lookupKey, l *lookup) bool { return now.Sub(l.at) >= lookupKept })
 }

@@ -27,11 +27,26 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>Bucket is an approximate last-seen time, shown to watchers who may not see the exact time.</summary>
+	/// <summary>Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the last midnight in UTC.</summary>
 	public enum Bucket { Unspecified, Recently, Week, Month, LongAgo }
 	namespace Internal {
 		static partial class Words {
 			public static readonly string[] Bucket = { "", "recently", "week", "month", "long_ago" };
+		}
+	}
+
+	/// <summary>Replacement declares when a command makes an earlier one with the same method unnecessary. It is never sent. The later command must also have every field that the earlier one has, apart from `client_id`.</summary>
+	public sealed class Replacement : Message {
+		/// <summary>the fields that must be equal in both</summary>
+		public List<string> Same = new List<string>();
+
+		public static Replacement FromJson(JsonValue json) => !Codec.Has(json) ? null : new Replacement {
+			Same = Codec.List(json["same"], v => Codec.String(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "same", Same);
+			return json;
 		}
 	}
 
@@ -54,6 +69,7 @@ namespace Muster {
 		public Watch Watch;
 		public Query Query;
 		public Status Status;
+		public StatusUpdate StatusUpdate;
 		public Claim Claim;
 		public ClaimEnd ClaimEnd;
 		public Activity Activity;
@@ -154,6 +170,7 @@ namespace Muster {
 			Watch = Muster.Watch.FromJson(json["watch"]),
 			Query = Muster.Query.FromJson(json["query"]),
 			Status = Muster.Status.FromJson(json["status"]),
+			StatusUpdate = Muster.StatusUpdate.FromJson(json["status.update"]),
 			Claim = Muster.Claim.FromJson(json["claim"]),
 			ClaimEnd = Muster.ClaimEnd.FromJson(json["claim.end"]),
 			Activity = Muster.Activity.FromJson(json["activity"]),
@@ -255,6 +272,7 @@ namespace Muster {
 			Codec.Put(json, "watch", Watch);
 			Codec.Put(json, "query", Query);
 			Codec.Put(json, "status", Status);
+			Codec.Put(json, "status.update", StatusUpdate);
 			Codec.Put(json, "claim", Claim);
 			Codec.Put(json, "claim.end", ClaimEnd);
 			Codec.Put(json, "activity", Activity);
@@ -358,6 +376,7 @@ namespace Muster {
 		public QueryReply Query;
 		public Empty Status;
 		public Empty Claim;
+		public Empty StatusUpdate;
 		public Empty ClaimEnd;
 		public Empty Activity;
 		public Empty ClientState;
@@ -456,6 +475,7 @@ namespace Muster {
 			Query = Muster.QueryReply.FromJson(json["query"]),
 			Status = Muster.Empty.FromJson(json["status"]),
 			Claim = Muster.Empty.FromJson(json["claim"]),
+			StatusUpdate = Muster.Empty.FromJson(json["status.update"]),
 			ClaimEnd = Muster.Empty.FromJson(json["claim.end"]),
 			Activity = Muster.Empty.FromJson(json["activity"]),
 			ClientState = Muster.Empty.FromJson(json["client_state"]),
@@ -555,6 +575,7 @@ namespace Muster {
 			Codec.Put(json, "query", Query);
 			Codec.Put(json, "status", Status);
 			Codec.Put(json, "claim", Claim);
+			Codec.Put(json, "status.update", StatusUpdate);
 			Codec.Put(json, "claim.end", ClaimEnd);
 			Codec.Put(json, "activity", Activity);
 			Codec.Put(json, "client_state", ClientState);
@@ -711,7 +732,7 @@ namespace Muster {
 		public string SessionId = "";
 		/// <summary>A number that the client increases on every connection attempt, preferably the current time in Unix milliseconds. If two sockets compete for one session, the higher `attempt` wins.</summary>
 		public ulong Attempt;
-		/// <summary>The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` starts as active.</summary>
+		/// <summary>The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` or `away` starts as active.</summary>
 		public ulong? IdleMs;
 		/// <summary>The users whose presence this session watches. At most 1,000; add more with the `watch` command.</summary>
 		public List<string> Watch = new List<string>();
@@ -727,7 +748,7 @@ namespace Muster {
 		public OutboxPosition Outbox;
 		/// <summary>Also watch every contact that the user may see, including contacts added later. It has the same effect as `contacts` in the `watch` command.</summary>
 		public bool Contacts;
-		/// <summary>Set this if the client reported the user as away with the `activity` command and there has been no input since.</summary>
+		/// <summary>Set this if the client reported the user as away with the `activity` command, or has started without its user, and there has been no input since.</summary>
 		public bool Away;
 		/// <summary>Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes.</summary>
 		public bool Conversations;
@@ -891,6 +912,10 @@ namespace Muster {
 		public ulong TypingMs;
 		/// <summary>The maximum number of users that the session can watch by name.</summary>
 		public uint Watches;
+		/// <summary>How long after the last reported input the device becomes away, in milliseconds. Absent on servers before 0.5.</summary>
+		public ulong AwayMs;
+		/// <summary>The time to leave between two `room.enter` commands with `info_only`, in milliseconds. Absent unless the whole cluster supports that field and `status.update`.</summary>
+		public ulong InfoMs;
 
 		public static SessionLimits FromJson(JsonValue json) => !Codec.Has(json) ? null : new SessionLimits {
 			Commands = Muster.RateLimit.FromJson(json["commands"]),
@@ -898,6 +923,8 @@ namespace Muster {
 			Acks = Muster.RateLimit.FromJson(json["acks"]),
 			TypingMs = Codec.Uint64(json["typing_ms"]),
 			Watches = Codec.Uint32(json["watches"]),
+			AwayMs = Codec.Uint64(json["away_ms"]),
+			InfoMs = Codec.Uint64(json["info_ms"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -906,6 +933,8 @@ namespace Muster {
 			Codec.Put(json, "acks", Acks);
 			Codec.Put(json, "typing_ms", TypingMs);
 			Codec.Put(json, "watches", Watches);
+			Codec.Put(json, "away_ms", AwayMs);
+			Codec.Put(json, "info_ms", InfoMs);
 			return json;
 		}
 	}
@@ -1209,9 +1238,9 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>Status sets or clears the user's manual status, which is the claim with the source `manual`.</summary>
+	/// <summary>Status replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a part of it, use `status.update`.</summary>
 	public sealed class Status : Request<Empty> {
-		/// <summary>`away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`.</summary>
+		/// <summary>`away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. Without it, an invisible user stays invisible.</summary>
 		public string State = "";
 		/// <summary>The status text. At most 128 characters.</summary>
 		public string Text = "";
@@ -1238,6 +1267,44 @@ namespace Muster {
 			Codec.Put(json, "text", Text);
 			Codec.Put(json, "emoji", Emoji);
 			Codec.Put(json, "ttl_ms", TtlMs);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>StatusUpdate changes the named parts of the user's manual status, and keeps the others. The result belongs to the user, so it does not end with a session. A token that allows `status` allows this command too.</summary>
+	public sealed class StatusUpdate : Request<Empty> {
+		/// <summary>`away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an invisible user visible, unless it comes with `ttl_ms`.</summary>
+		public string State = "";
+		/// <summary>The status text, or an empty string to clear it. At most 128 characters.</summary>
+		public string Text;
+		/// <summary>The status emoji, or an empty string to clear it. At most 64 bytes.</summary>
+		public string Emoji;
+		/// <summary>How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous values then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`.</summary>
+		public ulong TtlMs;
+		/// <summary>If true, an invisible user becomes visible, with the state that they had before.</summary>
+		public bool EndInvisible;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "status.update";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override Empty AnswerIn(Reply reply) => reply.StatusUpdate;
+		public static StatusUpdate FromJson(JsonValue json) => !Codec.Has(json) ? null : new StatusUpdate {
+			State = Codec.String(json["state"]),
+			Text = json["text"].IsNull ? null : Codec.String(json["text"]),
+			Emoji = json["emoji"].IsNull ? null : Codec.String(json["emoji"]),
+			TtlMs = Codec.Uint64(json["ttl_ms"]),
+			EndInvisible = Codec.Bool(json["end_invisible"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "state", State);
+			Codec.Put(json, "text", (JsonValue)Text);
+			Codec.Put(json, "emoji", (JsonValue)Emoji);
+			Codec.Put(json, "ttl_ms", TtlMs);
+			Codec.Put(json, "end_invisible", EndInvisible);
 			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
@@ -1319,16 +1386,20 @@ namespace Muster {
 	public sealed class Activity : Request<Empty> {
 		/// <summary>If true, mark this device as away now instead of waiting for the idle timeout.</summary>
 		public bool Away;
+		/// <summary>How long ago the input was, in milliseconds. Send it only to a server that announces `away_ms` in its limits.</summary>
+		public ulong IdleMs;
 
 		internal override string Method => "activity";
 		internal override Repeat Repeat => Repeat.Never;
 		internal override Empty AnswerIn(Reply reply) => reply.Activity;
 		public static Activity FromJson(JsonValue json) => !Codec.Has(json) ? null : new Activity {
 			Away = Codec.Bool(json["away"]),
+			IdleMs = Codec.Uint64(json["idle_ms"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "away", Away);
+			Codec.Put(json, "idle_ms", IdleMs);
 			return json;
 		}
 	}
@@ -1390,6 +1461,8 @@ namespace Muster {
 		public List<Grant> Grant = new List<Grant>();
 		/// <summary>Who may add the user to persistent rooms.</summary>
 		public Rule Add;
+		/// <summary>Who may see the user's profile. To everyone else, the user has none. Blocks do not apply.</summary>
+		public Rule Profile;
 		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
 		public string ClientId = "";
 
@@ -1406,6 +1479,7 @@ namespace Muster {
 			Receipts = Muster.Rule.FromJson(json["receipts"]),
 			Grant = Codec.List(json["grant"], v => Muster.Grant.FromJson(v)),
 			Add = Muster.Rule.FromJson(json["add"]),
+			Profile = Muster.Rule.FromJson(json["profile"]),
 			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
@@ -1419,6 +1493,7 @@ namespace Muster {
 			Codec.Put(json, "receipts", Receipts);
 			Codec.Put(json, "grant", Grant);
 			Codec.Put(json, "add", Add);
+			Codec.Put(json, "profile", Profile);
 			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
@@ -1487,6 +1562,8 @@ namespace Muster {
 		public bool EnterOnly;
 		/// <summary>Any JSON value to show to the other occupants. At most 1 KiB. If several of the user's devices are in the room, the newest `info` that is not null is shown.</summary>
 		public JsonValue Info = JsonValue.Null;
+		/// <summary>If true, only replace the `info` of a session that occupies the room, and otherwise fail with `CONFLICT`. The command then counts toward the limit for casts, and its reply lists nobody. Not allowed in `connect`.</summary>
+		public bool InfoOnly;
 
 		internal override string Method => "room.enter";
 		internal override Repeat Repeat => Repeat.Never;
@@ -1496,6 +1573,7 @@ namespace Muster {
 			SubscribeOnly = Codec.Bool(json["subscribe_only"]),
 			EnterOnly = Codec.Bool(json["enter_only"]),
 			Info = json["info"],
+			InfoOnly = Codec.Bool(json["info_only"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1503,6 +1581,7 @@ namespace Muster {
 			Codec.Put(json, "subscribe_only", SubscribeOnly);
 			Codec.Put(json, "enter_only", EnterOnly);
 			Codec.Put(json, "info", Info);
+			Codec.Put(json, "info_only", InfoOnly);
 			return json;
 		}
 	}
@@ -1519,7 +1598,7 @@ namespace Muster {
 		public uint Count;
 		/// <summary>Why the room could not be entered. Set only in the reply to `connect`.</summary>
 		public ErrorReply Error;
-		/// <summary>How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.</summary>
+		/// <summary>How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.</summary>
 		public string Mode = "";
 
 		public static RoomEnterReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomEnterReply {
@@ -1598,7 +1677,7 @@ namespace Muster {
 		public uint Count;
 		/// <summary>True if there is another page.</summary>
 		public bool More;
-		/// <summary>How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.</summary>
+		/// <summary>How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.</summary>
 		public string Mode = "";
 
 		public static RoomWindowReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomWindowReply {
@@ -7577,9 +7656,9 @@ namespace Muster {
 		public string User = "";
 		/// <summary>The user's presence state.</summary>
 		public State State;
-		/// <summary>The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have.</summary>
+		/// <summary>The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. A newer version does not imply a change.</summary>
 		public List<ulong> Ver = new List<ulong>();
-		/// <summary>When the user entered the current state, in Unix milliseconds.</summary>
+		/// <summary>When the user entered the current state, in Unix milliseconds. For `away` and `offline`, only watchers who may see the last-seen time receive it.</summary>
 		public ulong SinceAt;
 		/// <summary>When the user was last active, in Unix milliseconds. For other users it is rounded down to the minute.</summary>
 		public ulong LastSeenAt;
@@ -7648,12 +7727,21 @@ namespace Muster {
 		public List<Claim> Claims = new List<Claim>();
 		/// <summary>The user's privacy rules. Absent while the user has the app's default rules.</summary>
 		public Audience Audience;
+		/// <summary>When a timed `status.update` of the state ends, in Unix milliseconds.</summary>
+		public ulong StateUntil;
+		/// <summary>When a timed `status.update` of the text ends, in Unix milliseconds.</summary>
+		public ulong TextUntil;
+		/// <summary>When a timed `status.update` of the emoji ends, in Unix milliseconds.</summary>
+		public ulong EmojiUntil;
 
 		public static Self FromJson(JsonValue json) => !Codec.Has(json) ? null : new Self {
 			Presence = Muster.Presence.FromJson(json["presence"]),
 			Invisible = Codec.Bool(json["invisible"]),
 			Claims = Codec.List(json["claims"], v => Muster.Claim.FromJson(v)),
 			Audience = Muster.Audience.FromJson(json["audience"]),
+			StateUntil = Codec.Uint64(json["state_until"]),
+			TextUntil = Codec.Uint64(json["text_until"]),
+			EmojiUntil = Codec.Uint64(json["emoji_until"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -7661,6 +7749,9 @@ namespace Muster {
 			Codec.Put(json, "invisible", Invisible);
 			Codec.Put(json, "claims", Claims);
 			Codec.Put(json, "audience", Audience);
+			Codec.Put(json, "state_until", StateUntil);
+			Codec.Put(json, "text_until", TextUntil);
+			Codec.Put(json, "emoji_until", EmojiUntil);
 			return json;
 		}
 	}
@@ -7712,7 +7803,7 @@ namespace Muster {
 		public uint Count;
 		/// <summary>If true, `enter` is the complete list of occupants and replaces yours. The server sends this after a cluster fault, when changes may have been lost. If `mode` is `merged` or `counted`, `enter` is empty; reload the list with `room.window`.</summary>
 		public bool All;
-		/// <summary>How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.</summary>
+		/// <summary>How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.</summary>
 		public string Mode = "";
 
 		public static RoomPush FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomPush {
@@ -7956,9 +8047,16 @@ namespace Muster {
 	namespace Internal {
 		static partial class Rules {
 			static readonly string[] skipsBackoff = new[] { "connect", "refresh", "bye", "ping", "activity", "client_state", "typing", "ack", "cast" };
-			static readonly string[] lastWins = new[] { "watch", "status", "claim", "claim.end", "audience", "room.enter", "room.leave", "contact", "block", "notify_when", "device", "conversation", "profiles", "lobby.list" };
+			static readonly string[] lastWins = new[] { "watch", "status", "status.update", "claim", "claim.end", "audience", "room.enter", "room.leave", "contact", "block", "notify_when", "device", "conversation", "profiles", "lobby.list" };
+			static readonly Dictionary<string, string[]> replaces = new Dictionary<string, string[]> {
+				["status.update"] = new[] { "state", "ttl_ms", "end_invisible" },
+				["claim"] = new[] { "id", "ttl_ms" },
+				["room.enter"] = new[] { "room", "subscribe_only", "enter_only" },
+				["profile.set"] = new string[0],
+			};
 			static readonly Dictionary<string, QueueRules> queued = new Dictionary<string, QueueRules> {
 				["status"] = new QueueRules { Order = Order.User, Expiry = Expiry.Ttl },
+				["status.update"] = new QueueRules { Order = Order.User, Expiry = Expiry.Ttl },
 				["claim"] = new QueueRules { Order = Order.User, Expiry = Expiry.Ttl },
 				["claim.end"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never, RemovesIf = "id" },
 				["audience"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never },

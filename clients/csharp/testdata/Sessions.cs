@@ -228,6 +228,15 @@ static class Sessions {
 		Want.All(new[] { "activity", "typing", "client_state" }.Select(method => sim.All(method).Count), "2 18 1");
 	}
 
+	public static void AStartInTheBackgroundIsNotInput() {
+		var sim = new Sim();
+		sim.Client.Background = true;
+		var connect = sim.Connected().All("connect")[0];
+		Want.Equal($"{connect["away"]} {connect["idle_ms"]}", "true null");
+		sim.Client.Background = false;
+		Want.Equal(sim.All("activity").Count, 1);
+	}
+
 	sealed class Engine : SynchronizationContext {
 		public int Posted;
 		public override void Post(SendOrPostCallback callback, object state) => Posted++;

@@ -229,6 +229,10 @@ final class App implements QueueStore {
         await lobbies.queue(request, cancellation: cancellation);
       case QueueLeave(:final pool):
         await lobbies.unqueue(pool);
+      case Activity():
+        _client.noteInput();
+      case RoomEnter(:final room, :final info):
+        chat.enter(room, info: info);
       case Typing(:final room, :final user, :final stop):
         chat.sendTyping(room: room, user: user, stop: stop);
       case Cast(:final room, :final body, :final key, :final to):

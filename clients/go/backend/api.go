@@ -953,6 +953,18 @@ func (c *Client) User(ctx context.Context, user string, r UserRequest) (User, er
 	})
 }
 
+// ReportActivity calls POST /v1/users/{id}/activity. Count a user's action as activity. Call it when your
+// backend acts for a user who is present, for example to post their message. A connected user returns from
+// away. An offline user stays offline, and their last-seen time advances. Others see nothing of an invisible
+// user.
+func (c *Client) ReportActivity(ctx context.Context, user string, r ReportActivityRequest) error {
+	return c.act(ctx, call{
+		method: "POST", path: "/v1/users/{id}/activity",
+		args: []any{user},
+		body: &r,
+	})
+}
+
 // SetAudience calls POST /v1/users/{id}/audience. Set a user's privacy rules. Sets who may see each part of
 // the user's presence. Omitted fields keep their rules.
 func (c *Client) SetAudience(ctx context.Context, user string, r SetAudienceRequest) error {
@@ -1289,11 +1301,22 @@ func (c *Client) UserSeats(ctx context.Context, user string) (LobbyMineReply, er
 	})
 }
 
-// SetStatus calls POST /v1/users/{id}/status. Set or clear a user's status. Sets the claim with the source
-// manual. Any state other than invisible makes an invisible user visible again.
+// SetStatus calls POST /v1/users/{id}/status. Set or clear a user's status. Replaces the claim with the source
+// manual. An explicit state other than invisible makes an invisible user visible again.
 func (c *Client) SetStatus(ctx context.Context, user string, r SetStatusRequest) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/users/{id}/status",
+		args: []any{user},
+		body: &r,
+		id:   &r.ClientID,
+	})
+}
+
+// UpdateStatus calls POST /v1/users/{id}/status/update. Change part of a user's status. Changes only the
+// fields that you send. With ttl_ms, their previous values return afterwards.
+func (c *Client) UpdateStatus(ctx context.Context, user string, r UpdateStatusRequest) error {
+	return c.act(ctx, call{
+		method: "POST", path: "/v1/users/{id}/status/update",
 		args: []any{user},
 		body: &r,
 		id:   &r.ClientID,
@@ -3835,6 +3858,12 @@ type ReplicasRequest struct {
 	Shard string `json:"-"`
 }
 
+// ReportActivityRequest holds the parameters of ReportActivity.
+type ReportActivityRequest struct {
+	// The device on which the user has acted. Defaults to the connected device that they used last.
+	DeviceID string `json:"device_id,omitzero"`
+}
+
 // ReportAddition is a repeated report of the same thing by the same user. It has a `message` or `content` only
 // if that differs from the previous copy in the report.
 type ReportAddition struct {
@@ -4627,6 +4656,8 @@ type SetAudienceRequest struct {
 	Grant []Grant `json:"grant,omitzero"`
 	// Who may see when the user was last active.
 	LastSeen *Rule `json:"last_seen,omitzero"`
+	// Who may see the user's profile.
+	Profile *Rule `json:"profile,omitzero"`
 	// Who may see the user's delivery and read receipts.
 	Receipts *Rule `json:"receipts,omitzero"`
 	// Who may see whether the user is online, away, dnd or offline.
@@ -4934,6 +4965,25 @@ type UnreadThreadsReply struct {
 type UnreadThreadsRequest struct {
 	// The pagination cursor: the next value of the previous page.
 	After string `json:"-"`
+}
+
+// UpdateStatusRequest holds the parameters of UpdateStatus.
+type UpdateStatusRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time.
+	ClientID string `json:"client_id,omitzero"`
+	// The status emoji, or an empty string to clear it. At most 64 bytes.
+	Emoji *string `json:"emoji,omitzero"`
+	// If true, an invisible user becomes visible, with the state that they had before.
+	EndInvisible bool `json:"end_invisible,omitzero"`
+	// `away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an
+	// invisible user visible, unless it comes with `ttl_ms`. One of online, away, dnd, invisible, idle, xa,
+	// unavailable, busy, chat.
+	State string `json:"state,omitzero"`
+	// The status text, or an empty string to clear it. At most 128 characters.
+	Text *string `json:"text,omitzero"`
+	// How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous
+	// values then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`.
+	TTLMs int64 `json:"ttl_ms,omitzero"`
 }
 
 // UploadHeader is an HTTP header of an upload.

@@ -8,6 +8,9 @@
 /** The SDK's own method for each command that has one. */
 const METHODS = /** @satisfies {Record<string, (muster: Muster, params: Params, signal: AbortSignal) => unknown>} */ ({
   status: (muster, p) => muster.setStatus(p),
+  "status.update": (muster, p) => muster.updateStatus(p),
+  activity: (muster) => muster.activity(),
+  "room.enter": (muster, { room, info }) => void muster.enter(room, { info }),
   claim: (muster, p) => muster.setClaim(p),
   "claim.end": (muster, p) => muster.endClaim(p.id),
   audience: (muster, p) => muster.setAudience(p),

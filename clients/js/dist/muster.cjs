@@ -290,6 +290,7 @@ const IDEMPOTENT = [
 ];
 const DEDUPLICATED = [
 	"status",
+	"status.update",
 	"claim",
 	"claim.end",
 	"audience",
@@ -345,6 +346,7 @@ const SKIPS_BACKOFF = [
 const LAST_WINS = [
 	"watch",
 	"status",
+	"status.update",
 	"claim",
 	"claim.end",
 	"audience",
@@ -360,6 +362,7 @@ const LAST_WINS = [
 ];
 const QUEUED = [
 	"status",
+	"status.update",
 	"claim",
 	"claim.end",
 	"audience",
@@ -406,12 +409,30 @@ const QUEUED = [
 	"pin",
 	"unpin"
 ];
+const REPLACES = {
+	"status.update": [
+		"state",
+		"ttl_ms",
+		"end_invisible"
+	],
+	"claim": ["id", "ttl_ms"],
+	"room.enter": [
+		"room",
+		"subscribe_only",
+		"enter_only"
+	],
+	"profile.set": []
+};
 const REMOVES_IF = {
 	"claim.end": "id",
 	"scheduled": "cancel"
 };
 const QUEUE_RULES = {
 	"status": {
+		order: "user",
+		expiry: "ttl"
+	},
+	"status.update": {
 		order: "user",
 		expiry: "ttl"
 	},
@@ -4217,10 +4238,16 @@ function listen(reader, signal, app) {
 		capture: true
 	});
 	const { input } = reader;
-	if (input) for (const type of INPUT) on(globalThis, type, input);
+	let position = "";
+	const onInput = ({ type, isTrusted, screenX, screenY, view }) => {
+		const before = position;
+		if (type === "pointermove" && isTrusted) position = `${screenX} ${screenY}`;
+		if (!(type === "pointermove" && isTrusted && position === before) && !(view !== void 0 && !isTrusted)) input?.();
+	};
+	if (input) for (const type of INPUT) on(globalThis, type, onInput);
 	const seen = () => {
 		if (!hidden(app)) {
-			input?.();
+			if (app?.currentState !== "inactive") input?.();
 			reader.change();
 		}
 		reader.visibility();
@@ -4314,6 +4341,8 @@ var Input = class {
 	#conn;
 	#hidden;
 	#at = Date.now();
+	#isAssumed = true;
+	#timer;
 	isAway = false;
 	#reportedAt = 0;
 	constructor(conn, hidden) {
@@ -4323,6 +4352,20 @@ var Input = class {
 	note() {
 		this.#at = Date.now();
 		this.isAway = false;
+		this.#isAssumed = false;
+	}
+	get last() {
+		return {
+			at: this.#at,
+			away: this.isAway
+		};
+	}
+	inherit(last) {
+		if (last && this.#isAssumed) {
+			this.#at = last.at;
+			this.isAway ||= last.away;
+		}
+		this.#isAssumed = false;
 	}
 	get idleMs() {
 		return Math.max(0, Date.now() - this.#at);
@@ -4330,13 +4373,23 @@ var Input = class {
 	activity() {
 		this.note();
 		const conn = this.#conn();
-		if (conn && Math.abs(this.#at - this.#reportedAt) >= ACTIVITY_MS) this.#report(conn);
+		if (!conn) return;
+		const third = (conn.limits?.away_ms ?? 0) / 3;
+		const elapsed = Math.abs(this.#at - this.#reportedAt);
+		if (elapsed >= Math.min(third || ACTIVITY_MS, ACTIVITY_MS)) this.#report(conn);
+		else if (third) this.#timer ??= setTimeout(() => this.#report(this.#conn(), this.idleMs), 2 * third - elapsed);
 	}
-	#report(conn) {
+	#report(conn, idle_ms) {
+		this.cancelReport();
 		this.#reportedAt = this.#at;
-		conn.send({ activity: {} });
+		conn?.send({ activity: { idle_ms } });
+	}
+	cancelReport() {
+		clearTimeout(this.#timer);
+		this.#timer = void 0;
 	}
 	away() {
+		this.cancelReport();
 		this.#reportedAt = 0;
 		this.isAway = true;
 	}
@@ -4350,13 +4403,13 @@ var Input = class {
 		conn.inactive = this.#hidden();
 		conn.inputAt = this.#at;
 		return {
-			idle_ms: this.idleMs,
+			idle_ms: this.#at ? this.idleMs : void 0,
 			away: this.isAway || void 0,
 			inactive: conn.inactive || void 0
 		};
 	}
 	declared(conn) {
-		this.#reportedAt = conn.inputAt;
+		this.#reportedAt = this.isAway ? 0 : conn.inputAt;
 	}
 	catchUp(conn) {
 		this.visibility();
@@ -4464,6 +4517,7 @@ var Conn = class {
 	asked = /* @__PURE__ */ new Set();
 	unasked = /* @__PURE__ */ new Set();
 	entered = /* @__PURE__ */ new Map();
+	entering = /* @__PURE__ */ new Map();
 	inactive = false;
 	inputAt = 0;
 	followed = false;
@@ -5153,7 +5207,7 @@ function ownUrl() {
 	return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
 }
 // src/signouts.ts
-const KEY = "signouts";
+const KEY$1 = "signouts";
 var SignOuts = class {
 	#store;
 	#seen = "";
@@ -5161,13 +5215,13 @@ var SignOuts = class {
 		this.#store = store;
 	}
 	#read() {
-		return this.#store.getItem(KEY) ?? "";
+		return this.#store.getItem(KEY$1) ?? "";
 	}
 	skip() {
 		this.#seen = this.#read();
 	}
 	add(user, revoked) {
-		this.#store.setItem(KEY, [newId() + +revoked + user, ...this.#read().split("\n", 9)].join("\n"));
+		this.#store.setItem(KEY$1, [newId() + +revoked + user, ...this.#read().split("\n", 9)].join("\n"));
 		this.skip();
 	}
 	take(user, connected) {
@@ -5177,6 +5231,36 @@ var SignOuts = class {
 		return found;
 	}
 };
+// src/start.ts
+const KEY = "muster-input";
+const HANDOVER_MS = 6e4;
+function saveInput(last) {
+	try {
+		if (!last) sessionStorage.removeItem(KEY);
+		else sessionStorage.setItem(KEY, JSON.stringify({
+			...last,
+			savedAt: Date.now(),
+			page: performance.timeOrigin
+		}));
+	} catch {}
+}
+function inheritedInput(seesAllInput, app) {
+	const isPrerendering = globalThis.document?.prerendering;
+	if (app && hidden(app) || isPrerendering || "ServiceWorkerGlobalScope" in globalThis) return {
+		at: 0,
+		away: true
+	};
+	try {
+		const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "");
+		const [{ type }] = performance.getEntriesByType("navigation");
+		const fromThisSite = type === "navigate" && document.referrer.startsWith(`${location.origin}/`);
+		const continues = type === "reload" || seesAllInput && (fromThisSite || saved.page === performance.timeOrigin);
+		const isRecent = Date.now() - saved.savedAt < HANDOVER_MS;
+		return hidden() || continues && isRecent && !navigator.userActivation?.isActive ? saved : void 0;
+	} catch {
+		return;
+	}
+}
 // src/storage.ts
 var SafeStore = class {
 	persistent;
@@ -5217,6 +5301,8 @@ var SafeStore = class {
 		}
 	}
 };
+// src/replacing.ts
+const replaces = (method, later, earlier) => !!REPLACES[method]?.every((name) => later[name] === earlier[name]) && Object.keys(earlier).every((name) => name in later);
 // src/room.ts
 var Room = class {
 	occupants = /* @__PURE__ */ new Map();
@@ -5407,16 +5493,37 @@ var Subscriptions = class {
 				else this.#retry(conn, error, () => conn.entered.has(id) || conn.entered.set(id, void 0));
 			});
 		}
-		for (const [id, { params }] of this.#rooms) {
-			if (!active(id) || conn.entered.get(id) === params) continue;
+		for (const [id, { params, ver }] of this.#rooms) {
+			const sent = conn.entered.get(id);
+			if (!active(id) || sent === params) continue;
+			const changesInfo = sent && replaces("room.enter", params, sent);
+			if (changesInfo && conn.entering.has(id)) continue;
 			conn.entered.set(id, params);
-			const apply = (reply) => this.entered(conn, params, {
-				...reply,
-				room: id
+			const infoMs = changesInfo && ver && !params.subscribe_only && !params.enter_only && conn.limits?.info_ms;
+			const request = infoMs ? this.#sendInfo(conn, params, infoMs) : this.#sendEnter(conn, params);
+			conn.entering.set(id, request);
+			request.then(() => {
+				if (conn.entering.get(id) === request) conn.entering.delete(id);
+				this.sync();
 			});
-			const background = !this.#host.recentRooms?.includes(id);
-			conn.call("room.enter", params, apply, { background }).catch((error) => apply({ error }));
 		}
+	}
+	#sendEnter(conn, params) {
+		const { room } = params;
+		const apply = (reply) => this.entered(conn, params, {
+			...reply,
+			room
+		});
+		const background = !this.#host.recentRooms?.includes(room);
+		return conn.call("room.enter", params, apply, { background }).catch((error) => apply({ error }));
+	}
+	#sendInfo(conn, params, intervalMs) {
+		const { room } = params;
+		const enterAgain = () => conn.entered.get(room) === params && conn.entered.set(room, void 0);
+		return Promise.all([conn.call("room.enter", {
+			...params,
+			info_only: true
+		}, void 0, { unpaced: true }).catch(enterAgain), new Promise((resolve) => setTimeout(resolve, intervalMs * (conn.entering.size + 1)))]);
 	}
 	#retry(conn, error, forget) {
 		this.#host.retry(conn, error, () => {
@@ -5427,7 +5534,10 @@ var Subscriptions = class {
 	entered(conn, params, reply) {
 		const id = reply.room;
 		const room = this.#rooms.get(id);
-		if (!room || room.params !== params || conn !== this.#host.session.conn) return;
+		if (!room || !params || conn !== this.#host.session.conn) return;
+		const onlyInfoIsNewer = conn.entered.get(id) === params && replaces("room.enter", room.params, params);
+		const blamesInfo = [BAD_REQUEST$1, TOO_LARGE].includes(reply.error?.code ?? 0);
+		if (room.params !== params && (!onlyInfoIsNewer || blamesInfo)) return;
 		if (reply.error) {
 			const error = reply.error instanceof MusterError ? reply.error : new MusterError(reply.error);
 			return error.retryable ? this.#retry(conn, error, () => conn.entered.delete(id)) : this.refuse(id, error);
@@ -5717,6 +5827,7 @@ var View = class {
 // src/writes.ts
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
+const MINUTE_MS$1 = 6e4;
 function abandoned({ tried, method }, { code, name, message }) {
 	return fault(name, message + (tried ? `, and the request may have been ${method === "send" ? "posted" : "applied"}` : ""), code);
 }
@@ -5734,10 +5845,12 @@ var WriteQueue = class {
 	add(method, params) {
 		return new Promise((resolve, reject) => {
 			this.#host.session.assertStarted();
+			const copy = JSON.parse(JSON.stringify(params));
 			const data = {
 				method,
-				params: JSON.parse(JSON.stringify(params)),
-				at: 0
+				params: copy,
+				at: Date.now(),
+				named: !!copy.client_id
 			};
 			this.list.push({
 				data,
@@ -5752,18 +5865,36 @@ var WriteQueue = class {
 		});
 	}
 	pump() {
-		const [next] = this.list;
+		const replaced = this.findReplaced();
+		const next = this.list.find((write) => !replaced.has(write));
 		if (next && !next.current) this.send(next);
+	}
+	findReplaced() {
+		const replaced = /* @__PURE__ */ new Map();
+		const newest = /* @__PURE__ */ new Map();
+		let following;
+		for (const write of [...this.list].reverse()) {
+			const { method, params, tried, named } = write.data;
+			if (method !== following) newest.clear();
+			following = method;
+			const later = newest.get(params.id);
+			if (later && !later.data.cancelled && replaces(method, later.data.params, params) && !tried && !named) replaced.set(write, later);
+			else newest.set(params.id, write);
+		}
+		return replaced;
 	}
 	flush(writes = this.list) {
 		const { conn } = this.#host.session;
 		this.#flushing = writes;
-		for (const write of writes) if (write.current !== conn) this.send(write);
+		const replaced = this.findReplaced();
+		for (const write of writes) if (write.current !== conn && !replaced.has(write)) this.send(write);
 		this.#host.session.pace.go();
 		this.#flushing = [];
 	}
 	prepare({ data }) {
-		data.params.client_id ||= messageId(this.#host.session.serverTime());
+		const now = this.#host.session.serverTime();
+		const isOld = Date.now() - data.at > MINUTE_MS$1;
+		data.params.client_id ||= messageId(isOld ? now - now % MINUTE_MS$1 : now);
 		data.tried = true;
 	}
 	send(write) {
@@ -5782,7 +5913,11 @@ var WriteQueue = class {
 				cancel: cancelled
 			}
 		};
-		conn.call(method, params, void 0, options).then((reply) => current() ? this.finish(write, reply) : this.lateReply?.(write, reply), (error) => current() && this.#fail(write, conn, error));
+		conn.call(method, params, void 0, options).then((reply) => current() ? this.#succeed(write, reply) : this.lateReply?.(write, reply), (error) => current() && this.#fail(write, conn, error));
+	}
+	#succeed(write, reply) {
+		for (const [earlier, later] of [...this.findReplaced()].reverse()) if (later === write) this.finish(earlier, reply);
+		this.finish(write, reply);
 	}
 	#fail(write, conn, error) {
 		const { method, params } = write.data;
@@ -5879,6 +6014,8 @@ var Client = class {
 		if (this.writes.owner) this.followSignOut();
 		this.signOuts?.skip();
 		this.expectsAnyUser = true;
+		const { deviceClass, trackActivity, appState } = this.#options;
+		if (deviceClass !== "bot") this.input.inherit(inheritedInput(trackActivity !== false, appState));
 		this.session.begin();
 		const up = this.session.up(false);
 		up.catch(() => {});
@@ -5910,6 +6047,7 @@ var Client = class {
 		this.device.keep("");
 		this.forgetUser(why);
 		this.close(1e3, reason);
+		saveInput();
 	}
 	close(code, reason) {
 		this.writes.flush();
@@ -5959,6 +6097,7 @@ var Client = class {
 	}
 	visibilityChanged() {
 		this.input.visibility();
+		saveInput(this.input.last);
 	}
 	emit(type, detail) {
 		this.#facade.dispatchEvent(new CustomEvent(type, { detail }));
@@ -6065,6 +6204,8 @@ var Client = class {
 		return {};
 	}
 	lost() {
+		this.input.cancelReport();
+		saveInput(this.input.last);
 		this.typists.endAll();
 		this.view.lose(Date.now());
 	}
@@ -6278,7 +6419,9 @@ var DurableQueue = class extends WriteQueue {
 	pump() {
 		this.#pull();
 		const held = /* @__PURE__ */ new Set();
+		const replaced = this.findReplaced();
 		for (const write of this.#host.session.conn ? [...this.list] : []) {
+			if (replaced.has(write)) continue;
 			const [needs, holds] = subjectsOf(write.data);
 			if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
 			for (const subject of holds) held.add(subject);
@@ -8694,13 +8837,22 @@ var PresenceClient = class extends Target {
 		this.#client.input.note();
 		return this.#client.writes.add("status", status);
 	}
+	updateStatus(changes) {
+		this.#client.input.note();
+		return this.#client.writes.add("status.update", changes);
+	}
 	setInvisible(on = true) {
 		if (on) return this.setStatus({ state: "invisible" });
 		const { writes, selfAt } = this.#client;
+		const { state_until, text_until, emoji_until } = this.me ?? {};
+		if (writes.list.some((w) => w.data.method === "status.update") || state_until || text_until || emoji_until) return this.updateStatus({ end_invisible: true });
 		const queued = writes.list.filter((w) => w.data.method === "status" && w.data.params.state !== "invisible").pop();
 		const { id, source, priority, activity, client_id, ...status } = queued?.data.params ?? this.manualStatus;
 		if (status.ttl_ms && !queued) status.ttl_ms = Math.max(status.ttl_ms - (Date.now() - selfAt), MIN_TTL_MS);
-		return this.setStatus(status);
+		return this.setStatus({
+			state: "online",
+			...status
+		});
 	}
 	get manualStatus() {
 		const claim = this.me?.claims?.find((c) => c.id === "manual");

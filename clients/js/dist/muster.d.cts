@@ -14,7 +14,7 @@
  * without duplicates. See {@link Outbox}.
  */
 declare namespace wire_d_exports {
-  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, Grant, Histories, HistoriesReply, History, HistoryReply, JoinToken, LeaveReason, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, Self, Send, SendReply, SessionLimits, SessionRevokedPush, StaleQuery, State, Status, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
+  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, Grant, Histories, HistoriesReply, History, HistoryReply, JoinToken, LeaveReason, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, Self, Send, SendReply, SessionLimits, SessionRevokedPush, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
 }
 /** State is a user's presence state. Only the user sees their own `invisible` state. `unknown` means that the cluster cannot report on the user at the moment. */
 type State = "online" | "away" | "dnd" | "offline" | "invisible" | "unknown";
@@ -22,8 +22,13 @@ type State = "online" | "away" | "dnd" | "offline" | "invisible" | "unknown";
 type DeviceClass = "desktop" | "mobile" | "web" | "tv" | "bot";
 /** LeaveReason is the reason why a user went offline or left a room. */
 type LeaveReason = "explicit" | "timeout" | "kicked" | "node_lost" | "expired";
-/** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. */
+/** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the last midnight in UTC. */
 type Bucket = "recently" | "week" | "month" | "long_ago";
+/** Replacement declares when a command makes an earlier one with the same method unnecessary. It is never sent. The later command must also have every field that the earlier one has, apart from `client_id`. */
+interface Replacement {
+  /** the fields that must be equal in both */
+  same?: string[];
+}
 /** Command is a request from a client. It holds exactly one method. An empty command, `{}`, answers the server's ping. */
 interface Command {
   /** A number greater than 0 requests a reply with the same `id`. With 0 or no `id`, the server sends no reply. */
@@ -43,6 +48,7 @@ interface Command {
   watch?: Watch;
   query?: Query;
   status?: Status;
+  "status.update"?: StatusUpdate;
   claim?: Claim;
   "claim.end"?: ClaimEnd;
   activity?: Activity;
@@ -143,6 +149,7 @@ interface Reply {
   query?: QueryReply;
   status?: Empty;
   claim?: Empty;
+  "status.update"?: Empty;
   "claim.end"?: Empty;
   activity?: Empty;
   client_state?: Empty;
@@ -263,7 +270,7 @@ interface Connect {
   session_id?: string;
   /** A number that the client increases on every connection attempt, preferably the current time in Unix milliseconds. If two sockets compete for one session, the higher `attempt` wins. */
   attempt?: number;
-  /** The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` starts as active. */
+  /** The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` or `away` starts as active. */
   idle_ms?: number;
   /** The users whose presence this session watches. At most 1,000; add more with the `watch` command. */
   watch?: string[];
@@ -279,7 +286,7 @@ interface Connect {
   outbox?: OutboxPosition;
   /** Also watch every contact that the user may see, including contacts added later. It has the same effect as `contacts` in the `watch` command. */
   contacts?: boolean;
-  /** Set this if the client reported the user as away with the `activity` command and there has been no input since. */
+  /** Set this if the client reported the user as away with the `activity` command, or has started without its user, and there has been no input since. */
   away?: boolean;
   /** Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes. */
   conversations?: boolean;
@@ -344,6 +351,10 @@ interface SessionLimits {
   typing_ms: number;
   /** The maximum number of users that the session can watch by name. */
   watches: number;
+  /** How long after the last reported input the device becomes away, in milliseconds. Absent on servers before 0.5. */
+  away_ms?: number;
+  /** The time to leave between two `room.enter` commands with `info_only`, in milliseconds. Absent unless the whole cluster supports that field and `status.update`. */
+  info_ms?: number;
 }
 /** RateLimit describes a token bucket. Each command takes one token. */
 interface RateLimit {
@@ -447,9 +458,9 @@ interface ProfilesReply {
   /** The profiles, sorted by user ID. Users without a profile are left out. */
   profiles?: Profile[];
 }
-/** Status sets or clears the user's manual status, which is the claim with the source `manual`. */
+/** Status replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a part of it, use `status.update`. */
 interface Status {
-  /** `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. */
+  /** `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. Without it, an invisible user stays invisible. */
   state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
   /** The status text. At most 128 characters. */
   text?: string;
@@ -458,6 +469,21 @@ interface Status {
   /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
   ttl_ms?: number;
   /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
+  client_id?: string;
+}
+/** StatusUpdate changes the named parts of the user's manual status, and keeps the others. The result belongs to the user, so it does not end with a session. A token that allows `status` allows this command too. */
+interface StatusUpdate {
+  /** `away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an invisible user visible, unless it comes with `ttl_ms`. */
+  state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
+  /** The status text, or an empty string to clear it. At most 128 characters. */
+  text?: string;
+  /** The status emoji, or an empty string to clear it. At most 64 bytes. */
+  emoji?: string;
+  /** How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous values then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`. */
+  ttl_ms?: number;
+  /** If true, an invisible user becomes visible, with the state that they had before. */
+  end_invisible?: boolean;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. */
   client_id?: string;
 }
 /** Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
@@ -492,6 +518,8 @@ interface ClaimEnd {
 interface Activity {
   /** If true, mark this device as away now instead of waiting for the idle timeout. */
   away?: boolean;
+  /** How long ago the input was, in milliseconds. Send it only to a server that announces `away_ms` in its limits. */
+  idle_ms?: number;
 }
 /** ClientState reports whether the client is in the background. Other users never see this. */
 interface ClientState {
@@ -525,6 +553,8 @@ interface Audience {
   grant?: Grant[];
   /** Who may add the user to persistent rooms. */
   add?: Rule;
+  /** Who may see the user's profile. To everyone else, the user has none. Blocks do not apply. */
+  profile?: Rule;
   /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
   client_id?: string;
 }
@@ -558,6 +588,8 @@ interface RoomEnter {
   enter_only?: boolean;
   /** Any JSON value to show to the other occupants. At most 1 KiB. If several of the user's devices are in the room, the newest `info` that is not null is shown. */
   info?: unknown;
+  /** If true, only replace the `info` of a session that occupies the room, and otherwise fail with `CONFLICT`. The command then counts toward the limit for casts, and its reply lists nobody. Not allowed in `connect`. */
+  info_only?: boolean;
 }
 /** RoomEnterReply lists the room's current occupants. Later changes arrive as `room` pushes. */
 interface RoomEnterReply {
@@ -571,7 +603,7 @@ interface RoomEnterReply {
   count?: number;
   /** Why the room could not be entered. Set only in the reply to `connect`. */
   error?: Error$1;
-  /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
+  /** How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
   mode?: "full" | "merged" | "counted";
 }
 /** RoomLeave leaves a room immediately and unsubscribes from its changes. It does not affect membership. */
@@ -600,7 +632,7 @@ interface RoomWindowReply {
   count?: number;
   /** True if there is another page. */
   more?: boolean;
-  /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
+  /** How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
   mode?: "full" | "merged" | "counted";
 }
 /** RoomCreate creates a persistent room, which keeps its members and messages even when nobody is connected. The user who creates the room becomes its owner. */
@@ -3021,9 +3053,9 @@ interface Presence$1 {
   user: string;
   /** The user's presence state. */
   state: State;
-  /** The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. */
+  /** The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. A newer version does not imply a change. */
   ver?: number[];
-  /** When the user entered the current state, in Unix milliseconds. */
+  /** When the user entered the current state, in Unix milliseconds. For `away` and `offline`, only watchers who may see the last-seen time receive it. */
   since_at?: number;
   /** When the user was last active, in Unix milliseconds. For other users it is rounded down to the minute. */
   last_seen_at?: number;
@@ -3056,6 +3088,12 @@ interface Self {
   claims?: Claim[];
   /** The user's privacy rules. Absent while the user has the app's default rules. */
   audience?: Audience;
+  /** When a timed `status.update` of the state ends, in Unix milliseconds. */
+  state_until?: number;
+  /** When a timed `status.update` of the text ends, in Unix milliseconds. */
+  text_until?: number;
+  /** When a timed `status.update` of the emoji ends, in Unix milliseconds. */
+  emoji_until?: number;
 }
 /** TypingPush reports that a user started or stopped typing. */
 interface TypingPush {
@@ -3086,7 +3124,7 @@ interface RoomPush {
   count?: number;
   /** If true, `enter` is the complete list of occupants and replaces yours. The server sends this after a cluster fault, when changes may have been lost. If `mode` is `merged` or `counted`, `enter` is empty; reload the list with `room.window`. */
   all?: boolean;
-  /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
+  /** How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
   mode?: "full" | "merged" | "counted";
 }
 /** RoomLeft identifies a user who left a room. */
@@ -3446,7 +3484,7 @@ export declare class Room<Body = unknown> {
    */
   occupants: Map<string, Occupant>;
   count: number;
-  /** How a persistent room reports its occupants, which depends on its size. */
+  /** How the room reports its occupants, which depends on its size. A small ephemeral room has no mode. */
   mode: RoomPush["mode"];
   ver: number[] | undefined;
   /** The loaded log entries in order, followed by this user's unsent messages. Every change creates a new array. */
@@ -3481,7 +3519,7 @@ type RoomEvent = (RoomChange & {
   error: MusterError;
 };
 /** Options for {@link Muster#enter}. See RoomEnter in docs/reference/protocol/presence.md. */
-interface RoomOptions extends Omit<RoomEnter, "room"> {
+interface RoomOptions extends Omit<RoomEnter, "room" | "info_only"> {
   /** For a persistent room, the log position to start after. By default, the client loads the latest 50 entries. */
   after?: Position | undefined;
   /** For a persistent room, opens it at this offset or at the first unread message. See {@link Room#anchor}. */
@@ -3814,8 +3852,14 @@ interface Commands {
   ping(params?: Ping, options?: {
     signal?: AbortSignal;
   }): Promise<PingReply>;
-  /** Sets or clears the user's manual status, which is the claim with the source `manual`. */
+  /** Replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a part of it, use `status.update`. */
   status(params: Omit<Status, "client_id"> & {
+    client_id?: string;
+  }, options?: {
+    signal?: AbortSignal;
+  }): Promise<Empty>;
+  /** Changes the named parts of the user's manual status, and keeps the others. The result belongs to the user, so it does not end with a session. A token that allows `status` allows this command too. */
+  statusUpdate(params: Omit<StatusUpdate, "client_id"> & {
     client_id?: string;
   }, options?: {
     signal?: AbortSignal;
@@ -4180,7 +4224,7 @@ interface Commands {
   }): Promise<PinsReply>;
 }
 declare const IDEMPOTENT: readonly ["room.get", "room.list", "profiles", "notifications", "reactions", "threads", "threads.unread", "thread.read", "room.end", "download", "delete", "search", "append", "lobby.turns", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
-declare const DEDUPLICATED: readonly ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "profile.set", "notifications.set", "room.clear", "thread.follow", "room.set", "upload", "edit", "react", "room.stop", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.move", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
+declare const DEDUPLICATED: readonly ["status", "status.update", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "profile.set", "notifications.set", "room.clear", "thread.follow", "room.set", "upload", "edit", "react", "room.stop", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.move", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
 /** The commands that are safe to retry, either by their `client_id` or because they are idempotent. */
 type Repeatable = (typeof DEDUPLICATED | typeof IDEMPOTENT)[number];
 /** The commands that change a room's members, settings or document. */
@@ -4401,10 +4445,15 @@ export declare class PresenceClient<Events = PresenceEvents> extends Target<Even
   /** Fetches the presence of up to 1,000 users once, without watching them. */
   query(users: string[]): Promise<Map<string, Presence>>;
   /**
-   * Sets the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
+   * Replaces the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
    * everyone else. A status with a `ttl_ms` of up to 5 minutes ends with the session. Any other outlives it.
    */
   setStatus(status: Status): Promise<Empty>;
+  /**
+   * Changes the named parts of the user's status, and keeps the others. An empty string clears the text or the emoji.
+   * With `ttl_ms`, the previous values return afterwards.
+   */
+  updateStatus(changes: StatusUpdate): Promise<Empty>;
   /** Makes the user appear offline to everyone. Pass `false` to restore their previous status. */
   setInvisible(on?: boolean): Promise<Empty>;
   /** The status last set with {@link Muster#setStatus} on any device. Its state is `online` if none is set. */
@@ -4419,7 +4468,7 @@ export declare class PresenceClient<Events = PresenceEvents> extends Target<Even
   endClaim(id: string): Promise<Empty>;
   /** Sets the user's privacy rules. See Audience in docs/reference/protocol/presence.md. */
   setAudience(audience: Audience): Promise<Empty>;
-  /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+  /** Reports user input. You can call it for every input event, because the client throttles its reports. */
   activity(): void;
   /** Marks this device as away until the next input. */
   away(): Promise<Empty>;
@@ -4563,7 +4612,7 @@ export declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<
   viewState(view: ViewName, of?: string | {
     user: string;
   }): ViewState;
-  /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+  /** Reports user input. You can call it for every input event, because the client throttles its reports. */
   activity(): void;
   /**
    * Enters a room, or only subscribes to it. Occupants arrive as `room` events, and the messages of a persistent room

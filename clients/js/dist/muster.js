@@ -343,6 +343,7 @@ const IDEMPOTENT = [
 ];
 const DEDUPLICATED = [
 	"status",
+	"status.update",
 	"claim",
 	"claim.end",
 	"audience",
@@ -400,6 +401,7 @@ const SKIPS_BACKOFF = [
 const LAST_WINS = [
 	"watch",
 	"status",
+	"status.update",
 	"claim",
 	"claim.end",
 	"audience",
@@ -416,6 +418,7 @@ const LAST_WINS = [
 /** The commands that go through the write queue. */
 const QUEUED = [
 	"status",
+	"status.update",
 	"claim",
 	"claim.end",
 	"audience",
@@ -462,6 +465,21 @@ const QUEUED = [
 	"pin",
 	"unpin"
 ];
+/** For the commands that can replace their predecessor, the fields that must be equal. */
+const REPLACES = {
+	"status.update": [
+		"state",
+		"ttl_ms",
+		"end_invisible"
+	],
+	"claim": ["id", "ttl_ms"],
+	"room.enter": [
+		"room",
+		"subscribe_only",
+		"enter_only"
+	],
+	"profile.set": []
+};
 /** For the writes that can remove their target, the field that is set if they do. */
 const REMOVES_IF = {
 	"claim.end": "id",
@@ -470,6 +488,10 @@ const REMOVES_IF = {
 /** The rules of the commands that go through the write queue. */
 const QUEUE_RULES = {
 	"status": {
+		order: "user",
+		expiry: "ttl"
+	},
+	"status.update": {
 		order: "user",
 		expiry: "ttl"
 	},
@@ -4618,10 +4640,16 @@ function listen(reader, signal, app) {
 		capture: true
 	});
 	const { input } = reader;
-	if (input) for (const type of INPUT) on(globalThis, type, input);
+	let position = "";
+	const onInput = ({ type, isTrusted, screenX, screenY, view }) => {
+		const before = position;
+		if (type === "pointermove" && isTrusted) position = `${screenX} ${screenY}`;
+		if (!(type === "pointermove" && isTrusted && position === before) && !(view !== void 0 && !isTrusted)) input?.();
+	};
+	if (input) for (const type of INPUT) on(globalThis, type, onInput);
 	const seen = () => {
 		if (!hidden(app)) {
-			input?.();
+			if (app?.currentState !== "inactive") input?.();
 			reader.change();
 		}
 		reader.visibility();
@@ -4733,7 +4761,9 @@ var Input = class {
 	#conn;
 	#hidden;
 	#at = Date.now();
-	/** Set by `away`, until the next input. */
+	#isAssumed = true;
+	#timer;
+	/** Set by `away` or by a start without the user, until the next input. */
 	isAway = false;
 	#reportedAt = 0;
 	constructor(conn, hidden) {
@@ -4747,22 +4777,49 @@ var Input = class {
 	note() {
 		this.#at = Date.now();
 		this.isAway = false;
+		this.#isAssumed = false;
+	}
+	/** What the next page of this tab needs to know. */
+	get last() {
+		return {
+			at: this.#at,
+			away: this.isAway
+		};
+	}
+	/** Takes over the last input of a client that has started without its user, unless there has been input since. */
+	inherit(last) {
+		if (last && this.#isAssumed) {
+			this.#at = last.at;
+			this.isAway ||= last.away;
+		}
+		this.#isAssumed = false;
 	}
 	/** The time since the last input, in milliseconds. */
 	get idleMs() {
 		return Math.max(0, Date.now() - this.#at);
 	}
-	/** Records input that causes no command, and reports it at most once every 30 s. */
+	/** Records input that causes no command, and reports it in time to keep the device from becoming away. */
 	activity() {
 		this.note();
 		const conn = this.#conn();
-		if (conn && Math.abs(this.#at - this.#reportedAt) >= ACTIVITY_MS) this.#report(conn);
+		if (!conn) return;
+		const third = (conn.limits?.away_ms ?? 0) / 3;
+		const elapsed = Math.abs(this.#at - this.#reportedAt);
+		if (elapsed >= Math.min(third || ACTIVITY_MS, ACTIVITY_MS)) this.#report(conn);
+		else if (third) this.#timer ??= setTimeout(() => this.#report(this.#conn(), this.idleMs), 2 * third - elapsed);
 	}
-	#report(conn) {
+	#report(conn, idle_ms) {
+		this.cancelReport();
 		this.#reportedAt = this.#at;
-		conn.send({ activity: {} });
+		conn?.send({ activity: { idle_ms } });
+	}
+	/** Drops the report of an input that was held back. The next `connect` includes it. */
+	cancelReport() {
+		clearTimeout(this.#timer);
+		this.#timer = void 0;
 	}
 	away() {
+		this.cancelReport();
 		this.#reportedAt = 0;
 		this.isAway = true;
 	}
@@ -4778,14 +4835,14 @@ var Input = class {
 		conn.inactive = this.#hidden();
 		conn.inputAt = this.#at;
 		return {
-			idle_ms: this.idleMs,
+			idle_ms: this.#at ? this.idleMs : void 0,
 			away: this.isAway || void 0,
 			inactive: conn.inactive || void 0
 		};
 	}
 	/** Records that the server has accepted the fields from `declare`. */
 	declared(conn) {
-		this.#reportedAt = conn.inputAt;
+		this.#reportedAt = this.isAway ? 0 : conn.inputAt;
 	}
 	/** Reports the changes since `connect` was sent. */
 	catchUp(conn) {
@@ -4914,6 +4971,7 @@ var Conn = class {
 	asked = /* @__PURE__ */ new Set();
 	unasked = /* @__PURE__ */ new Set();
 	entered = /* @__PURE__ */ new Map();
+	entering = /* @__PURE__ */ new Map();
 	inactive = false;
 	inputAt = 0;
 	followed = false;
@@ -5664,7 +5722,7 @@ function ownUrl() {
 	return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
 }
 // src/signouts.ts
-const KEY = "signouts";
+const KEY$1 = "signouts";
 /**
 * @internal
 * Passes sign-outs between the clients that share a storage. Each note is a line with a random ID of 32 characters, the
@@ -5677,14 +5735,14 @@ var SignOuts = class {
 		this.#store = store;
 	}
 	#read() {
-		return this.#store.getItem(KEY) ?? "";
+		return this.#store.getItem(KEY$1) ?? "";
 	}
 	/** Ignores the notes that exist now. */
 	skip() {
 		this.#seen = this.#read();
 	}
 	add(user, revoked) {
-		this.#store.setItem(KEY, [newId() + +revoked + user, ...this.#read().split("\n", 9)].join("\n"));
+		this.#store.setItem(KEY$1, [newId() + +revoked + user, ...this.#read().split("\n", 9)].join("\n"));
 		this.skip();
 	}
 	/** Returns whether a new note signs a user out. A connected client learns of a revocation from the server instead. */
@@ -5695,6 +5753,38 @@ var SignOuts = class {
 		return found;
 	}
 };
+// src/start.ts
+const KEY = "muster-input";
+const HANDOVER_MS = 6e4;
+/** @internal Saves the last input for the next client of this tab, or without one forgets it. */
+function saveInput(last) {
+	try {
+		if (!last) sessionStorage.removeItem(KEY);
+		else sessionStorage.setItem(KEY, JSON.stringify({
+			...last,
+			savedAt: Date.now(),
+			page: performance.timeOrigin
+		}));
+	} catch {}
+}
+/** @internal Returns the last input if the client may be starting without its user, and otherwise undefined. */
+function inheritedInput(seesAllInput, app) {
+	const isPrerendering = globalThis.document?.prerendering;
+	if (app && hidden(app) || isPrerendering || "ServiceWorkerGlobalScope" in globalThis) return {
+		at: 0,
+		away: true
+	};
+	try {
+		const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "");
+		const [{ type }] = performance.getEntriesByType("navigation");
+		const fromThisSite = type === "navigate" && document.referrer.startsWith(`${location.origin}/`);
+		const continues = type === "reload" || seesAllInput && (fromThisSite || saved.page === performance.timeOrigin);
+		const isRecent = Date.now() - saved.savedAt < HANDOVER_MS;
+		return hidden() || continues && isRecent && !navigator.userActivation?.isActive ? saved : void 0;
+	} catch {
+		return;
+	}
+}
 // src/storage.ts
 /** @internal Wraps a store that may be full, blocked or missing. Values that it cannot save stay in memory. */
 var SafeStore = class {
@@ -5739,6 +5829,9 @@ var SafeStore = class {
 		}
 	}
 };
+// src/replacing.ts
+/** @internal Returns whether a command makes an earlier one with the same method unnecessary. */
+const replaces = (method, later, earlier) => !!REPLACES[method]?.every((name) => later[name] === earlier[name]) && Object.keys(earlier).every((name) => name in later);
 // src/room.ts
 /** An entered room, with its occupants and, if it is persistent, its messages. See {@link Muster#enter}. */
 var Room = class {
@@ -5748,7 +5841,7 @@ var Room = class {
 	*/
 	occupants = /* @__PURE__ */ new Map();
 	count = 0;
-	/** How a persistent room reports its occupants, which depends on its size. */
+	/** How the room reports its occupants, which depends on its size. A small ephemeral room has no mode. */
 	mode = void 0;
 	ver = void 0;
 	/** The loaded log entries in order, followed by this user's unsent messages. Every change creates a new array. */
@@ -5953,16 +6046,38 @@ var Subscriptions = class {
 				else this.#retry(conn, error, () => conn.entered.has(id) || conn.entered.set(id, void 0));
 			});
 		}
-		for (const [id, { params }] of this.#rooms) {
-			if (!active(id) || conn.entered.get(id) === params) continue;
+		for (const [id, { params, ver }] of this.#rooms) {
+			const sent = conn.entered.get(id);
+			if (!active(id) || sent === params) continue;
+			const changesInfo = sent && replaces("room.enter", params, sent);
+			if (changesInfo && conn.entering.has(id)) continue;
 			conn.entered.set(id, params);
-			const apply = (reply) => this.entered(conn, params, {
-				...reply,
-				room: id
+			const infoMs = changesInfo && ver && !params.subscribe_only && !params.enter_only && conn.limits?.info_ms;
+			const request = infoMs ? this.#sendInfo(conn, params, infoMs) : this.#sendEnter(conn, params);
+			conn.entering.set(id, request);
+			request.then(() => {
+				if (conn.entering.get(id) === request) conn.entering.delete(id);
+				this.sync();
 			});
-			const background = !this.#host.recentRooms?.includes(id);
-			conn.call("room.enter", params, apply, { background }).catch((error) => apply({ error }));
 		}
+	}
+	#sendEnter(conn, params) {
+		const { room } = params;
+		const apply = (reply) => this.entered(conn, params, {
+			...reply,
+			room
+		});
+		const background = !this.#host.recentRooms?.includes(room);
+		return conn.call("room.enter", params, apply, { background }).catch((error) => apply({ error }));
+	}
+	/** Resolves when the next info may follow. All rooms share the rate. After an error, a full enter tells why. */
+	#sendInfo(conn, params, intervalMs) {
+		const { room } = params;
+		const enterAgain = () => conn.entered.get(room) === params && conn.entered.set(room, void 0);
+		return Promise.all([conn.call("room.enter", {
+			...params,
+			info_only: true
+		}, void 0, { unpaced: true }).catch(enterAgain), new Promise((resolve) => setTimeout(resolve, intervalMs * (conn.entering.size + 1)))]);
 	}
 	/** After a backoff, calls `forget` to undo the record of a failed request, so that it is sent again. */
 	#retry(conn, error, forget) {
@@ -5971,11 +6086,14 @@ var Subscriptions = class {
 			this.sync();
 		});
 	}
-	/** Applies the reply to entering with `params`, unless the application has changed them since. */
+	/** Applies the reply to entering with `params`, unless the application has changed more than `info` since. */
 	entered(conn, params, reply) {
 		const id = reply.room;
 		const room = this.#rooms.get(id);
-		if (!room || room.params !== params || conn !== this.#host.session.conn) return;
+		if (!room || !params || conn !== this.#host.session.conn) return;
+		const onlyInfoIsNewer = conn.entered.get(id) === params && replaces("room.enter", room.params, params);
+		const blamesInfo = [BAD_REQUEST$1, TOO_LARGE].includes(reply.error?.code ?? 0);
+		if (room.params !== params && (!onlyInfoIsNewer || blamesInfo)) return;
 		if (reply.error) {
 			const error = reply.error instanceof MusterError ? reply.error : new MusterError(reply.error);
 			return error.retryable ? this.#retry(conn, error, () => conn.entered.delete(id)) : this.refuse(id, error);
@@ -6287,6 +6405,7 @@ var View = class {
 // src/writes.ts
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
+const MINUTE_MS$1 = 6e4;
 /** Returns the error for a write that ends without a result from the server. */
 function abandoned({ tried, method }, { code, name, message }) {
 	return fault(name, message + (tried ? `, and the request may have been ${method === "send" ? "posted" : "applied"}` : ""), code);
@@ -6314,10 +6433,12 @@ var WriteQueue = class {
 	add(method, params) {
 		return new Promise((resolve, reject) => {
 			this.#host.session.assertStarted();
+			const copy = JSON.parse(JSON.stringify(params));
 			const data = {
 				method,
-				params: JSON.parse(JSON.stringify(params)),
-				at: 0
+				params: copy,
+				at: Date.now(),
+				named: !!copy.client_id
 			};
 			this.list.push({
 				data,
@@ -6333,20 +6454,42 @@ var WriteQueue = class {
 	}
 	/** Sends every write that waits for nothing else. */
 	pump() {
-		const [next] = this.list;
+		const replaced = this.findReplaced();
+		const next = this.list.find((write) => !replaced.has(write));
 		if (next && !next.current) this.send(next);
+	}
+	/**
+	* Maps each unsent write that a later one replaces to that write. It succeeds with it, and is sent only if that
+	* fails. A write of another method between the two keeps them apart, because it may depend on the first.
+	*/
+	findReplaced() {
+		const replaced = /* @__PURE__ */ new Map();
+		const newest = /* @__PURE__ */ new Map();
+		let following;
+		for (const write of [...this.list].reverse()) {
+			const { method, params, tried, named } = write.data;
+			if (method !== following) newest.clear();
+			following = method;
+			const later = newest.get(params.id);
+			if (later && !later.data.cancelled && replaces(method, later.data.params, params) && !tried && !named) replaced.set(write, later);
+			else newest.set(params.id, write);
+		}
+		return replaced;
 	}
 	/** Sends the writes that would be lost with a closing socket, without waiting for earlier results. */
 	flush(writes = this.list) {
 		const { conn } = this.#host.session;
 		this.#flushing = writes;
-		for (const write of writes) if (write.current !== conn) this.send(write);
+		const replaced = this.findReplaced();
+		for (const write of writes) if (write.current !== conn && !replaced.has(write)) this.send(write);
 		this.#host.session.pace.go();
 		this.#flushing = [];
 	}
 	/** Assigns the ID of a write before its first attempt. */
 	prepare({ data }) {
-		data.params.client_id ||= messageId(this.#host.session.serverTime());
+		const now = this.#host.session.serverTime();
+		const isOld = Date.now() - data.at > MINUTE_MS$1;
+		data.params.client_id ||= messageId(isOld ? now - now % MINUTE_MS$1 : now);
 		data.tried = true;
 	}
 	send(write) {
@@ -6365,7 +6508,11 @@ var WriteQueue = class {
 				cancel: cancelled
 			}
 		};
-		conn.call(method, params, void 0, options).then((reply) => current() ? this.finish(write, reply) : this.lateReply?.(write, reply), (error) => current() && this.#fail(write, conn, error));
+		conn.call(method, params, void 0, options).then((reply) => current() ? this.#succeed(write, reply) : this.lateReply?.(write, reply), (error) => current() && this.#fail(write, conn, error));
+	}
+	#succeed(write, reply) {
+		for (const [earlier, later] of [...this.findReplaced()].reverse()) if (later === write) this.finish(earlier, reply);
+		this.finish(write, reply);
 	}
 	#fail(write, conn, error) {
 		const { method, params } = write.data;
@@ -6478,6 +6625,8 @@ var Client = class {
 		if (this.writes.owner) this.followSignOut();
 		this.signOuts?.skip();
 		this.expectsAnyUser = true;
+		const { deviceClass, trackActivity, appState } = this.#options;
+		if (deviceClass !== "bot") this.input.inherit(inheritedInput(trackActivity !== false, appState));
 		this.session.begin();
 		const up = this.session.up(false);
 		up.catch(() => {});
@@ -6509,6 +6658,7 @@ var Client = class {
 		this.device.keep("");
 		this.forgetUser(why);
 		this.close(1e3, reason);
+		saveInput();
 	}
 	close(code, reason) {
 		this.writes.flush();
@@ -6559,6 +6709,7 @@ var Client = class {
 	}
 	visibilityChanged() {
 		this.input.visibility();
+		saveInput(this.input.last);
 	}
 	emit(type, detail) {
 		this.#facade.dispatchEvent(new CustomEvent(type, { detail }));
@@ -6666,6 +6817,8 @@ var Client = class {
 		return {};
 	}
 	lost() {
+		this.input.cancelReport();
+		saveInput(this.input.last);
 		this.typists.endAll();
 		this.view.lose(Date.now());
 	}
@@ -6897,7 +7050,9 @@ var DurableQueue = class extends WriteQueue {
 	pump() {
 		this.#pull();
 		const held = /* @__PURE__ */ new Set();
+		const replaced = this.findReplaced();
 		for (const write of this.#host.session.conn ? [...this.list] : []) {
+			if (replaced.has(write)) continue;
 			const [needs, holds] = subjectsOf(write.data);
 			if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
 			for (const subject of holds) held.add(subject);
@@ -9508,21 +9663,34 @@ var PresenceClient = class extends Target {
 		return new Map(users.map((u) => [u, answer.get(u)]));
 	}
 	/**
-	* Sets the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
+	* Replaces the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
 	* everyone else. A status with a `ttl_ms` of up to 5 minutes ends with the session. Any other outlives it.
 	*/
 	setStatus(status) {
 		this.#client.input.note();
 		return this.#client.writes.add("status", status);
 	}
+	/**
+	* Changes the named parts of the user's status, and keeps the others. An empty string clears the text or the emoji.
+	* With `ttl_ms`, the previous values return afterwards.
+	*/
+	updateStatus(changes) {
+		this.#client.input.note();
+		return this.#client.writes.add("status.update", changes);
+	}
 	/** Makes the user appear offline to everyone. Pass `false` to restore their previous status. */
 	setInvisible(on = true) {
 		if (on) return this.setStatus({ state: "invisible" });
 		const { writes, selfAt } = this.#client;
+		const { state_until, text_until, emoji_until } = this.me ?? {};
+		if (writes.list.some((w) => w.data.method === "status.update") || state_until || text_until || emoji_until) return this.updateStatus({ end_invisible: true });
 		const queued = writes.list.filter((w) => w.data.method === "status" && w.data.params.state !== "invisible").pop();
 		const { id, source, priority, activity, client_id, ...status } = queued?.data.params ?? this.manualStatus;
 		if (status.ttl_ms && !queued) status.ttl_ms = Math.max(status.ttl_ms - (Date.now() - selfAt), MIN_TTL_MS);
-		return this.setStatus(status);
+		return this.setStatus({
+			state: "online",
+			...status
+		});
 	}
 	/** The status last set with {@link Muster#setStatus} on any device. Its state is `online` if none is set. */
 	get manualStatus() {
@@ -9546,7 +9714,7 @@ var PresenceClient = class extends Target {
 	setAudience(audience) {
 		return this.#client.writes.add("audience", audience);
 	}
-	/** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+	/** Reports user input. You can call it for every input event, because the client throttles its reports. */
 	activity() {
 		this.#client.input.activity();
 	}
@@ -9734,7 +9902,7 @@ var Muster = class extends PresenceClient {
 			})
 		};
 	}
-	/** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+	/** Reports user input. You can call it for every input event, because the client throttles its reports. */
 	activity() {
 		super.activity();
 		this.#client.reader.check();

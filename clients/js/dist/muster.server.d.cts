@@ -382,6 +382,12 @@ declare abstract class Operations {
   /** Get a user's presence and sessions. */
   user(user: string, request?: UserRequest, options?: CallOptions): Promise<User>;
   /**
+   * Count a user's action as activity. Call it when your backend acts for a user who is present, for example to
+   * post their message. A connected user returns from away. An offline user stays offline, and their last-seen
+   * time advances. Others see nothing of an invisible user.
+   */
+  reportActivity(user: string, request?: ReportActivityRequest, options?: CallOptions): Promise<void>;
+  /**
    * Set a user's privacy rules. Sets who may see each part of the user's presence. Omitted fields keep their
    * rules.
    */
@@ -510,10 +516,15 @@ declare abstract class Operations {
    */
   userSeats(user: string, options?: CallOptions): Promise<LobbyMineReply>;
   /**
-   * Set or clear a user's status. Sets the claim with the source manual. Any state other than invisible makes an
-   * invisible user visible again.
+   * Set or clear a user's status. Replaces the claim with the source manual. An explicit state other than
+   * invisible makes an invisible user visible again.
    */
   setStatus(user: string, request?: SetStatusRequest, options?: CallOptions): Promise<void>;
+  /**
+   * Change part of a user's status. Changes only the fields that you send. With ttl_ms, their previous values
+   * return afterwards.
+   */
+  updateStatus(user: string, request?: UpdateStatusRequest, options?: CallOptions): Promise<void>;
   /**
    * List a user's followed threads with unread replies. Returns them from all of the user's conversations, the
    * latest unread reply first.
@@ -3269,6 +3280,11 @@ interface ReplicasRequest {
   /** Return only this shard: 0 to 63, or meta. Defaults to all. */
   shard?: string;
 }
+/** ReportActivityRequest holds the parameters of ReportActivity. */
+interface ReportActivityRequest {
+  /** The device on which the user has acted. Defaults to the connected device that they used last. */
+  device_id?: string;
+}
 /**
  * ReportAddition is a repeated report of the same thing by the same user. It has a `message` or `content` only
  * if that differs from the previous copy in the report.
@@ -4193,6 +4209,8 @@ interface SetAudienceRequest {
   grant?: Grant[];
   /** Who may see when the user was last active. */
   last_seen?: Rule;
+  /** Who may see the user's profile. */
+  profile?: Rule;
   /** Who may see the user's delivery and read receipts. */
   receipts?: Rule;
   /** Who may see whether the user is online, away, dnd or offline. */
@@ -4524,6 +4542,27 @@ interface UnreadThreadsReply {
 interface UnreadThreadsRequest {
   /** The pagination cursor: the next value of the previous page. */
   after?: string;
+}
+/** UpdateStatusRequest holds the parameters of UpdateStatus. */
+interface UpdateStatusRequest {
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. */
+  client_id?: string;
+  /** The status emoji, or an empty string to clear it. At most 64 bytes. */
+  emoji?: string;
+  /** If true, an invisible user becomes visible, with the state that they had before. */
+  end_invisible?: boolean;
+  /**
+   * `away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an
+   * invisible user visible, unless it comes with `ttl_ms`.
+   */
+  state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
+  /** The status text, or an empty string to clear it. At most 128 characters. */
+  text?: string;
+  /**
+   * How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous
+   * values then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`.
+   */
+  ttl_ms?: number;
 }
 /** UploadHeader is an HTTP header of an upload. */
 interface UploadHeader {
@@ -4863,4 +4902,4 @@ export declare class Webhook {
     end(): unknown;
   }) => Promise<void>;
 }
-export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppUsage, AppendReply, AppendRequest, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, UnreadThreadsReply, UnreadThreadsRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, Vacancy, ValueDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };
+export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppUsage, AppendReply, AppendRequest, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportActivityRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, UnreadThreadsReply, UnreadThreadsRequest, UpdateStatusRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, Vacancy, ValueDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };

@@ -870,6 +870,14 @@ var Operations = class {
 			query: ["linearizable"]
 		}, request, options);
 	}
+	reportActivity(user, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/users/{id}/activity",
+			args: [user],
+			body: true
+		}, request, options);
+	}
 	setAudience(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1148,6 +1156,15 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/users/{id}/status",
+			args: [user],
+			body: true,
+			id: true
+		}, request, options);
+	}
+	updateStatus(user, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/users/{id}/status/update",
 			args: [user],
 			body: true,
 			id: true

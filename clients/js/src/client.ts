@@ -10,6 +10,7 @@ import { hidden, listen } from "./page.js";
 import { backoff } from "./retry.js";
 import { type Connection, type Owner, REVOKED, Session } from "./session.js";
 import { SignOuts } from "./signouts.js";
+import { inheritedInput, saveInput } from "./start.js";
 import { SafeStore, type Store } from "./storage.js";
 import { type RoomEvent, type SubscriptionHost, Subscriptions } from "./subscriptions.js";
 import type { Transports } from "./transports.js";
@@ -85,6 +86,8 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     if (this.writes.owner) this.followSignOut();
     this.signOuts?.skip();
     this.expectsAnyUser = true;
+    const { deviceClass, trackActivity, appState } = this.#options;
+    if (deviceClass !== "bot") this.input.inherit(inheritedInput(trackActivity !== false, appState));
     this.session.begin();
     const up = this.session.up(false);
     up.catch(() => {}); // the client may close before this returns
@@ -116,6 +119,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.device.keep("");
     this.forgetUser(why);
     this.close(1000, reason);
+    saveInput(); // signing in again is input
   }
   close(code?: number, reason?: string): void {
     this.writes.flush();
@@ -162,6 +166,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
   }
   protected visibilityChanged(): void {
     this.input.visibility();
+    saveInput(this.input.last); // the browser may discard a hidden page without notice
   }
 
   emit<K extends keyof MusterEvents>(type: K, detail: MusterEvents[K]): void {
@@ -275,6 +280,8 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     return {};
   }
   lost(): void {
+    this.input.cancelReport();
+    saveInput(this.input.last);
     this.typists.endAll();
     this.view.lose(Date.now());
   }

@@ -5,8 +5,10 @@ import type * as wire from "./wire.js";
 export interface Commands {
   /** Returns the server's current time. It also keeps proxies from closing an idle socket. */
   ping(params?: wire.Ping, options?: { signal?: AbortSignal }): Promise<wire.PingReply>;
-  /** Sets or clears the user's manual status, which is the claim with the source `manual`. */
+  /** Replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a part of it, use `status.update`. */
   status(params: Omit<wire.Status, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  /** Changes the named parts of the user's manual status, and keeps the others. The result belongs to the user, so it does not end with a session. A token that allows `status` allows this command too. */
+  statusUpdate(params: Omit<wire.StatusUpdate, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
   claim(params: Omit<wire.Claim, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Removes a status claim. The claim with the next highest priority takes effect. */
@@ -152,4 +154,4 @@ export interface Commands {
 // The commands above, by their retry rule.
 export const NOT_RETRIED = ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
 export const IDEMPOTENT = ["room.get", "room.list", "profiles", "notifications", "reactions", "threads", "threads.unread", "thread.read", "room.end", "download", "delete", "search", "append", "lobby.turns", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
-export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "profile.set", "notifications.set", "room.clear", "thread.follow", "room.set", "upload", "edit", "react", "room.stop", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.move", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;
+export const DEDUPLICATED = ["status", "status.update", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "profile.set", "notifications.set", "room.clear", "thread.follow", "room.set", "upload", "edit", "react", "room.stop", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.move", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;

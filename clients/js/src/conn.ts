@@ -121,6 +121,7 @@ export class Conn {
   unasked = new Set<string>(); // users whose watch the client has yet to remove
   // The rooms that the client has asked to enter, with the parameters of `room.enter`.
   entered = new Map<string, wire.RoomEnter | undefined>();
+  entering = new Map<string, object>(); // by room, the request that a newer `info` waits for
   inactive = false;
   inputAt = 0; // the time of the last user input that `connect` reported
   followed = false; // a newer socket of this client is taking over the session

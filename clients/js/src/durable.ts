@@ -168,7 +168,9 @@ export class DurableQueue extends WriteQueue {
   override pump(): void {
     this.#pull();
     const held = new Set<unknown>();
+    const replaced = this.findReplaced();
     for (const write of this.#host.session.conn ? [...this.list] : []) {
+      if (replaced.has(write)) continue;
       const [needs, holds] = subjectsOf(write.data);
       if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
       for (const subject of holds) held.add(subject);

@@ -98,7 +98,7 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
     return { status: "failed", error: new MusterError({ name: "NOT_ENTERED", message }) };
   }
 
-  /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+  /** Reports user input. You can call it for every input event, because the client throttles its reports. */
   override activity(): void {
     super.activity();
     this.#client.reader.check();

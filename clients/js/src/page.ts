@@ -29,10 +29,19 @@ export function listen(reader: Reader, signal: AbortSignal, app?: AppState): voi
   const on = <E extends Event>(target: EventTarget | undefined, type: string, f: (event: E) => void) =>
     target?.addEventListener?.(type, f as (event: Event) => void, { signal, passive: true, capture: true });
   const { input } = reader;
-  if (input) for (const type of INPUT) on(globalThis, type, input);
+  let position = "";
+  const onInput = ({ type, isTrusted, screenX, screenY, view }: PointerEvent) => {
+    const before = position;
+    if (type === "pointermove" && isTrusted) position = `${screenX} ${screenY}`;
+    // Browsers also report a move when the content moves under a resting pointer.
+    const rests = type === "pointermove" && isTrusted && position === before;
+    const isScripted = view !== undefined && !isTrusted; // only the DOM's input events have a view
+    if (!rests && !isScripted) input?.();
+  };
+  if (input) for (const type of INPUT) on(globalThis, type, onInput);
   const seen = () => {
     if (!hidden(app)) {
-      input?.();
+      if (app?.currentState !== "inactive") input?.(); // an iPhone that locks itself passes through this state
       reader.change();
     }
     reader.visibility();

@@ -94,22 +94,34 @@ export class PresenceClient<Events = PresenceEvents> extends Target<Events> {
   }
 
   /**
-   * Sets the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
+   * Replaces the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
    * everyone else. A status with a `ttl_ms` of up to 5 minutes ends with the session. Any other outlives it.
    */
   setStatus(status: wire.Status): Promise<wire.Empty> {
     this.#client.input.note();
     return this.#client.writes.add("status", status);
   }
+  /**
+   * Changes the named parts of the user's status, and keeps the others. An empty string clears the text or the emoji.
+   * With `ttl_ms`, the previous values return afterwards.
+   */
+  updateStatus(changes: wire.StatusUpdate): Promise<wire.Empty> {
+    this.#client.input.note();
+    return this.#client.writes.add("status.update", changes);
+  }
   /** Makes the user appear offline to everyone. Pass `false` to restore their previous status. */
   setInvisible(on = true): Promise<wire.Empty> {
     if (on) return this.setStatus({ state: "invisible" });
     const { writes, selfAt } = this.#client;
+    const { state_until, text_until, emoji_until } = this.me ?? {};
+    const hasUpdate = writes.list.some((w) => w.data.method === "status.update");
+    // Older servers lack this command, so it is used only if repeating the status would lose something.
+    if (hasUpdate || state_until || text_until || emoji_until) return this.updateStatus({ end_invisible: true });
     const queued = writes.list.filter((w) => w.data.method === "status" && w.data.params.state !== "invisible").pop();
     const previous = (queued?.data.params ?? this.manualStatus) as Partial<wire.Claim>;
     const { id, source, priority, activity, client_id, ...status } = previous;
     if (status.ttl_ms && !queued) status.ttl_ms = Math.max(status.ttl_ms - (Date.now() - selfAt), MIN_TTL_MS);
-    return this.setStatus(status);
+    return this.setStatus({ state: "online", ...status });
   }
   /** The status last set with {@link Muster#setStatus} on any device. Its state is `online` if none is set. */
   get manualStatus(): Partial<wire.Claim> & { state: "online" | "away" | "dnd" } {
@@ -131,7 +143,7 @@ export class PresenceClient<Events = PresenceEvents> extends Target<Events> {
     return this.#client.writes.add("audience", audience);
   }
 
-  /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+  /** Reports user input. You can call it for every input event, because the client throttles its reports. */
   activity(): void {
     this.#client.input.activity();
   }

@@ -19,7 +19,7 @@ export class Room<Body = unknown> {
    */
   occupants = new Map<string, wire.Occupant>();
   count = 0;
-  /** How a persistent room reports its occupants, which depends on its size. */
+  /** How the room reports its occupants, which depends on its size. A small ephemeral room has no mode. */
   mode: wire.RoomPush["mode"] = undefined;
   /**
    * @internal While a merged room's occupants load: the known users whom no page has listed yet. The last page removes

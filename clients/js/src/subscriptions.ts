@@ -3,6 +3,7 @@ import { FULL } from "./edition.js";
 import { MusterError, fault } from "./error.js";
 import { portions } from "./frame.js";
 import type { Position } from "./outbox.js";
+import { replaces } from "./replacing.js";
 import { Room, type RoomChange } from "./room.js";
 import type { Session } from "./session.js";
 import type { View } from "./view.js";
@@ -23,7 +24,7 @@ export type RoomEvent =
   (RoomChange & { room: string; count: number; error?: undefined }) | { room: string; error: MusterError };
 
 /** Options for {@link Muster#enter}. See RoomEnter in docs/reference/protocol/presence.md. */
-export interface RoomOptions extends Omit<wire.RoomEnter, "room"> {
+export interface RoomOptions extends Omit<wire.RoomEnter, "room" | "info_only"> {
   /** For a persistent room, the log position to start after. By default, the client loads the latest 50 entries. */
   after?: Position | undefined;
   /** For a persistent room, opens it at this offset or at the first unread message. See {@link Room#anchor}. */
@@ -187,13 +188,35 @@ export class Subscriptions {
         },
       );
     }
-    for (const [id, { params }] of this.#rooms) {
-      if (!active(id) || conn.entered.get(id) === params) continue;
+    for (const [id, { params, ver }] of this.#rooms) {
+      const sent = conn.entered.get(id);
+      if (!active(id) || sent === params) continue;
+      const changesInfo = sent && replaces("room.enter", params, sent);
+      if (changesInfo && conn.entering.has(id)) continue;
       conn.entered.set(id, params);
-      const apply = (reply: Partial<wire.RoomEnterReply>) => this.entered(conn, params, { ...reply, room: id });
-      const background = !(FULL && this.#host.recentRooms?.includes(id));
-      conn.call("room.enter", params, apply, { background }).catch((error) => apply({ error }));
+      const infoMs = changesInfo && ver && !params.subscribe_only && !params.enter_only && conn.limits?.info_ms;
+      const request = infoMs ? this.#sendInfo(conn, params, infoMs) : this.#sendEnter(conn, params);
+      conn.entering.set(id, request);
+      void request.then(() => {
+        if (conn.entering.get(id) === request) conn.entering.delete(id);
+        this.sync();
+      });
     }
+  }
+  #sendEnter(conn: Conn, params: wire.RoomEnter): Promise<unknown> {
+    const { room } = params;
+    const apply = (reply: Partial<wire.RoomEnterReply>) => this.entered(conn, params, { ...reply, room });
+    const background = !(FULL && this.#host.recentRooms?.includes(room));
+    return conn.call("room.enter", params, apply, { background }).catch((error) => apply({ error }));
+  }
+  /** Resolves when the next info may follow. All rooms share the rate. After an error, a full enter tells why. */
+  #sendInfo(conn: Conn, params: wire.RoomEnter, intervalMs: number): Promise<unknown> {
+    const { room } = params;
+    const enterAgain = () => conn.entered.get(room) === params && conn.entered.set(room, undefined);
+    return Promise.all([
+      conn.call("room.enter", { ...params, info_only: true }, undefined, { unpaced: true }).catch(enterAgain),
+      new Promise((resolve) => setTimeout(resolve, intervalMs * (conn.entering.size + 1))),
+    ]);
   }
   /** After a backoff, calls `forget` to undo the record of a failed request, so that it is sent again. */
   #retry(conn: Conn, error: MusterError, forget: () => void): void {
@@ -203,11 +226,14 @@ export class Subscriptions {
     });
   }
 
-  /** Applies the reply to entering with `params`, unless the application has changed them since. */
+  /** Applies the reply to entering with `params`, unless the application has changed more than `info` since. */
   entered(conn: Conn, params: wire.RoomEnter | undefined, reply: wire.RoomEnterReply): void {
     const id = reply.room;
     const room = this.#rooms.get(id);
-    if (!room || room.params !== params || conn !== this.#host.session.conn) return;
+    if (!room || !params || conn !== this.#host.session.conn) return;
+    const onlyInfoIsNewer = conn.entered.get(id) === params && replaces("room.enter", room.params, params);
+    const blamesInfo = [BAD_REQUEST, TOO_LARGE].includes(reply.error?.code ?? 0);
+    if (room.params !== params && (!onlyInfoIsNewer || blamesInfo)) return;
     if (reply.error) {
       const error = reply.error instanceof MusterError ? reply.error : new MusterError(reply.error);
       return error.retryable ? this.#retry(conn, error, () => conn.entered.delete(id)) : this.refuse(id, error);

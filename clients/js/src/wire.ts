@@ -9,8 +9,14 @@ export type DeviceClass = "desktop" | "mobile" | "web" | "tv" | "bot";
 /** LeaveReason is the reason why a user went offline or left a room. */
 export type LeaveReason = "explicit" | "timeout" | "kicked" | "node_lost" | "expired";
 
-/** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. */
+/** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the last midnight in UTC. */
 export type Bucket = "recently" | "week" | "month" | "long_ago";
+
+/** Replacement declares when a command makes an earlier one with the same method unnecessary. It is never sent. The later command must also have every field that the earlier one has, apart from `client_id`. */
+export interface Replacement {
+  /** the fields that must be equal in both */
+  same?: string[];
+}
 
 /** Command is a request from a client. It holds exactly one method. An empty command, `{}`, answers the server's ping. */
 export interface Command {
@@ -31,6 +37,7 @@ export interface Command {
   watch?: Watch;
   query?: Query;
   status?: Status;
+  "status.update"?: StatusUpdate;
   claim?: Claim;
   "claim.end"?: ClaimEnd;
   activity?: Activity;
@@ -132,6 +139,7 @@ export interface Reply {
   query?: QueryReply;
   status?: Empty;
   claim?: Empty;
+  "status.update"?: Empty;
   "claim.end"?: Empty;
   activity?: Empty;
   client_state?: Empty;
@@ -255,7 +263,7 @@ export interface Connect {
   session_id?: string;
   /** A number that the client increases on every connection attempt, preferably the current time in Unix milliseconds. If two sockets compete for one session, the higher `attempt` wins. */
   attempt?: number;
-  /** The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` starts as active. */
+  /** The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` or `away` starts as active. */
   idle_ms?: number;
   /** The users whose presence this session watches. At most 1,000; add more with the `watch` command. */
   watch?: string[];
@@ -271,7 +279,7 @@ export interface Connect {
   outbox?: OutboxPosition;
   /** Also watch every contact that the user may see, including contacts added later. It has the same effect as `contacts` in the `watch` command. */
   contacts?: boolean;
-  /** Set this if the client reported the user as away with the `activity` command and there has been no input since. */
+  /** Set this if the client reported the user as away with the `activity` command, or has started without its user, and there has been no input since. */
   away?: boolean;
   /** Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes. */
   conversations?: boolean;
@@ -339,6 +347,10 @@ export interface SessionLimits {
   typing_ms: number;
   /** The maximum number of users that the session can watch by name. */
   watches: number;
+  /** How long after the last reported input the device becomes away, in milliseconds. Absent on servers before 0.5. */
+  away_ms?: number;
+  /** The time to leave between two `room.enter` commands with `info_only`, in milliseconds. Absent unless the whole cluster supports that field and `status.update`. */
+  info_ms?: number;
 }
 
 /** RateLimit describes a token bucket. Each command takes one token. */
@@ -457,9 +469,9 @@ export interface ProfilesReply {
   profiles?: Profile[];
 }
 
-/** Status sets or clears the user's manual status, which is the claim with the source `manual`. */
+/** Status replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a part of it, use `status.update`. */
 export interface Status {
-  /** `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. */
+  /** `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. Without it, an invisible user stays invisible. */
   state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
   /** The status text. At most 128 characters. */
   text?: string;
@@ -468,6 +480,22 @@ export interface Status {
   /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
   ttl_ms?: number;
   /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
+  client_id?: string;
+}
+
+/** StatusUpdate changes the named parts of the user's manual status, and keeps the others. The result belongs to the user, so it does not end with a session. A token that allows `status` allows this command too. */
+export interface StatusUpdate {
+  /** `away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an invisible user visible, unless it comes with `ttl_ms`. */
+  state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
+  /** The status text, or an empty string to clear it. At most 128 characters. */
+  text?: string;
+  /** The status emoji, or an empty string to clear it. At most 64 bytes. */
+  emoji?: string;
+  /** How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous values then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`. */
+  ttl_ms?: number;
+  /** If true, an invisible user becomes visible, with the state that they had before. */
+  end_invisible?: boolean;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. */
   client_id?: string;
 }
 
@@ -505,6 +533,8 @@ export interface ClaimEnd {
 export interface Activity {
   /** If true, mark this device as away now instead of waiting for the idle timeout. */
   away?: boolean;
+  /** How long ago the input was, in milliseconds. Send it only to a server that announces `away_ms` in its limits. */
+  idle_ms?: number;
 }
 
 /** ClientState reports whether the client is in the background. Other users never see this. */
@@ -541,6 +571,8 @@ export interface Audience {
   grant?: Grant[];
   /** Who may add the user to persistent rooms. */
   add?: Rule;
+  /** Who may see the user's profile. To everyone else, the user has none. Blocks do not apply. */
+  profile?: Rule;
   /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
   client_id?: string;
 }
@@ -577,6 +609,8 @@ export interface RoomEnter {
   enter_only?: boolean;
   /** Any JSON value to show to the other occupants. At most 1 KiB. If several of the user's devices are in the room, the newest `info` that is not null is shown. */
   info?: unknown;
+  /** If true, only replace the `info` of a session that occupies the room, and otherwise fail with `CONFLICT`. The command then counts toward the limit for casts, and its reply lists nobody. Not allowed in `connect`. */
+  info_only?: boolean;
 }
 
 /** RoomEnterReply lists the room's current occupants. Later changes arrive as `room` pushes. */
@@ -591,7 +625,7 @@ export interface RoomEnterReply {
   count?: number;
   /** Why the room could not be entered. Set only in the reply to `connect`. */
   error?: Error;
-  /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
+  /** How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
   mode?: "full" | "merged" | "counted";
 }
 
@@ -623,7 +657,7 @@ export interface RoomWindowReply {
   count?: number;
   /** True if there is another page. */
   more?: boolean;
-  /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
+  /** How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
   mode?: "full" | "merged" | "counted";
 }
 
@@ -3224,9 +3258,9 @@ export interface Presence {
   user: string;
   /** The user's presence state. */
   state: State;
-  /** The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. */
+  /** The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. A newer version does not imply a change. */
   ver?: number[];
-  /** When the user entered the current state, in Unix milliseconds. */
+  /** When the user entered the current state, in Unix milliseconds. For `away` and `offline`, only watchers who may see the last-seen time receive it. */
   since_at?: number;
   /** When the user was last active, in Unix milliseconds. For other users it is rounded down to the minute. */
   last_seen_at?: number;
@@ -3260,6 +3294,12 @@ export interface Self {
   claims?: Claim[];
   /** The user's privacy rules. Absent while the user has the app's default rules. */
   audience?: Audience;
+  /** When a timed `status.update` of the state ends, in Unix milliseconds. */
+  state_until?: number;
+  /** When a timed `status.update` of the text ends, in Unix milliseconds. */
+  text_until?: number;
+  /** When a timed `status.update` of the emoji ends, in Unix milliseconds. */
+  emoji_until?: number;
 }
 
 /** TypingPush reports that a user started or stopped typing. */
@@ -3292,7 +3332,7 @@ export interface RoomPush {
   count?: number;
   /** If true, `enter` is the complete list of occupants and replaces yours. The server sends this after a cluster fault, when changes may have been lost. If `mode` is `merged` or `counted`, `enter` is empty; reload the list with `room.window`. */
   all?: boolean;
-  /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
+  /** How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
   mode?: "full" | "merged" | "counted";
 }
 

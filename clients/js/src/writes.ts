@@ -1,6 +1,7 @@
 import type { Answer, Conn, Method, Params } from "./conn.js";
 import { FULL } from "./edition.js";
 import { type MusterError, fault } from "./error.js";
+import { replaces } from "./replacing.js";
 import { backoff } from "./retry.js";
 import { REMOVES_IF } from "./rules.js";
 import type { Session } from "./session.js";
@@ -9,6 +10,7 @@ import type * as wire from "./wire.js";
 
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
+const MINUTE_MS = 60_000;
 
 /** @internal The fields of a command that the client reads. */
 export interface Fields {
@@ -117,7 +119,8 @@ export class WriteQueue {
   add<M extends Method>(method: M, params: Partial<Params<M>>): Promise<Answer<M>> {
     return new Promise((resolve, reject) => {
       this.#host.session.assertStarted();
-      const data = { method, params: JSON.parse(JSON.stringify(params)), at: 0 };
+      const copy = JSON.parse(JSON.stringify(params));
+      const data = { method, params: copy, at: Date.now(), named: !!copy.client_id };
       this.list.push({ data, callers: [{ resolve, reject }], failures: 0, unreadable: 0 });
       this.pump();
     });
@@ -125,14 +128,35 @@ export class WriteQueue {
 
   /** Sends every write that waits for nothing else. */
   pump(): void {
-    const [next] = this.list;
+    const replaced = this.findReplaced();
+    const next = this.list.find((write) => !replaced.has(write));
     if (next && !next.current) this.send(next);
+  }
+  /**
+   * Maps each unsent write that a later one replaces to that write. It succeeds with it, and is sent only if that
+   * fails. A write of another method between the two keeps them apart, because it may depend on the first.
+   */
+  protected findReplaced(): Map<Write, Write> {
+    const replaced = new Map<Write, Write>();
+    const newest = new Map<string | undefined, Write>(); // by the ID of a claim
+    let following: Method | undefined;
+    for (const write of [...this.list].reverse()) {
+      const { method, params, tried, named } = write.data;
+      if (method !== following) newest.clear();
+      following = method;
+      const later = newest.get(params.id);
+      const isReplaced = later && !later.data.cancelled && replaces(method, later.data.params, params);
+      if (isReplaced && !tried && !named) replaced.set(write, later);
+      else newest.set(params.id, write);
+    }
+    return replaced;
   }
   /** Sends the writes that would be lost with a closing socket, without waiting for earlier results. */
   flush(writes = this.list): void {
     const { conn } = this.#host.session;
     if (FULL) this.#flushing = writes;
-    for (const write of writes) if (write.current !== conn) this.send(write);
+    const replaced = this.findReplaced();
+    for (const write of writes) if (write.current !== conn && !replaced.has(write)) this.send(write);
     if (!FULL) return;
     this.#host.session.pace.go(); // the waiting ones have become urgent
     this.#flushing = [];
@@ -140,7 +164,9 @@ export class WriteQueue {
 
   /** Assigns the ID of a write before its first attempt. */
   protected prepare({ data }: Write): void {
-    data.params.client_id ||= messageId(this.#host.session.serverTime());
+    const now = this.#host.session.serverTime();
+    const isOld = Date.now() - data.at > MINUTE_MS; // an ID at a full minute does not count as input
+    data.params.client_id ||= messageId(isOld ? now - (now % MINUTE_MS) : now);
     data.tried = true;
   }
   protected send(write: Write): void {
@@ -154,13 +180,17 @@ export class WriteQueue {
     write.current = conn;
     const options = FULL ? { wanted: current, urgent, envelope: { epoch, cancel: cancelled } } : { wanted: current };
     conn.call(method, params, undefined, options).then(
-      (reply) => (current() ? this.finish(write, reply) : FULL && this.lateReply?.(write, reply)),
+      (reply) => (current() ? this.#succeed(write, reply) : FULL && this.lateReply?.(write, reply)),
       (error) => current() && this.#fail(write, conn, error),
     );
   }
   /** Receives the reply to an attempt that was cancelled in flight. */
   protected lateReply?(write: Write, reply: object): void;
 
+  #succeed(write: Write, reply: object): void {
+    for (const [earlier, later] of [...this.findReplaced()].reverse()) if (later === write) this.finish(earlier, reply);
+    this.finish(write, reply);
+  }
   #fail(write: Write, conn: Conn, error: MusterError): void {
     const { method, params } = write.data;
     const removes = FULL ? params[REMOVES_IF[method] as keyof Fields] : method === "claim.end";

@@ -26,26 +26,71 @@ func (sv *Service) receive(m *link.Down) bool {
 		return false
 	}
 	for i, peer := range sv.peers {
-		sv.hub.Pass(uint32(i), func() { peer.update(change.App, change.Profile) })
+		sv.hub.Pass(uint32(i), func() { peer.update(change.App, change.Profile, change.Private) })
 	}
 	return true
 }
 
-// update records the current profile of a user, if they are watched.
-func (sv *Service) update(app string, p *wire.Profile) {
+// update applies the current profile of a user to all who watch it. If it is private, each of them has to ask.
+func (sv *Service) update(app string, p *wire.Profile, private bool) {
 	target := sv.find(conn.UserKey{App: app, ID: p.User})
 	if target == nil {
 		return
 	}
-	before := target.profile
-	target.profile = p
-	if before == nil || proto.Equal(before, p) { // the first one goes out in replies
+	for s := range target.sockets {
+		if private {
+			sv.scheduleRecheck(s, p.User)
+		} else {
+			sv.show(s, p)
+		}
+	}
+}
+
+// show records the profile that a socket may see of a user, if it watches them.
+func (sv *Service) show(s *conn.Socket, p *wire.Profile) {
+	w := sv.watchers[s]
+	if w == nil || w.users[p.User] == nil {
 		return
 	}
-	for s := range target.sockets {
-		sv.watchers[s].changed[p.User] = true
+	target := w.users[p.User]
+	if !proto.Equal(target.latest, p) {
+		target.latest = p
+	}
+	before := target.sockets[s]
+	target.sockets[s] = target.latest
+	if before != nil && !proto.Equal(before, p) { // the first one goes out in the reply
+		w.changed[p.User] = true
 		sv.schedulePush(s)
 	}
+}
+
+// scheduleRecheck makes a socket fetch a private profile again soon.
+func (sv *Service) scheduleRecheck(s *conn.Socket, user string) {
+	w := sv.watchers[s]
+	if w == nil || w.users[user] == nil {
+		return
+	}
+	if w.unsure == nil {
+		w.unsure = map[string]bool{}
+		sv.hub.After(pushDelay, func() { sv.recheck(s, w) })
+	}
+	w.unsure[user] = true
+}
+
+func (sv *Service) recheck(s *conn.Socket, w *watcher) {
+	for users := range slices.Chunk(slices.Sorted(maps.Keys(w.unsure)), wire.MaxProfiles) {
+		sv.fetch(s, users, func(_ []*wire.Profile, err *wire.Error) {
+			if err == nil {
+				return
+			}
+			sv.hub.After(request.RetryDelay, func() {
+				for _, user := range users {
+					sv.scheduleRecheck(s, user)
+				}
+			})
+		})
+	}
+	w.unsure = nil
 }
 
 // schedulePush makes sure that a socket receives the changes that it is missing, if there are any.
@@ -71,7 +116,7 @@ func (sv *Service) push(s *conn.Socket, w *watcher) {
 				continue
 			}
 			// A removal reaches every watcher, because an erased user is no longer in any room.
-			if p := w.users[user].profile; !request.HasProfile(p) || slices.Contains(visible, user) {
+			if p := w.users[user].sockets[s]; !request.HasProfile(p) || slices.Contains(visible, user) {
 				push.Profiles = append(push.Profiles, p)
 			}
 			delete(w.changed, user)
@@ -113,7 +158,11 @@ func (sv *Service) reload(shard uint32, number uint64, keys []conn.UserKey) {
 			users = append(users, key.ID)
 		}
 	}
-	sv.fetch(keys[0].App, users, func(_ []*wire.Profile, err *wire.Error) {
+	sv.call(request.ProfileQueries(keys[0].App, "", users), func(_ *link.Up, d *link.Down) {
+		for _, p := range d.GetAnswer().GetProfiles() {
+			sv.update(keys[0].App, p, slices.Contains(d.GetAnswer().PrivateProfiles, p.User))
+		}
+	}, func(err *wire.Error) {
 		if err != nil {
 			sv.hub.After(request.RetryDelay, func() { sv.reload(shard, number, keys) })
 		} else {

@@ -28,14 +28,15 @@ type Service struct {
 
 // watched is a user whose profile sockets of this hub watch.
 type watched struct {
-	profile *wire.Profile // nil until a shard has reported it; shared, so never modified
-	sockets map[*conn.Socket]bool
+	sockets map[*conn.Socket]*wire.Profile // what each may see; nil until a shard has reported it
+	latest  *wire.Profile                  // one of those, so that the sockets share equal profiles; never modified
 }
 
 // watcher is a socket that watches profiles.
 type watcher struct {
 	users   map[string]*watched
 	changed map[string]bool // the users whose profiles it has yet to receive
+	unsure  map[string]bool // the private profiles that it must fetch again; nil unless that is scheduled
 	pushing bool            // a push is scheduled or being prepared
 }
 
@@ -62,14 +63,14 @@ func (sv *Service) Command(s *conn.Socket, c *wire.Command) *request.Fault {
 			s.Reject(c.Id, err)
 			return
 		}
-		sv.fetch(app, users, func(found []*wire.Profile, err *wire.Error) {
+		sv.fetch(s, users, func(found []*wire.Profile, err *wire.Error) {
 			if err != nil {
 				s.Reject(c.Id, err)
 				return
 			}
 			for i, p := range found {
-				if w := sv.find(conn.UserKey{App: app, ID: p.User}); w != nil && w.profile != nil {
-					found[i] = w.profile // it may have changed while other shards answered
+				if w := sv.find(conn.UserKey{App: app, ID: p.User}); w != nil && w.sockets[s] != nil {
+					found[i] = w.sockets[s] // it may have changed while other shards answered
 				}
 			}
 			sv.hub.Out.PostReply(s, request.ProfilesReply(c, found))
@@ -121,13 +122,16 @@ func (sv *Service) watch(s *conn.Socket, user string) {
 		if sv.watched[shard] == nil {
 			sv.watched[shard] = map[conn.UserKey]*watched{}
 		}
-		target = &watched{sockets: map[*conn.Socket]bool{}}
+		target = &watched{sockets: map[*conn.Socket]*wire.Profile{}}
 		sv.watched[shard][key] = target
 	}
 	if sv.watchers[s] == nil {
 		sv.watchers[s] = &watcher{users: map[string]*watched{}, changed: map[string]bool{}}
 	}
-	target.sockets[s], sv.watchers[s].users[user] = true, target
+	if w := sv.watchers[s]; w.users[user] == nil {
+		w.users[user] = target
+		target.sockets[s] = nil
+	}
 }
 
 func (sv *Service) unwatch(s *conn.Socket, user string) {
@@ -154,12 +158,12 @@ func (sv *Service) EndWatches(s *conn.Socket) {
 	}
 }
 
-// fetch reads the profiles of some users, and updates those that are watched.
-func (sv *Service) fetch(app string, users []string, then func([]*wire.Profile, *wire.Error)) {
+// fetch reads the profiles of some users as a socket may see them, and updates those that it watches.
+func (sv *Service) fetch(s *conn.Socket, users []string, then func([]*wire.Profile, *wire.Error)) {
 	var found []*wire.Profile
-	sv.call(request.ProfileQueries(app, users), func(_ *link.Up, d *link.Down) {
+	sv.call(request.ProfileQueries(s.User.Key.App, s.User.Key.ID, users), func(_ *link.Up, d *link.Down) {
 		for _, p := range d.GetAnswer().GetProfiles() {
-			sv.update(app, p)
+			sv.show(s, p)
 			found = append(found, p)
 		}
 	}, func(err *wire.Error) { then(found, err) })

@@ -19,6 +19,11 @@ type Entered func(h *hub.Hub, reply *wire.RoomEnterReply)
 // EnterCommand runs the command room.enter.
 func (sv *Service) EnterCommand(s *conn.Socket, c *wire.Command) *request.Fault {
 	m := c.GetRoomEnter()
+	if m.InfoOnly {
+		key := KeyFor(s, m.Room)
+		sv.hub.Pass(key.Shard(), func() { sv.peers.Of(key.Shard()).setInfo(s, key, c) })
+		return nil
+	}
 	if v := visitsOf(s); len(v.list) >= wire.MaxRooms && v.find(m.Room) == nil {
 		return request.Over("room.enter: a session can be in at most 100 rooms")
 	}

@@ -47,7 +47,8 @@ func (r *Run) ReadHistories(from request.Caller) {
 
 // ReadProfiles runs the command profiles for the backend.
 func (r *Run) ReadProfiles(from request.Caller) {
-	r.Transport.Gather(request.ProfileQueries(from.App, r.Command.GetProfiles().Users), func(responses []*link.Down) {
+	queries := request.ProfileQueries(from.App, from.User, r.Command.GetProfiles().Users)
+	r.Transport.Gather(queries, func(responses []*link.Down) {
 		var found []*wire.Profile
 		for _, d := range responses {
 			if err := r.Transport.Refusal(d); err != nil {

@@ -12,8 +12,13 @@ import (
 // expensive casts therefore still get the rate of commands.
 const castFactor = 6
 
+// CountsAsCast reports whether a command is charged to the buckets for casts.
+func CountsAsCast(c *wire.Command) bool { return c.GetCast() != nil || c.GetRoomEnter().GetInfoOnly() }
+
 // castTokens returns what a cast costs by its size, which is known before it is sent.
-func castTokens(m *wire.Cast) int { return min(1+max(len(m.Body)-1, 0)/wire.MaxCast, castFactor) }
+func castTokens(m *wire.Cast) int {
+	return min(1+max(len(m.GetBody())-1, 0)/wire.MaxCast, castFactor)
+}
 
 // chargeCast is chargeCommand for a cast.
 func (s *Socket) chargeCast(m *wire.Cast, now time.Duration) (wait time.Duration, ok, abusive bool) {
@@ -52,14 +57,14 @@ func (s *Socket) addCastTokens(n int, now time.Duration) {
 	}
 }
 
-// hasOnlyCasts reports whether every line of a frame is a cast.
+// hasOnlyCasts reports whether every line of a frame counts as a cast.
 func hasOnlyCasts(frame []byte) (only bool) {
 	lines, err := wire.Lines(frame)
 	if err != nil {
 		return false
 	}
 	for line := range lines {
-		if c := new(wire.Command); wire.Decode(line, c) != nil || c.GetCast() == nil {
+		if c := new(wire.Command); wire.Decode(line, c) != nil || !CountsAsCast(c) {
 			return false
 		}
 		only = true

@@ -100,8 +100,8 @@ func (srv *Server) RateLimits() *wire.SessionLimits {
 // or acks far more often than necessary.
 func (s *Socket) chargeCommand(c *wire.Command) (wait time.Duration, ok, abusive bool) {
 	now, rate, burst := time.Since(s.server.start), s.server.cfg.ConnRate, s.server.cfg.ConnBurst
-	if m := c.GetCast(); m != nil {
-		return s.chargeCast(m, now)
+	if CountsAsCast(c) {
+		return s.chargeCast(c.GetCast(), now)
 	}
 	if c.GetAck() != nil && !s.Is(Sessionless) { // a sessionless socket has new buckets for every command
 		_, ok := s.limit.acks.take(now, ackFactor*rate, ackFactor*burst)

@@ -196,6 +196,9 @@ var commands = map[string]func(*Account) object{
 	"watch":        func(a *Account) object { return object{"add": a.targets(wire.MaxWatch), "replace": true} },
 	"query":        func(a *Account) object { return object{"users": a.targets(wire.MaxWatch)} },
 	"status":       func(a *Account) object { return object{"state": "dnd", "text": a.text(wire.MaxText)} },
+	"status.update": func(a *Account) object {
+		return object{"state": "dnd", "text": a.text(wire.MaxText), "ttl_ms": 86_400_000}
+	},
 	"claim": func(a *Account) object {
 		return object{"id": fmt.Sprint(a.turn % 10), "activity": a.body(wire.MaxActivity), "ttl_ms": 86_400_000}
 	},

@@ -48,6 +48,9 @@ namespace Muster.Internal {
 			casts.Set(limits.Casts ?? assumed, slowdown);
 		}
 
+		public long AwayMs => (long)limits.AwayMs;
+		public long InfoMs => (long)limits.InfoMs;
+
 		/// <summary>Whether a cast may be sent now. If casts count as commands, they get only what is spare.</summary>
 		public bool MayCast =>
 			casts.HasToken && (limits.Casts != null || (normal.Count + bulk.Count == 0 && commands.IsHalfFull));

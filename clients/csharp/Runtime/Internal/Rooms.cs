@@ -16,6 +16,8 @@ namespace Muster.Internal {
 		readonly Dictionary<string, Log> logs = new Dictionary<string, Log>(); // for persistent rooms
 		readonly HashSet<string> followed = new HashSet<string>(); // conversations, which always have a log
 		readonly Dictionary<string, RoomEnter> sent = new Dictionary<string, RoomEnter>(); // on this link
+		// By room, the request that a newer info waits for.
+		readonly Dictionary<string, object> entering = new Dictionary<string, object>();
 		readonly HashSet<string> left = new HashSet<string>(); // rooms whose leave is not confirmed yet
 		readonly List<Room> visible = new List<Room>();
 		long sequence;
@@ -138,6 +140,7 @@ namespace Muster.Internal {
 
 		public void Connected(Link link, Connect connect, ConnectReply reply) {
 			sent.Clear();
+			entering.Clear();
 			foreach (var room in rooms.Values) room.ForgetVersion();
 			foreach (var how in connect.Rooms) sent[how.Room] = how;
 			foreach (var one in reply.Rooms) Entered(link, sent.Find(one.Room), one);
@@ -203,10 +206,47 @@ namespace Muster.Internal {
 			var link = Session.Link;
 			var how = room.How;
 			if (link == null || sent.Find(room.Id) == how) return;
+			var changesInfo = ChangesOnlyInfo(room);
+			if (changesInfo && entering.ContainsKey(room.Id)) return;
 			sent[room.Id] = how;
+			var attempt = entering[room.Id] = new object();
+			Action sendNewer = () => {
+				if (entering.Find(room.Id) != attempt) return;
+				entering.Remove(room.Id);
+				if (rooms.Find(room.Id) == room) SendEnter(room);
+			};
+			if (changesInfo && Session.Pace.InfoMs > 0 && room.IsEntered && !how.SubscribeOnly && !how.EnterOnly) {
+				SendInfo(link, how, sendNewer);
+				return;
+			}
+			Action<RoomEnterReply> answered = reply => {
+				Entered(link, how, reply);
+				sendNewer();
+			};
 			room.ForgetVersion();
-			link.Call(how, reply => Entered(link, how, reply),
-				error => Entered(link, how, new RoomEnterReply { Error = error.Reply }), bulk: !IsOnScreen(room.Id));
+			link.Call(how, answered, error => answered(new RoomEnterReply { Error = error.Reply }),
+				bulk: !IsOnScreen(room.Id));
+		}
+
+		bool ChangesOnlyInfo(Room room) =>
+			sent.ContainsKey(room.Id) && Rules.Replaces(room.How.Method, room.How.ToJson(), sent[room.Id].ToJson());
+
+		/// <summary>Calls done when the next info may follow. After an error, a full enter tells why.</summary>
+		void SendInfo(Link link, RoomEnter how, Action done) {
+			var passed = client.Loop.Passed(Session.Pace.InfoMs * entering.Count); // all rooms share the rate
+			var body = how.ToJson();
+			body["info_only"] = true;
+			link.Start(new Link.Pending {
+				Method = how.Method, Body = body, Transient = true,
+				Take = reply => {
+					client.Loop.When(passed, done);
+					return true;
+				},
+				Failed = error => {
+					if (link == Session.Link) sent.Remove(how.Room);
+					client.Loop.When(passed, done);
+				},
+			});
 		}
 
 		void SendLeave(Link link, string id) {
@@ -224,11 +264,14 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Applies the reply to entering a room, unless the application has changed its options since.
+		/// Applies the reply to entering a room, unless the application has changed more than the info since.
 		/// </summary>
 		void Entered(Link link, RoomEnter how, RoomEnterReply reply) {
 			var room = how == null ? null : rooms.Find(how.Room);
-			if (room == null || room.How != how || link != Session.Link) return;
+			if (room == null || link != Session.Link) return;
+			var onlyInfoIsNewer = sent.Find(room.Id) == how && ChangesOnlyInfo(room);
+			var blamesInfo = reply.Error?.Code == Codes.BadRequest;
+			if (room.How != how && (!onlyInfoIsNewer || blamesInfo)) return;
 			if (reply.Error != null) {
 				Refused(link, room, new MusterException(reply.Error));
 				return;

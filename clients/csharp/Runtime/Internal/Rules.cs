@@ -8,6 +8,12 @@ namespace Muster.Internal {
 		/// <summary>Whether a command must stay in order for each subject when it is rate limited.</summary>
 		public static bool LastWins(string method) => lastWins.Contains(method);
 
+		/// <summary>Whether a command makes an earlier one with the same method unnecessary.</summary>
+		public static bool Replaces(string method, JsonValue later, JsonValue earlier) =>
+			replaces.TryGetValue(method, out var same) &&
+			same.All(name => later[name].ToString() == earlier[name].ToString()) &&
+			earlier.Members.All(field => !later[field.Key].IsNull);
+
 		/// <summary>Whether a command goes through the write queue.</summary>
 		public static bool IsWrite(string method, JsonValue body) =>
 			queued.TryGetValue(method, out var rules) && (rules.QueuedIf == "" || !body[rules.QueuedIf].IsNull);

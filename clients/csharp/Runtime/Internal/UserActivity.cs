@@ -14,6 +14,8 @@ namespace Muster.Internal {
 		long declaredAt; // the time of the input that the last connect reported
 		bool away; // set by a command, until the next input
 		bool background;
+		bool hasSeenUser; // there has been input, or a connect in the foreground
+		Wait lateReport;
 
 		public UserActivity(MusterClient client) {
 			this.client = client;
@@ -26,23 +28,39 @@ namespace Muster.Internal {
 		public void Note(Message command) {
 			if (command is Activity activity && activity.Away) {
 				away = true;
+				CancelLateReport();
 				reportedAt = at - ReportMs;
 			} else if (command is Activity || command is Status || command is Send || command is Edit ||
+				command is StatusUpdate ||
 				command is React || command is Typing || (command is Publish publish && publish.Class != "presence")) {
 				at = client.Loop.Now;
 				away = false;
+				hasSeenUser = true;
 			}
 		}
 
-		/// <summary>Records input that causes no command, and reports it at most once every 30 s.</summary>
+		/// <summary>Records input that causes no command, and reports it before the device would become away.</summary>
 		public void Input() {
 			at = client.Loop.Now;
 			away = false;
-			if (at - reportedAt >= ReportMs) Tell();
+			hasSeenUser = true;
+			var third = client.Session.Pace.AwayMs / 3;
+			var elapsed = at - reportedAt;
+			if (elapsed >= (third > 0 ? Math.Min(third, ReportMs) : ReportMs)) {
+				Tell();
+			} else if (third > 0 && lateReport == null) {
+				lateReport = client.Loop.After(2 * third - elapsed, () => Tell(client.Loop.Now - at));
+			}
 		}
 
-		void Tell() {
-			if (client.Session.Link?.Offer(new Activity()) != false) reportedAt = at;
+		void Tell(long idleMs = 0) {
+			CancelLateReport();
+			if (client.Session.Link?.Offer(new Activity { IdleMs = (ulong)idleMs }) != false) reportedAt = at;
+		}
+
+		void CancelLateReport() {
+			lateReport?.Stop();
+			lateReport = null;
 		}
 
 		// It has an ID so that it is repeated after RATE_LIMITED. A new connection declares the state anyway.
@@ -65,20 +83,23 @@ namespace Muster.Internal {
 				if (background == value) return;
 				background = value;
 				SendState(client.Session.Link);
+				if (!value && !hasSeenUser) Input();
 				if (!value) client.Session.Check();
 			}
 		}
 
 		public void Declare(Connect connect) {
 			declaredAt = at;
-			connect.IdleMs = (ulong)Math.Max(client.Loop.Now - at, 0);
-			connect.Away = away;
+			hasSeenUser |= !background || connect.Class == DeviceClass.Bot;
+			if (hasSeenUser) connect.IdleMs = (ulong)Math.Max(client.Loop.Now - at, 0);
+			connect.Away = away || !hasSeenUser;
 			connect.Inactive = background;
 		}
 
 		/// <summary>Reports the changes since connect was sent.</summary>
 		public void Connected(Link link, Connect connect) {
-			reportedAt = away ? at - ReportMs : declaredAt;
+			CancelLateReport();
+			reportedAt = away || !hasSeenUser ? at - ReportMs : declaredAt;
 			if (connect.Inactive != background) SendState(link);
 			if (at > declaredAt) Tell();
 		}

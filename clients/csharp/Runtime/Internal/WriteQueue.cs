@@ -21,6 +21,7 @@ namespace Muster.Internal {
 	sealed class WriteQueue {
 		const int MaxPerTarget = 500, MaxWrites = 10000;
 		const int ReadIntervalMs = 1000;
+		const long OldMs = 300000; // a write that has waited so long is no sign of the user
 		const long ClockSlackMs = 1000; // how far the clocks of two nodes may differ
 
 		readonly MusterClient client;
@@ -133,9 +134,11 @@ namespace Muster.Internal {
 			NoticeCancellations();
 			var link = Session.Link;
 			var held = new HashSet<string>();
+			var replaced = FindReplaced();
 			var mayRead = Loop.Now >= nextReadAt;
 			for (var i = 0; link != null && i < writes.Count; i++) {
 				var write = writes[i];
+				if (replaced.ContainsKey(write)) continue;
 				var idle = write.Attempt == null;
 				if (idle && write.Cancelled && !(write.Deduplicated && Session.Revision >= 1)) {
 					Remove(writes[i--]); // the server would execute it instead of withdrawing it
@@ -150,9 +153,31 @@ namespace Muster.Internal {
 			Save();
 		}
 
+		/// <summary>
+		/// Maps each unsent write that a later one replaces to that write. It succeeds with it, and is sent only if
+		/// that fails. A write of another method between the two keeps them apart, because it may depend on the first.
+		/// </summary>
+		Dictionary<Write, Write> FindReplaced() {
+			var replaced = new Dictionary<Write, Write>();
+			var newest = new Dictionary<string, Write>(); // by the ID of a claim
+			for (var i = writes.Count - 1; i >= 0; i--) {
+				var write = writes[i];
+				if (i + 1 < writes.Count && writes[i + 1].Method != write.Method) newest.Clear();
+				var later = newest.Find(write.Body["id"].AsString);
+				var isReplaced = later != null && !later.Cancelled && write.NeedsId &&
+					Rules.Replaces(write.Method, later.Body, write.Body);
+				if (isReplaced) replaced[write] = later;
+				else newest[write.Body["id"].AsString] = write;
+			}
+			return replaced;
+		}
+
 		void Send(Link link, Write write) {
 			// An ID contains the server's time, so it is created at the first attempt: a write can wait for days.
-			if (write.NeedsId) write.Body[write.IdField] = NewId(Session.ServerTime);
+			var now = Session.ServerTime;
+			// A server that announces AwayMs does not count an ID at a full minute as input.
+			var isOld = now - write.CalledAt > OldMs && Session.Pace.AwayMs > 0;
+			if (write.NeedsId) write.Body[write.IdField] = NewId(isOld ? now - now % 60000 : now);
 			if (write.SentAt == 0) write.SentAt = Session.ServerTime;
 			if (write.Mergeable && Loop.Now >= nextReadAt) {
 				nextReadAt = Loop.Now + ReadIntervalMs;
@@ -162,6 +187,7 @@ namespace Muster.Internal {
 			write.Attempt = new Link.Pending {
 				Method = write.Method, Body = write.Body, Options = write.FrameOptions,
 				Take = reply => {
+					SucceedReplaced(write, reply);
 					Succeeded(write, reply);
 					return true;
 				},
@@ -170,6 +196,12 @@ namespace Muster.Internal {
 			MarkChanged(write);
 			Save();
 			link.Start(write.Attempt);
+		}
+
+		void SucceedReplaced(Write newest, Reply reply) {
+			foreach (var earlier in FindReplaced().Where(pair => pair.Value == newest).Reverse()) {
+				Succeeded(earlier.Key, reply);
+			}
 		}
 
 		void Succeeded(Write write, Reply reply) {
@@ -254,7 +286,9 @@ namespace Muster.Internal {
 		public void Flush() {
 			NoticeCancellations();
 			var link = Session.Link;
+			var replaced = FindReplaced();
 			foreach (var write in Pending.Where(w => link != null && w.PrecedesClose).ToList()) {
+				if (replaced.ContainsKey(write)) continue;
 				if (write.Attempt == null) Send(link, write);
 				write.Attempt.Hurry();
 			}

@@ -43,6 +43,7 @@ final class RequestSpec<R extends Message> {
     this.callable = true,
     this.skipsBackoff = false,
     this.lastWins = false,
+    this.replaces,
     this.queue,
   });
 
@@ -62,6 +63,9 @@ final class RequestSpec<R extends Message> {
 
   /// Whether the command must stay in order for each subject when it is rate limited.
   final bool lastWins;
+
+  /// If the command can replace its predecessor, the fields that must be equal in both.
+  final List<String>? replaces;
 
   /// Null unless the command goes through the write queue.
   final QueueRules? queue;

@@ -67,7 +67,7 @@ enum LeaveReason {
   final String wireName;
 }
 
-/// An approximate last-seen time, shown to watchers who may not see the exact time.
+/// An approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the last midnight in UTC.
 enum Bucket {
   /// The value is absent, or comes from a newer server.
   unspecified(''),
@@ -98,6 +98,7 @@ Request<Message> requestFromJson(String method, Json json) => switch (method) {
   'watch' => Watch.fromJson(json),
   'query' => Query.fromJson(json),
   'status' => Status.fromJson(json),
+  'status.update' => StatusUpdate.fromJson(json),
   'claim' => Claim.fromJson(json),
   'claim.end' => ClaimEnd.fromJson(json),
   'activity' => Activity.fromJson(json),
@@ -186,6 +187,32 @@ Request<Message> requestFromJson(String method, Json json) => switch (method) {
   'pins' => Pins.fromJson(json),
   _ => throw FormatException('unknown command $method'),
 };
+
+/// Declares when a command makes an earlier one with the same method unnecessary. It is never sent. The later command must also have every field that the earlier one has, apart from `client_id`.
+final class Replacement extends Message {
+  const Replacement({
+    this.same = const [],
+  });
+
+  factory Replacement.fromJson(Json json) => Replacement(
+    same: readList(json['same'], (v) => readString(v)),
+  );
+
+  /// the fields that must be equal in both
+  final List<String> same;
+
+  /// Returns a copy in which the given fields are replaced.
+  Replacement copyWith({
+    List<String>? same,
+  }) => Replacement(
+    same: same ?? this.same,
+  );
+
+  @override
+  Json toJson() => {
+    if (same.isNotEmpty) 'same': [for (final v in same) v],
+  };
+}
 
 /// The reply to a command that returns no data.
 final class Empty extends Message {
@@ -336,7 +363,7 @@ final class Connect extends Request<ConnectReply> {
   /// A number that the client increases on every connection attempt, preferably the current time in Unix milliseconds. If two sockets compete for one session, the higher `attempt` wins.
   final int attempt;
 
-  /// The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` starts as active.
+  /// The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` or `away` starts as active.
   final int? idleMs;
 
   /// The users whose presence this session watches. At most 1,000; add more with the `watch` command.
@@ -360,7 +387,7 @@ final class Connect extends Request<ConnectReply> {
   /// Also watch every contact that the user may see, including contacts added later. It has the same effect as `contacts` in the `watch` command.
   final bool contacts;
 
-  /// Set this if the client reported the user as away with the `activity` command and there has been no input since.
+  /// Set this if the client reported the user as away with the `activity` command, or has started without its user, and there has been no input since.
   final bool away;
 
   /// Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes.
@@ -632,6 +659,8 @@ final class SessionLimits extends Message {
     this.acks,
     this.typingMs = 0,
     this.watches = 0,
+    this.awayMs = 0,
+    this.infoMs = 0,
   });
 
   factory SessionLimits.fromJson(Json json) => SessionLimits(
@@ -640,6 +669,8 @@ final class SessionLimits extends Message {
     acks: json['acks'] == null ? null : RateLimit.fromJson(readObject(json['acks'])),
     typingMs: readInt(json['typing_ms']),
     watches: readInt(json['watches']),
+    awayMs: readInt(json['away_ms']),
+    infoMs: readInt(json['info_ms']),
   );
 
   /// The limit for all commands except `cast` and `ack`.
@@ -657,6 +688,12 @@ final class SessionLimits extends Message {
   /// The maximum number of users that the session can watch by name.
   final int watches;
 
+  /// How long after the last reported input the device becomes away, in milliseconds. Absent on servers before 0.5.
+  final int awayMs;
+
+  /// The time to leave between two `room.enter` commands with `info_only`, in milliseconds. Absent unless the whole cluster supports that field and `status.update`.
+  final int infoMs;
+
   /// Returns a copy in which the given fields are replaced.
   SessionLimits copyWith({
     RateLimit? commands,
@@ -664,12 +701,16 @@ final class SessionLimits extends Message {
     RateLimit? acks,
     int? typingMs,
     int? watches,
+    int? awayMs,
+    int? infoMs,
   }) => SessionLimits(
     commands: commands ?? this.commands,
     casts: casts ?? this.casts,
     acks: acks ?? this.acks,
     typingMs: typingMs ?? this.typingMs,
     watches: watches ?? this.watches,
+    awayMs: awayMs ?? this.awayMs,
+    infoMs: infoMs ?? this.infoMs,
   );
 
   @override
@@ -679,6 +720,8 @@ final class SessionLimits extends Message {
     'acks': ?acks?.toJson(),
     if (typingMs != 0) 'typing_ms': typingMs,
     if (watches != 0) 'watches': watches,
+    if (awayMs != 0) 'away_ms': awayMs,
+    if (infoMs != 0) 'info_ms': infoMs,
   };
 }
 
@@ -1092,7 +1135,7 @@ final class ProfileSet extends Request<Profile> {
   final String clientId;
 
   @override
-  RequestSpec<Profile> get spec => const RequestSpec('profile.set', Profile.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
+  RequestSpec<Profile> get spec => const RequestSpec('profile.set', Profile.fromJson, Retry.deduplicated, writes: true, replaces: [], queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   ProfileSet copyWith({
@@ -1187,7 +1230,7 @@ final class ProfilesReply extends Message {
   };
 }
 
-/// Sets or clears the user's manual status, which is the claim with the source `manual`.
+/// Replaces or clears the user's manual status, which is the claim with the source `manual`. To change only a part of it, use `status.update`.
 final class Status extends Request<Empty> {
   const Status({
     this.state = '',
@@ -1205,7 +1248,7 @@ final class Status extends Request<Empty> {
     clientId: readString(json['client_id']),
   );
 
-  /// `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`.
+  /// `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. Without it, an invisible user stays invisible.
   final String state;
 
   /// The status text. At most 128 characters.
@@ -1244,6 +1287,75 @@ final class Status extends Request<Empty> {
     if (text != '') 'text': text,
     if (emoji != '') 'emoji': emoji,
     if (ttlMs != 0) 'ttl_ms': ttlMs,
+    if (clientId != '') 'client_id': clientId,
+  };
+}
+
+/// Changes the named parts of the user's manual status, and keeps the others. The result belongs to the user, so it does not end with a session. A token that allows `status` allows this command too.
+final class StatusUpdate extends Request<Empty> {
+  const StatusUpdate({
+    this.state = '',
+    this.text,
+    this.emoji,
+    this.ttlMs = 0,
+    this.endInvisible = false,
+    this.clientId = '',
+  });
+
+  factory StatusUpdate.fromJson(Json json) => StatusUpdate(
+    state: readString(json['state']),
+    text: json['text'] == null ? null : readString(json['text']),
+    emoji: json['emoji'] == null ? null : readString(json['emoji']),
+    ttlMs: readInt(json['ttl_ms']),
+    endInvisible: readBool(json['end_invisible']),
+    clientId: readString(json['client_id']),
+  );
+
+  /// `away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an invisible user visible, unless it comes with `ttl_ms`.
+  final String state;
+
+  /// The status text, or an empty string to clear it. At most 128 characters.
+  final String? text;
+
+  /// The status emoji, or an empty string to clear it. At most 64 bytes.
+  final String? emoji;
+
+  /// How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous values then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`.
+  final int ttlMs;
+
+  /// If true, an invisible user becomes visible, with the state that they had before.
+  final bool endInvisible;
+
+  /// An optional idempotency key: a UUIDv7 or ULID with the server's time.
+  final String clientId;
+
+  @override
+  RequestSpec<Empty> get spec => const RequestSpec('status.update', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, replaces: ['state', 'ttl_ms', 'end_invisible'], queue: QueueRules(order: Order.user, expiry: Expiry.ttl));
+
+  /// Returns a copy in which the given fields are replaced.
+  StatusUpdate copyWith({
+    String? state,
+    String? text,
+    String? emoji,
+    int? ttlMs,
+    bool? endInvisible,
+    String? clientId,
+  }) => StatusUpdate(
+    state: state ?? this.state,
+    text: text ?? this.text,
+    emoji: emoji ?? this.emoji,
+    ttlMs: ttlMs ?? this.ttlMs,
+    endInvisible: endInvisible ?? this.endInvisible,
+    clientId: clientId ?? this.clientId,
+  );
+
+  @override
+  Json toJson() => {
+    if (state != '') 'state': state,
+    'text': ?text,
+    'emoji': ?emoji,
+    if (ttlMs != 0) 'ttl_ms': ttlMs,
+    if (endInvisible != false) 'end_invisible': endInvisible,
     if (clientId != '') 'client_id': clientId,
   };
 }
@@ -1302,7 +1414,7 @@ final class Claim extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('claim', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.ttl));
+  RequestSpec<Empty> get spec => const RequestSpec('claim', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, replaces: ['id', 'ttl_ms'], queue: QueueRules(order: Order.user, expiry: Expiry.ttl));
 
   /// Returns a copy in which the given fields are replaced.
   Claim copyWith({
@@ -1382,14 +1494,19 @@ final class ClaimEnd extends Request<Empty> {
 final class Activity extends Request<Empty> {
   const Activity({
     this.away = false,
+    this.idleMs = 0,
   });
 
   factory Activity.fromJson(Json json) => Activity(
     away: readBool(json['away']),
+    idleMs: readInt(json['idle_ms']),
   );
 
   /// If true, mark this device as away now instead of waiting for the idle timeout.
   final bool away;
+
+  /// How long ago the input was, in milliseconds. Send it only to a server that announces `away_ms` in its limits.
+  final int idleMs;
 
   @override
   RequestSpec<Empty> get spec => const RequestSpec('activity', Empty.fromJson, Retry.never, callable: false, skipsBackoff: true);
@@ -1397,13 +1514,16 @@ final class Activity extends Request<Empty> {
   /// Returns a copy in which the given fields are replaced.
   Activity copyWith({
     bool? away,
+    int? idleMs,
   }) => Activity(
     away: away ?? this.away,
+    idleMs: idleMs ?? this.idleMs,
   );
 
   @override
   Json toJson() => {
     if (away != false) 'away': away,
+    if (idleMs != 0) 'idle_ms': idleMs,
   };
 }
 
@@ -1482,6 +1602,7 @@ final class Audience extends Request<Empty> {
     this.receipts,
     this.grant = const [],
     this.add,
+    this.profile,
     this.clientId = '',
   });
 
@@ -1495,6 +1616,7 @@ final class Audience extends Request<Empty> {
     receipts: json['receipts'] == null ? null : Rule.fromJson(readObject(json['receipts'])),
     grant: readList(json['grant'], (v) => Grant.fromJson(readObject(v))),
     add: json['add'] == null ? null : Rule.fromJson(readObject(json['add'])),
+    profile: json['profile'] == null ? null : Rule.fromJson(readObject(json['profile'])),
     clientId: readString(json['client_id']),
   );
 
@@ -1525,6 +1647,9 @@ final class Audience extends Request<Empty> {
   /// Who may add the user to persistent rooms.
   final Rule? add;
 
+  /// Who may see the user's profile. To everyone else, the user has none. Blocks do not apply.
+  final Rule? profile;
+
   /// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.
   final String clientId;
 
@@ -1542,6 +1667,7 @@ final class Audience extends Request<Empty> {
     Rule? receipts,
     List<Grant>? grant,
     Rule? add,
+    Rule? profile,
     String? clientId,
   }) => Audience(
     state: state ?? this.state,
@@ -1553,6 +1679,7 @@ final class Audience extends Request<Empty> {
     receipts: receipts ?? this.receipts,
     grant: grant ?? this.grant,
     add: add ?? this.add,
+    profile: profile ?? this.profile,
     clientId: clientId ?? this.clientId,
   );
 
@@ -1567,6 +1694,7 @@ final class Audience extends Request<Empty> {
     'receipts': ?receipts?.toJson(),
     if (grant.isNotEmpty) 'grant': [for (final v in grant) v.toJson()],
     'add': ?add?.toJson(),
+    'profile': ?profile?.toJson(),
     if (clientId != '') 'client_id': clientId,
   };
 }
@@ -1673,6 +1801,7 @@ final class RoomEnter extends Request<RoomEnterReply> {
     this.subscribeOnly = false,
     this.enterOnly = false,
     this.info,
+    this.infoOnly = false,
   });
 
   factory RoomEnter.fromJson(Json json) => RoomEnter(
@@ -1680,6 +1809,7 @@ final class RoomEnter extends Request<RoomEnterReply> {
     subscribeOnly: readBool(json['subscribe_only']),
     enterOnly: readBool(json['enter_only']),
     info: json['info'],
+    infoOnly: readBool(json['info_only']),
   );
 
   /// The room ID.
@@ -1694,8 +1824,11 @@ final class RoomEnter extends Request<RoomEnterReply> {
   /// Any JSON value to show to the other occupants. At most 1 KiB. If several of the user's devices are in the room, the newest `info` that is not null is shown.
   final Object? info;
 
+  /// If true, only replace the `info` of a session that occupies the room, and otherwise fail with `CONFLICT`. The command then counts toward the limit for casts, and its reply lists nobody. Not allowed in `connect`.
+  final bool infoOnly;
+
   @override
-  RequestSpec<RoomEnterReply> get spec => const RequestSpec('room.enter', RoomEnterReply.fromJson, Retry.never, callable: false, lastWins: true);
+  RequestSpec<RoomEnterReply> get spec => const RequestSpec('room.enter', RoomEnterReply.fromJson, Retry.never, callable: false, lastWins: true, replaces: ['room', 'subscribe_only', 'enter_only']);
 
   /// Returns a copy in which the given fields are replaced.
   RoomEnter copyWith({
@@ -1703,11 +1836,13 @@ final class RoomEnter extends Request<RoomEnterReply> {
     bool? subscribeOnly,
     bool? enterOnly,
     Object? info = unchanged,
+    bool? infoOnly,
   }) => RoomEnter(
     room: room ?? this.room,
     subscribeOnly: subscribeOnly ?? this.subscribeOnly,
     enterOnly: enterOnly ?? this.enterOnly,
     info: identical(info, unchanged) ? this.info : info,
+    infoOnly: infoOnly ?? this.infoOnly,
   );
 
   @override
@@ -1716,6 +1851,7 @@ final class RoomEnter extends Request<RoomEnterReply> {
     if (subscribeOnly != false) 'subscribe_only': subscribeOnly,
     if (enterOnly != false) 'enter_only': enterOnly,
     'info': ?info,
+    if (infoOnly != false) 'info_only': infoOnly,
   };
 }
 
@@ -1754,7 +1890,7 @@ final class RoomEnterReply extends Message {
   /// Why the room could not be entered. Set only in the reply to `connect`.
   final ErrorReply? error;
 
-  /// How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.
+  /// How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.
   final String mode;
 
   /// Returns a copy in which the given fields are replaced.
@@ -1894,7 +2030,7 @@ final class RoomWindowReply extends Message {
   /// True if there is another page.
   final bool more;
 
-  /// How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.
+  /// How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.
   final String mode;
 
   /// Returns a copy in which the given fields are replaced.
@@ -12902,10 +13038,10 @@ final class Presence extends Message {
   /// The user's presence state.
   final PresenceState state;
 
-  /// The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have.
+  /// The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. A newer version does not imply a change.
   final List<int> ver;
 
-  /// When the user entered the current state, in Unix milliseconds.
+  /// When the user entered the current state, in Unix milliseconds. For `away` and `offline`, only watchers who may see the last-seen time receive it.
   final int sinceAt;
 
   /// When the user was last active, in Unix milliseconds. For other users it is rounded down to the minute.
@@ -12997,6 +13133,9 @@ final class Self extends Message {
     this.invisible = false,
     this.claims = const [],
     this.audience,
+    this.stateUntil = 0,
+    this.textUntil = 0,
+    this.emojiUntil = 0,
   });
 
   factory Self.fromJson(Json json) => Self(
@@ -13004,6 +13143,9 @@ final class Self extends Message {
     invisible: readBool(json['invisible']),
     claims: readList(json['claims'], (v) => Claim.fromJson(readObject(v))),
     audience: json['audience'] == null ? null : Audience.fromJson(readObject(json['audience'])),
+    stateUntil: readInt(json['state_until']),
+    textUntil: readInt(json['text_until']),
+    emojiUntil: readInt(json['emoji_until']),
   );
 
   /// The user's presence as others can see it, but with the exact devices and last-seen time.
@@ -13018,17 +13160,32 @@ final class Self extends Message {
   /// The user's privacy rules. Absent while the user has the app's default rules.
   final Audience? audience;
 
+  /// When a timed `status.update` of the state ends, in Unix milliseconds.
+  final int stateUntil;
+
+  /// When a timed `status.update` of the text ends, in Unix milliseconds.
+  final int textUntil;
+
+  /// When a timed `status.update` of the emoji ends, in Unix milliseconds.
+  final int emojiUntil;
+
   /// Returns a copy in which the given fields are replaced.
   Self copyWith({
     Presence? presence,
     bool? invisible,
     List<Claim>? claims,
     Audience? audience,
+    int? stateUntil,
+    int? textUntil,
+    int? emojiUntil,
   }) => Self(
     presence: presence ?? this.presence,
     invisible: invisible ?? this.invisible,
     claims: claims ?? this.claims,
     audience: audience ?? this.audience,
+    stateUntil: stateUntil ?? this.stateUntil,
+    textUntil: textUntil ?? this.textUntil,
+    emojiUntil: emojiUntil ?? this.emojiUntil,
   );
 
   @override
@@ -13037,6 +13194,9 @@ final class Self extends Message {
     if (invisible != false) 'invisible': invisible,
     if (claims.isNotEmpty) 'claims': [for (final v in claims) v.toJson()],
     'audience': ?audience?.toJson(),
+    if (stateUntil != 0) 'state_until': stateUntil,
+    if (textUntil != 0) 'text_until': textUntil,
+    if (emojiUntil != 0) 'emoji_until': emojiUntil,
   };
 }
 
@@ -13143,7 +13303,7 @@ final class RoomPush extends Message {
   /// If true, `enter` is the complete list of occupants and replaces yours. The server sends this after a cluster fault, when changes may have been lost. If `mode` is `merged` or `counted`, `enter` is empty; reload the list with `room.window`.
   final bool all;
 
-  /// How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.
+  /// How a room that can grow reports its occupants, depending on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names.
   final String mode;
 
   /// Returns a copy in which the given fields are replaced.

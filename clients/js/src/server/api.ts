@@ -627,6 +627,15 @@ export abstract class Operations {
   }
 
   /**
+   * Count a user's action as activity. Call it when your backend acts for a user who is present, for example to
+   * post their message. A connected user returns from away. An offline user stays offline, and their last-seen
+   * time advances. Others see nothing of an invisible user.
+   */
+  reportActivity(user: string, request?: ReportActivityRequest, options?: CallOptions): Promise<void> {
+    return this.call({ method: "POST", path: "/v1/users/{id}/activity", args: [user], body: true }, request, options);
+  }
+
+  /**
    * Set a user's privacy rules. Sets who may see each part of the user's presence. Omitted fields keep their
    * rules.
    */
@@ -854,11 +863,19 @@ export abstract class Operations {
   }
 
   /**
-   * Set or clear a user's status. Sets the claim with the source manual. Any state other than invisible makes an
-   * invisible user visible again.
+   * Set or clear a user's status. Replaces the claim with the source manual. An explicit state other than
+   * invisible makes an invisible user visible again.
    */
   setStatus(user: string, request?: SetStatusRequest, options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", path: "/v1/users/{id}/status", args: [user], body: true, id: true }, request, options);
+  }
+
+  /**
+   * Change part of a user's status. Changes only the fields that you send. With ttl_ms, their previous values
+   * return afterwards.
+   */
+  updateStatus(user: string, request?: UpdateStatusRequest, options?: CallOptions): Promise<void> {
+    return this.call({ method: "POST", path: "/v1/users/{id}/status/update", args: [user], body: true, id: true }, request, options);
   }
 
   /**
@@ -3796,6 +3813,12 @@ export interface ReplicasRequest {
   shard?: string;
 }
 
+/** ReportActivityRequest holds the parameters of ReportActivity. */
+export interface ReportActivityRequest {
+  /** The device on which the user has acted. Defaults to the connected device that they used last. */
+  device_id?: string;
+}
+
 /**
  * ReportAddition is a repeated report of the same thing by the same user. It has a `message` or `content` only
  * if that differs from the previous copy in the report.
@@ -4759,6 +4782,8 @@ export interface SetAudienceRequest {
   grant?: Grant[];
   /** Who may see when the user was last active. */
   last_seen?: Rule;
+  /** Who may see the user's profile. */
+  profile?: Rule;
   /** Who may see the user's delivery and read receipts. */
   receipts?: Rule;
   /** Who may see whether the user is online, away, dnd or offline. */
@@ -5112,6 +5137,28 @@ export interface UnreadThreadsReply {
 export interface UnreadThreadsRequest {
   /** The pagination cursor: the next value of the previous page. */
   after?: string;
+}
+
+/** UpdateStatusRequest holds the parameters of UpdateStatus. */
+export interface UpdateStatusRequest {
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. */
+  client_id?: string;
+  /** The status emoji, or an empty string to clear it. At most 64 bytes. */
+  emoji?: string;
+  /** If true, an invisible user becomes visible, with the state that they had before. */
+  end_invisible?: boolean;
+  /**
+   * `away`, `dnd`, `invisible`, or `online` to clear the manual state. Any state but `invisible` makes an
+   * invisible user visible, unless it comes with `ttl_ms`.
+   */
+  state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
+  /** The status text, or an empty string to clear it. At most 128 characters. */
+  text?: string;
+  /**
+   * How long the change lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). The previous
+   * values then return. With 0, the change is permanent. Not allowed with `invisible` or `end_invisible`.
+   */
+  ttl_ms?: number;
 }
 
 /** UploadHeader is an HTTP header of an upload. */

@@ -19,7 +19,7 @@ var areas = []area{
 		`connect|refresh|bye|ping|push (reconnect|disconnect|session_revoked|stale)|` +
 			`Error|SessionLimits|RateLimit|StaleQuery`},
 	{"presence", "Presence", "[presence](../presence.md), statuses, typing, occupants and [profiles](../profiles.md)",
-		`watch|query|status|claim.*|activity|client_state|audience|typing|room\.(enter|leave|window)|profile.*|` +
+		`watch|query|status.*|claim.*|activity|client_state|audience|typing|room\.(enter|leave|window)|profile.*|` +
 			`push (presence|self|typing|room|profiles)|Presence|Self|Claim|Audience|Rule|Grant|Occupant|Profile|` +
 			`RoomEnter.*|RoomLeft|DeviceClass|State|Bucket|LeaveReason`},
 	{"outbox", "Outbox and contacts", "the [outbox](../outbox.md), contacts, blocks and devices",

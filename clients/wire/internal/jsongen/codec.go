@@ -66,6 +66,8 @@ func call(f *protogen.Field) (enc, dec string, err error) {
 		return "putStrings", "strings", nil
 	case kind == protoreflect.StringKind && !opt:
 		return "putString", "str", nil
+	case kind == protoreflect.StringKind:
+		return "putOptionalString", "optionalString", nil
 	case kind == protoreflect.BoolKind && !list && !opt:
 		return "putBool", "boolean", nil
 	case kind == protoreflect.BoolKind && opt:

@@ -107,6 +107,10 @@ func csFieldOf(f *protogen.Field) csField {
 		if optionsOf(f).AsObject {
 			c.read, c.write = "Codec.Devices(%s)", "Codec.Devices(%s)"
 		}
+	case f.Desc.HasOptionalKeyword() && c.typ == "string":
+		c.initial = ""
+		c.read = "%[1]s.IsNull ? null : Codec.String(%[1]s)"
+		c.write = "(JsonValue)%s" // which keeps an empty string
 	case f.Desc.HasOptionalKeyword():
 		c.read = "%[1]s.IsNull ? (" + c.typ + "?)null : " + fmt.Sprintf(c.read, "%[1]s")
 		c.typ += "?"

@@ -95,7 +95,8 @@ func dartClass(g *protogen.GeneratedFile, m *protogen.Message, c command) {
 			c.name, "', ", reply, ".fromJson, Retry.", dartRetry[c.Retry],
 			when(*c.Writes, ", writes: true"), when(c.Owner == "ROOM", ", inRoom: true"),
 			when(!c.hasMethod(), ", callable: false"), when(c.skipsBackoff(), ", skipsBackoff: true"),
-			when(c.LastWins, ", lastWins: true"), when(c.isQueued(), ", queue: "+dartSyntax.rules(c)), ");")
+			when(c.LastWins, ", lastWins: true"), when(c.Replaces != nil, ", replaces: "+dartSyntax.sameFields(c)),
+			when(c.isQueued(), ", queue: "+dartSyntax.rules(c)), ");")
 	}
 	if len(fields) > 0 {
 		g.P("\n  /// Returns a copy in which the given fields are replaced.")

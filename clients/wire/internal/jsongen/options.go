@@ -33,6 +33,7 @@ type spec struct {
 	LastWins bool
 	Queue    queueRules
 	Pushes   string
+	Replaces *struct{ Same []string }
 }
 
 // queueRules mirrors the message QueueRules.

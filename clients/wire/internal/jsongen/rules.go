@@ -34,6 +34,9 @@ func (c command) validateQueue(all []command) error {
 	ttl := when(q.Expiry == "TTL", "ttl_ms")
 	fields := []string{q.ExpiresUnless, q.QueuedIf, q.IDField, q.RemovesIf, q.ReadsIf, ttl}
 	err := requireFields(c.field.Message, append(fields, q.UserLists...)...)
+	if c.Replaces != nil {
+		err = errors.Join(err, requireFields(c.field.Message, c.Replaces.Same...))
+	}
 	for _, path := range q.ExpiresIf {
 		err = errors.Join(err, requirePath(c.field.Message, path))
 	}
@@ -97,6 +100,7 @@ func checkCopy(from, to *protogen.Message, names []string) error {
 type syntax struct {
 	quote  string
 	list   string // a format for the items
+	none   string // an empty list of strings
 	object func(typ, fields string) string
 	field  func(name, value string) string // name is in snake case
 	enum   func(typ, value string) string  // value is in snake case
@@ -104,19 +108,19 @@ type syntax struct {
 
 var (
 	jsSyntax = syntax{
-		quote: `"`, list: "[%s]",
+		quote: `"`, list: "[%s]", none: "[]",
 		object: func(_, fields string) string { return "{ " + fields + " }" },
 		field:  func(name, value string) string { return camel(name) + ": " + value },
 		enum:   func(_, value string) string { return `"` + camel(value) + `"` },
 	}
 	dartSyntax = syntax{
-		quote: "'", list: "[%s]",
+		quote: "'", list: "[%s]", none: "[]",
 		object: func(typ, fields string) string { return typ + "(" + fields + ")" },
 		field:  func(name, value string) string { return camel(name) + ": " + value },
 		enum:   func(typ, value string) string { return typ + "." + camel(value) },
 	}
 	csSyntax = syntax{
-		quote: `"`, list: "new[] { %s }",
+		quote: `"`, list: "new[] { %s }", none: "new string[0]",
 		object: func(typ, fields string) string { return "new " + typ + " { " + fields + " }" },
 		field:  func(name, value string) string { return pascal(name) + " = " + value },
 		enum:   func(typ, value string) string { return typ + "." + pascal(value) },
@@ -175,6 +179,14 @@ func (s syntax) rules(c command) string {
 	})
 }
 
+// sameFields renders the Replacement of a command.
+func (s syntax) sameFields(c command) string {
+	if c.Replaces == nil || len(c.Replaces.Same) == 0 {
+		return s.none
+	}
+	return s.texts(c.Replaces.Same)
+}
+
 func namesOf(commands []command, selects func(command) bool) (names []string) {
 	for _, c := range commands {
 		if selects(c) {
@@ -197,6 +209,14 @@ func writeJSRules(p *protogen.Plugin, commands []command) {
 	g.P("export const LAST_WINS = ", jsSyntax.texts(namesOf(commands, lastWins)), ";")
 	g.P("/** The commands that go through the write queue. */")
 	g.P("export const QUEUED = ", jsSyntax.texts(namesOf(commands, queuedByClients)), ";")
+	g.P("/** For the commands that can replace their predecessor, the fields that must be equal. */")
+	g.P("export const REPLACES: Record<string, string[]> = {")
+	for _, c := range commands {
+		if c.Replaces != nil {
+			g.P("  ", jsSyntax.text(c.name), ": ", jsSyntax.sameFields(c), ",")
+		}
+	}
+	g.P("};")
 	g.P("/** For the writes that can remove their target, the field that is set if they do. */")
 	g.P("export const REMOVES_IF: Record<string, string> = {")
 	for _, c := range commands {
@@ -218,6 +238,13 @@ func csRules(g *protogen.GeneratedFile, commands []command) {
 	g.P("\n\tnamespace Internal {\n\t\tstatic partial class Rules {")
 	g.P("\t\t\tstatic readonly string[] skipsBackoff = ", csSyntax.texts(namesOf(commands, command.skipsBackoff)), ";")
 	g.P("\t\t\tstatic readonly string[] lastWins = ", csSyntax.texts(namesOf(commands, lastWins)), ";")
+	g.P("\t\t\tstatic readonly Dictionary<string, string[]> replaces = new Dictionary<string, string[]> {")
+	for _, c := range commands {
+		if c.Replaces != nil {
+			g.P("\t\t\t\t[", csSyntax.text(c.name), "] = ", csSyntax.sameFields(c), ",")
+		}
+	}
+	g.P("\t\t\t};")
 	g.P("\t\t\tstatic readonly Dictionary<string, QueueRules> queued = new Dictionary<string, QueueRules> {")
 	for _, c := range commands {
 		if c.isQueued() {

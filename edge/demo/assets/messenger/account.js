@@ -43,9 +43,12 @@ function StatusDialog() {
   const muster = useMuster();
   const current = muster.me?.invisible ? "invisible" : muster.manualStatus.state;
   /** @param {FormData} data */
-  const onSubmit = (data) => {
+  const onSubmit = async (data) => {
     const state = /** @type {keyof typeof STATES} */ (data.get("state"));
-    return muster.setStatus({ state, text: (state !== "invisible" && String(data.get("text")).trim()) || undefined });
+    const text = String(data.get("text")).trim();
+    // Sending an unchanged part would cancel its time limit.
+    const changes = { ...(state !== current && { state }), ...(text !== (muster.manualStatus.text ?? "") && { text }) };
+    if (Object.keys(changes).length) await muster.updateStatus(changes);
   };
   return h(FormDialog, { title: "Your status", action: "Save", onSubmit },
     h("fieldset", { className: "choices", "aria-label": "Availability" },

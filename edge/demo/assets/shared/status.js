@@ -12,15 +12,14 @@ const chosen = () => (muster.me?.invisible ? "invisible" : muster.manualStatus.s
 /** Fills #status with its controls. */
 export function startStatus() {
   const radio = (/** @type {State} */ state) =>
-    h("input", { type: "radio", name: "state", id: `state-${state}`, value: state, onchange: () => setStatus(state) });
-  const checked = () => states.find((state) => field(`state-${state}`).checked) ?? "online";
+    h("input", { type: "radio", name: "state", id: `state-${state}`, value: state, onchange: () => update({ state }) });
   const another = { href: location.search, target: "_blank", rel: "noopener" };
   const text = { id: "status-text", dir: "auto", maxlength: 128, autocomplete: "off", placeholder: "In a meeting" };
   $("status").append(
     h("fieldset.states", { id: "states" },
       h("legend.unseen", {}, "Availability"),
       ...states.map((state) => h("label", {}, radio(state), h("span", {}, badge(state), stateNames[state])))),
-    h("form.inline", { onsubmit: submitted(() => setStatus(checked())) },
+    h("form.inline", { onsubmit: submitted(() => update({ text: field("status-text").value.trim() })) },
       h("label", { for: "status-text" }, "Status message"),
       h("div.field", {}, h("input", text), h("button", {}, "Save"))),
     h("p.hint", {}, "Each tab counts as a device. You are online while at least one is open."),
@@ -32,10 +31,9 @@ export function startStatus() {
   muster.addEventListener("self", fill);
 }
 
-/** @param {State} state */
-function setStatus(state) {
-  const text = state === "invisible" ? "" : field("status-text").value.trim();
-  attempt(muster.setStatus(text ? { state, text } : { state }).finally(fill));
+/** @param {{ state?: State, text?: string }} changes */
+function update(changes) {
+  attempt(muster.updateStatus(changes).finally(fill));
 }
 
 function fill() {

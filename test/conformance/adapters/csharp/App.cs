@@ -145,6 +145,8 @@ sealed class App : IQueueStore {
 		if (command.QueueLeave != null) return client.Lobbies.UnqueueAsync(command.QueueLeave.Pool);
 		if (command.Send?.Forward != null) return Forward(command.Send, cancel);
 		if (command.Typing != null) client.Typing(command.Typing);
+		else if (command.Activity != null) client.NoteInput();
+		else if (command.RoomEnter != null) client.Enter(command.RoomEnter);
 		else if (command.Read != null) client.MarkRead(room, command.Read.Offset);
 		else return CallAny(command, cancel);
 		return Task.CompletedTask;

@@ -131,6 +131,18 @@ func (a *app) call(r request) error {
 	if a.client == nil {
 		return errors.New("the client has not connected yet")
 	}
+	if cmd.GetActivity() != nil {
+		a.client.Activity()
+		go a.report(r.Call, nil, nil)
+		return nil
+	}
+	if m := cmd.GetRoomEnter(); m != nil {
+		go func(client *muster.Client) {
+			_, err := client.EnterRoom(a.ctx, muster.RoomOptions{Room: m.Room, Info: json.RawMessage(m.Info)})
+			a.report(r.Call, nil, err)
+		}(a.client)
+		return nil
+	}
 	if m := cmd.GetTyping(); m != nil {
 		a.client.Typing(muster.Typing{User: m.User, Room: m.Room, Kind: m.Kind, Stop: m.Stop})
 		go a.report(r.Call, nil, nil)

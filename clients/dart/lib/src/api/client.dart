@@ -114,8 +114,8 @@ final class MusterClient {
     _engine.files.restartUploads();
   }
 
-  /// Reports user input, which keeps the user from becoming away. Call it for every touch or key: the client sends at
-  /// most one frame every 30 seconds.
+  /// Reports user input, which keeps the user from becoming away. Call it for every touch or key: the client throttles
+  /// its reports.
   void noteInput() => _engine.activity.noteInput();
 
   /// Disconnects and fails the unfinished calls. The store keeps the queued writes, whose errors have
@@ -187,9 +187,14 @@ final class MusterClient {
     return found;
   }
 
-  /// Sets the user's status: `online`, `away`, `dnd` or `invisible`. With [ttl], it ends by itself.
+  /// Replaces the user's status: `online`, `away`, `dnd` or `invisible`. With [ttl], it ends by itself.
   Future<void> setStatus(String state, {String text = '', String emoji = '', Duration ttl = Duration.zero}) =>
       call(Status(state: state, text: text, emoji: emoji, ttlMs: ttl.inMilliseconds));
+
+  /// Changes the named parts of the user's status, and keeps the others. An empty [text] or [emoji] clears it. With
+  /// [ttl], the previous values return afterwards.
+  Future<void> updateStatus({String state = '', String? text, String? emoji, Duration ttl = Duration.zero}) =>
+      call(StatusUpdate(state: state, text: text, emoji: emoji, ttlMs: ttl.inMilliseconds));
 
   /// The name and picture of a user, kept current while this has a listener. It is null until it has loaded. If the
   /// user has no profile, only [Profile.user] is set.

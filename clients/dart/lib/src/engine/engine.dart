@@ -181,7 +181,7 @@ final class Engine {
     if (!WriteQueue.accepts(request)) return term.query(request, cancellation: cancellation);
     claims.release(request);
     if (request case final Send message) typists.sending(message);
-    if (request case Send() || Edit() || React() || Status()) activity.noteInput(report: false);
+    if (request case Send() || Edit() || React() || Status() || StatusUpdate()) activity.noteInput(report: false);
     return writes.add(request, cancellation: cancellation, takesSeat: takesSeat, files: files);
   }
 

@@ -10,6 +10,7 @@ import 'link.dart';
 import 'log.dart';
 import 'open_room.dart';
 import 'open_timeline.dart';
+import 'replacing.dart';
 import 'window.dart';
 import 'write.dart';
 
@@ -26,6 +27,7 @@ final class Rooms {
   final _logs = <String, Log>{}; // of the entered rooms and the subscribed conversations
   final _subscribed = <String>{};
   final _requested = <String, RoomEnter>{}; // on the current link
+  final _entering = <String, Object>{}; // by room, the request that a newer info waits for
   final _leaving = <String>{}; // the server may still have the session in these
   int _sequence = 0;
 
@@ -140,6 +142,7 @@ final class Rooms {
 
   void connected(Link link, Connect connect, ConnectReply reply) {
     disconnected(); // the new socket may have replaced one that was still open
+    _entering.clear();
     _requested
       ..clear()
       ..addAll({for (final request in connect.rooms) request.room: request});
@@ -172,13 +175,51 @@ final class Rooms {
     final link = _engine.session.link;
     final request = room.request;
     if (link == null || identical(_requested[room.id], request)) return;
+    final changesInfo = _changesOnlyInfo(room);
+    if (changesInfo && _entering.containsKey(room.id)) return;
     _requested[room.id] = request;
+    final attempt = _entering[room.id] = Object();
+    void sendNewer() {
+      if (_entering[room.id] != attempt) return;
+      _entering.remove(room.id);
+      if (_rooms[room.id] == room) _request(room);
+    }
+
+    final infoMs = _engine.session.pacer.limits?.infoMs ?? 0;
+    if (changesInfo && infoMs > 0 && room.isEntered && !request.subscribeOnly && !request.enterOnly) {
+      return _requestInfo(link, request, infoMs * _entering.length, sendNewer); // all rooms share the rate
+    }
+    void answered(RoomEnterReply reply) {
+      _entered(link, request, reply);
+      sendNewer();
+    }
+
     room.occupants.version = const [];
     link.call(
       request,
       bulk: !isOnScreen(room.id),
-      onReply: (reply) => _entered(link, request, reply),
-      onError: (error) => _entered(link, request, RoomEnterReply(error: error.reply)),
+      onReply: answered,
+      onError: (error) => answered(RoomEnterReply(error: error.reply)),
+    );
+  }
+
+  bool _changesOnlyInfo(OpenRoom room) {
+    final sent = _requested[room.id];
+    return sent != null && replaces(room.request, sent);
+  }
+
+  /// Calls [done] when the next info may follow. After an error, a full enter tells why.
+  void _requestInfo(Link link, RoomEnter request, int intervalMs, void Function() done) {
+    final nextAt = _engine.scheduler.now + intervalMs;
+    void answered() => _engine.scheduler.after(max(nextAt - _engine.scheduler.now, 0), done);
+    link.call(
+      request.copyWith(infoOnly: true),
+      urgent: true,
+      onReply: (_) => answered(),
+      onError: (_) {
+        if (link == _engine.session.link) _requested.remove(request.room);
+        answered();
+      },
     );
   }
 
@@ -202,7 +243,10 @@ final class Rooms {
 
   void _entered(Link link, RoomEnter request, RoomEnterReply reply) {
     final room = _rooms[request.room];
-    if (room == null || !identical(room.request, request) || link != _engine.session.link) return;
+    if (room == null || link != _engine.session.link) return;
+    final onlyInfoIsNewer = identical(_requested[room.id], request) && _changesOnlyInfo(room);
+    final blamesInfo = reply.error?.code == Codes.badRequest;
+    if (!identical(room.request, request) && (!onlyInfoIsNewer || blamesInfo)) return;
     if (reply.error case final error?) return _refused(link, room, MusterException(error));
     _admit(room);
     room.isEntered = true;

@@ -3,6 +3,7 @@ import 'dart:math';
 import '../wire.g.dart';
 import 'engine.dart';
 import 'link.dart';
+import 'scheduler.dart';
 
 /// Tracks the user's last input and whether the app is in the background, and reports both to the server.
 ///
@@ -16,6 +17,8 @@ final class UserActivity {
   final Engine _engine;
   int _inputAt, _reportedAt = 0, _declaredAt = 0;
   bool _isBackground = false;
+  bool _hasSeenUser = false; // there has been input, or a connect in the foreground
+  Alarm? _lateReport;
 
   int get idleMs => max(_engine.scheduler.wall - _inputAt, 0);
 
@@ -33,22 +36,44 @@ final class UserActivity {
   /// Notes input. With [report] false, it is a command from which the server learns of the input anyway.
   void noteInput({bool report = true}) {
     _inputAt = _engine.scheduler.wall;
-    if (report && (_inputAt - _reportedAt).abs() >= _reportIntervalMs) _report();
+    _hasSeenUser = true;
+    if (report) _reportInTime();
     _engine.rooms.markVisibleAsRead();
   }
 
-  void _report() {
+  /// Reports the last input now, or else before the device would become away.
+  void _reportInTime() {
+    final third = (_engine.session.pacer.limits?.awayMs ?? 0) ~/ 3;
+    final elapsed = (_inputAt - _reportedAt).abs();
+    if (elapsed >= (third > 0 ? min(third, _reportIntervalMs) : _reportIntervalMs)) {
+      _report();
+    } else if (third > 0) {
+      _lateReport ??= _engine.scheduler.after(2 * third - elapsed, () => _report(idleMs));
+    }
+  }
+
+  void _cancelLateReport() {
+    _lateReport?.cancel();
+    _lateReport = null;
+  }
+
+  void _report([int idleMs = 0]) {
+    _cancelLateReport();
     _reportedAt = _inputAt;
-    _engine.session.link?.offer(const Activity());
+    _engine.session.link?.offer(Activity(idleMs: idleMs));
   }
 
   Connect declare(Connect connect) {
+    _hasSeenUser |= !_isBackground || connect.deviceClass == DeviceClass.bot;
+    if (!_hasSeenUser) _inputAt = 0; // the system has started the app, for example for a push
     _declaredAt = _inputAt;
+    if (!_hasSeenUser) return connect.copyWith(away: true, inactive: true);
     return connect.copyWith(idleMs: idleMs, inactive: _isBackground);
   }
 
   /// Reports what has changed since [connect] was sent.
   void connected(Link link, Connect connect) {
+    _cancelLateReport();
     _reportedAt = _declaredAt;
     if (connect.inactive != _isBackground) link.notify(ClientState(inactive: _isBackground));
     if (_inputAt != _declaredAt) _report();

@@ -7,6 +7,7 @@ import '../wire.g.dart';
 import 'encoding.dart';
 import 'engine.dart';
 import 'link.dart';
+import 'replacing.dart';
 import 'saved_queue.dart';
 import 'scheduler.dart';
 import 'session.dart';
@@ -131,11 +132,13 @@ final class WriteQueue {
     if (link != null && _session.knowsTime) {
       final held = <String>{};
       final mayRead = _scheduler.now >= _nextReadAt;
+      final replaced = findReplaced(_writes);
       for (final write in _writes.toList()) {
         if (write.attempt == null && _isPointless(write)) {
           _remove(write);
           continue;
         }
+        if (replaced.containsKey(write)) continue;
         final isDue = write.attempt == null && !write.isBackingOff && (mayRead || !write.isMergeable);
         if (isDue && !write.needs.any(held.contains)) {
           _prepare(write);
@@ -161,7 +164,8 @@ final class WriteQueue {
     if (write.preparedAt != 0 && (write.mayHaveArrived || (now - write.preparedAt).abs() < _maxIdAgeMs)) return;
     final QueueRules(:order, :idField) = write.rules;
     write.hasOwnId |= order != Order.read && write.body[idField] == null;
-    if (write.hasOwnId) write.body[idField] = _scheduler.newId(now);
+    final isOld = now - write.calledAt > _maxIdAgeMs; // an ID at a full minute does not count as input
+    if (write.hasOwnId) write.body[idField] = _scheduler.newId(isOld ? now - now % 60000 : now);
     if (write.undoRule?.guard == Guard.newTicket) {
       write.earlierTicket = _engine.tickets.lastIdIn(readString(write.body['pool']));
     }
@@ -181,9 +185,16 @@ final class WriteQueue {
       body: write.body,
       options: {if (withdraws) 'cancel': true, if (write.epoch.isNotEmpty) 'epoch': write.epoch},
       urgent: urgent,
-      onReply: (reply) => _succeeded(write, reply),
+      onReply: (reply) => _succeededWithReplaced(write, reply),
       onError: (error) => _failed(write, error, withdraws),
     );
+  }
+
+  void _succeededWithReplaced(Write write, Message reply) {
+    final replaced = findReplaced(_writes);
+    for (final one in _writes.where((other) => other == write || replaced[other] == write).toList()) {
+      _succeeded(one, reply);
+    }
   }
 
   void _succeeded(Write write, Message reply) {
@@ -265,7 +276,9 @@ final class WriteQueue {
 
   /// Sends the waiting read positions and changes to the user, because the socket is about to close.
   void flush(Link link) {
+    final replaced = findReplaced(_writes);
     for (final write in _writes.where((write) => !write.isCancelled && write.precedesClose).toList()) {
+      if (replaced.containsKey(write)) continue;
       if (write.attempt case final call? when !link.withdraw(call)) continue;
       _prepare(write);
       _send(link, write, urgent: true);
