@@ -237,7 +237,8 @@ func (r *runner) room() error {
 	talk := func(i int) func() error { return func() error { return r.talk(talks[i]) } }
 	return r.runParts(part{"large", talk(0)}, part{"paced", talk(1)}, part{"small", talk(2)},
 		part{"tls", func() error { return r.withTLS(talk(3)) }},
-		part{"connect", r.roomConnects}, part{"pages", r.roomPages})
+		part{"connect", r.roomConnects}, part{"pages", r.roomPages},
+		part{"cursors", r.cursors}, part{"visitors", r.visitors})
 }
 
 // talk is one comparison with channels of Centrifugo that have history. Muster stores everything before it is told.
