@@ -6,6 +6,17 @@ import 'runner.dart';
 import 'sim.dart';
 
 void main() {
+  simTest('a start in the background is not input', (sim) async {
+    final client = sim.client()..isBackground = true;
+    client.connect().ignore();
+    await sim.elapse(1000);
+    final connect = sim.sent('connect').single.body;
+    expect([connect['away'], connect['idle_ms']], [true, null]);
+    client.resume();
+    await sim.elapse(1000);
+    expect(sim.sent('activity').length, 1);
+  });
+
   _writes();
   _subscriptions();
   _timelines();
