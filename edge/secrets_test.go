@@ -43,7 +43,9 @@ var (
 		`"room.enter":{"room":"empty"}`, `"room.leave":{"room":"empty"}`,
 		`"room.enter":{"room":"team:a"}`, `"cast":{"room":"page","body":$n}`,
 	}
-	readActions     = []string{`"read":{"room":"team:a","offset":$head}`}
+	readActions = []string{
+		`"read":{"room":"team:a","offset":$head}`, `"ack":{"rooms":[{"room":"team:a","offset":$head}]}`,
+	}
 	profileActions  = []string{`"profile.set":{"name":"Ann $n"}`, `"profile.set":{}`}
 	presenceActions = slices.Concat(textActions, activityActions, deviceActions)
 )
@@ -70,8 +72,8 @@ var secrets = []secret{
 		`"block":{"add":["cat"]}`, `"block":{"remove":["cat"]}`, hideFromStrangers("add"),
 		`"audience":{"grant":[{"to":"cat","fields":["devices"],"ttl_ms":10500}]}`,
 	}},
-	{name: "existence", hide: hideFromStrangers("state", "profile"), unknown: true,
-		actions: slices.Concat(presenceActions, stateActions, profileActions)},
+	{name: "existence", hide: hideFromStrangers("state", "receipts", "profile"), unknown: true,
+		actions: slices.Concat(presenceActions, stateActions, readActions, profileActions)},
 }
 
 // probes are all the ways in which Bob can ask about Ann.

@@ -80,6 +80,7 @@ func TestHookChecksEveryKindOfContent(t *testing.T) {
 		},
 		"status": {
 			`"status":{"state":"dnd","text":"WORD","client_id":"$ID"}`,
+			`"status.update":{"text":"WORD"}`,
 			`"claim":{"id":"a","source":"game","activity":["WORD"]}`,
 		},
 		"room": {
@@ -91,6 +92,7 @@ func TestHookChecksEveryKindOfContent(t *testing.T) {
 			`"room.join":{"room":"game:a","client_id":"$ID","data":{"public":{"nick":"WORD"}}}`,
 			`"lobby.seat":{"room":"game:a","data":{"public":{"nick":"WORD"}}}`,
 			`"room.enter":{"room":"c","info":"WORD"}`,
+			`"room.enter":{"room":"c","info":["WORD"],"info_only":true}`,
 		},
 		"cast":    {`"cast":{"room":"c","body":"WORD"}`},
 		"publish": {`"publish":{"user":"bob","client_id":"$ID","body":"WORD"}`},
@@ -144,4 +146,24 @@ func TestHookChecksOnlyTheListedContent(t *testing.T) {
 	wantReply(t, ann(`"profile.set":{"name":"darn"}`), "PERMISSION_DENIED")
 	wantReply(t, ann(`"send":{"user":"bob","client_id":"$ID","body":{},"open":true}`), "cannot be streamed")
 	testkit.CallMethod(t, "PUT", testkit.APIURL(n)+"/v1/users/ann/profile", `{"name":"darn"}`)
+}
+
+func TestInfoThatWaitsForTheHookDelaysNothingAndUndoesNothing(t *testing.T) {
+	t.Parallel()
+	release := make(chan struct{})
+	n := testkit.StartNode(t, node.Config{
+		Dev: true, CheckContent: []string{"player"}, CheckTimeout: 5 * time.Second, WebhookSecret: []string{hookSecret},
+		CheckHook: receiver(t, func([]byte) string {
+			<-release
+			return `{"allow":true}`
+		}),
+	})
+	ann := dialRaw(t, n, "ann", "phone")
+	ann.say(`{"id":2,"room.enter":{"room":"page"}}`)
+	ann.until(`"id":2`)
+	ann.say(`{"id":3,"room.enter":{"room":"page","info":"old","info_only":true}}`)
+	ann.say(`{"id":4,"room.enter":{"room":"page"}}`)
+	ann.until(`"id":4`)
+	close(release)
+	ann.until(`"id":3`, "CONFLICT")
 }

@@ -78,7 +78,7 @@ func checkAudience(from Caller, m *wire.Audience) *Fault {
 	for _, g := range m.Grant {
 		switch {
 		case slices.ContainsFunc(g.Fields, func(name string) bool { return fieldNames[name] == 0 }):
-			return Bad("audience.grant.fields: unknown field")
+			return Bad("audience.grant.fields: unknown field, or one that cannot be granted")
 		case User(g.To) != nil || g.TtlMs == nil || *g.TtlMs > 86_400_000:
 			return Bad("audience.grant: requires a user and a ttl_ms of at most 86400000 (0 ends the grant)")
 		case len(g.Fields) == 0 && *g.TtlMs != 0:

@@ -25,7 +25,7 @@ func (sv *Service) shedCommand(s *conn.Socket, c *wire.Command, arrived int64) b
 }
 
 func (sv *Service) passesGate(s *conn.Socket, c *wire.Command, arrived int64) bool {
-	if conn.CountsAsCast(c) {
+	if isCast(c) {
 		return sv.hub.Gate.AdmitTransient(arrived)
 	}
 	return sv.hub.Gate.Admit(&userOf(s.User).account, request.Work(c), arrived)

@@ -88,7 +88,7 @@ func (sv *Service) commandTable() map[string]commandHandler {
 		"ack":            sv.ackCommand,
 		"watch":          sv.watchCommand,
 		"query":          sv.watch.Query,
-		"room.enter":     sv.rooms.EnterCommand,
+		"room.enter":     sv.enterCommand,
 		"room.leave":     sv.leaveCommand,
 		"room.window":    sv.rooms.WindowCommand,
 		"room.list":      sv.roomListCommand,

@@ -40,6 +40,7 @@ type extra struct {
 	attributes string          // from the token
 	held       []*wire.Command // a command that holds back later ones, followed by those
 	heldCasts  []*wire.Command // likewise for a cast; see casts.go
+	overtaken  []*wire.Command // those of heldCasts that a later room.enter has outdated
 	delayed    bool            // the first of held has not started; see delayIfLarge
 }
 

@@ -24,7 +24,7 @@ func hasLargeReply(c *wire.Command) bool {
 // and returns false. Call it in the socket's home hub.
 func admitWork(s *conn.Socket, c *wire.Command) bool {
 	switch {
-	case conn.CountsAsCast(c): // see conn.Socket.ChargeFanout
+	case isCast(c): // see conn.Socket.ChargeFanout
 		return true
 	case rejectIfOverdrawn(s, c):
 	case hasLargeReply(c) && (s.Congested() || userOf(s.User).largeReplies >= maxLargeReplies):
@@ -40,7 +40,7 @@ func admitWork(s *conn.Socket, c *wire.Command) bool {
 func rejectIfOverdrawn(s *conn.Socket, c *wire.Command) bool {
 	outboxAck := c.GetAck() != nil && len(c.GetAck().Rooms) == 0 // dropping it would cause redeliveries
 	wait := s.WorkWait()
-	if wait == 0 || outboxAck || conn.CountsAsCast(c) {
+	if wait == 0 || outboxAck || isCast(c) {
 		return false
 	}
 	s.RejectWork(c.Id, wait)

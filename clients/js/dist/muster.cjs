@@ -5234,14 +5234,23 @@ var SignOuts = class {
 // src/start.ts
 const KEY = "muster-input";
 const HANDOVER_MS = 6e4;
+let navigates = false;
+function watchNavigation(signal) {
+	const note = (event) => {
+		navigates = !event.destination.sameDocument;
+	};
+	globalThis.navigation?.addEventListener?.("navigate", note, { signal });
+}
 function saveInput(last) {
 	try {
-		if (!last) sessionStorage.removeItem(KEY);
-		else sessionStorage.setItem(KEY, JSON.stringify({
+		const saved = {
 			...last,
 			savedAt: Date.now(),
-			page: performance.timeOrigin
-		}));
+			page: performance.timeOrigin,
+			navigates
+		};
+		if (last) sessionStorage.setItem(KEY, JSON.stringify(saved));
+		else sessionStorage.removeItem(KEY);
 	} catch {}
 }
 function inheritedInput(seesAllInput, app) {
@@ -5253,7 +5262,7 @@ function inheritedInput(seesAllInput, app) {
 	try {
 		const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "");
 		const [{ type }] = performance.getEntriesByType("navigation");
-		const fromThisSite = type === "navigate" && document.referrer.startsWith(`${location.origin}/`);
+		const fromThisSite = type === "navigate" && (saved.navigates || document.referrer.startsWith(`${location.origin}/`));
 		const continues = type === "reload" || seesAllInput && (fromThisSite || saved.page === performance.timeOrigin);
 		const isRecent = Date.now() - saved.savedAt < HANDOVER_MS;
 		return hidden() || continues && isRecent && !navigator.userActivation?.isActive ? saved : void 0;
@@ -5991,6 +6000,7 @@ var Client = class {
 		this.emit(event, detail);
 	});
 	selfAt = 0;
+	hasStatusUpdate = false;
 	constructor(facade, options, transports) {
 		this.#facade = facade;
 		this.#options = options;
@@ -6093,6 +6103,7 @@ var Client = class {
 		};
 		const timer = this.signOuts && setInterval(reader.storage, SIGN_OUT_POLL_MS);
 		signal.addEventListener("abort", () => clearInterval(timer));
+		watchNavigation(signal);
 		listen(reader, signal, this.#options.appState);
 	}
 	visibilityChanged() {
@@ -6159,6 +6170,7 @@ var Client = class {
 		});
 		this.device.keep(session_id);
 		this.input.declared(conn);
+		this.hasStatusUpdate = !!conn.limits?.info_ms;
 		this.writes.start(user);
 		this.session.setConnection({ state: "connected" });
 		this.#applySelf(self);
@@ -8843,9 +8855,8 @@ var PresenceClient = class extends Target {
 	}
 	setInvisible(on = true) {
 		if (on) return this.setStatus({ state: "invisible" });
-		const { writes, selfAt } = this.#client;
-		const { state_until, text_until, emoji_until } = this.me ?? {};
-		if (writes.list.some((w) => w.data.method === "status.update") || state_until || text_until || emoji_until) return this.updateStatus({ end_invisible: true });
+		const { writes, selfAt, hasStatusUpdate } = this.#client;
+		if (hasStatusUpdate) return this.updateStatus({ end_invisible: true });
 		const queued = writes.list.filter((w) => w.data.method === "status" && w.data.params.state !== "invisible").pop();
 		const { id, source, priority, activity, client_id, ...status } = queued?.data.params ?? this.manualStatus;
 		if (status.ttl_ms && !queued) status.ttl_ms = Math.max(status.ttl_ms - (Date.now() - selfAt), MIN_TTL_MS);

@@ -5756,15 +5756,25 @@ var SignOuts = class {
 // src/start.ts
 const KEY = "muster-input";
 const HANDOVER_MS = 6e4;
+let navigates = false;
+/** @internal Notes a navigation that a link or a script starts. A page may withhold the referrer that would show it. */
+function watchNavigation(signal) {
+	const note = (event) => {
+		navigates = !event.destination.sameDocument;
+	};
+	globalThis.navigation?.addEventListener?.("navigate", note, { signal });
+}
 /** @internal Saves the last input for the next client of this tab, or without one forgets it. */
 function saveInput(last) {
 	try {
-		if (!last) sessionStorage.removeItem(KEY);
-		else sessionStorage.setItem(KEY, JSON.stringify({
+		const saved = {
 			...last,
 			savedAt: Date.now(),
-			page: performance.timeOrigin
-		}));
+			page: performance.timeOrigin,
+			navigates
+		};
+		if (last) sessionStorage.setItem(KEY, JSON.stringify(saved));
+		else sessionStorage.removeItem(KEY);
 	} catch {}
 }
 /** @internal Returns the last input if the client may be starting without its user, and otherwise undefined. */
@@ -5777,7 +5787,7 @@ function inheritedInput(seesAllInput, app) {
 	try {
 		const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "");
 		const [{ type }] = performance.getEntriesByType("navigation");
-		const fromThisSite = type === "navigate" && document.referrer.startsWith(`${location.origin}/`);
+		const fromThisSite = type === "navigate" && (saved.navigates || document.referrer.startsWith(`${location.origin}/`));
 		const continues = type === "reload" || seesAllInput && (fromThisSite || saved.page === performance.timeOrigin);
 		const isRecent = Date.now() - saved.savedAt < HANDOVER_MS;
 		return hidden() || continues && isRecent && !navigator.userActivation?.isActive ? saved : void 0;
@@ -6602,6 +6612,8 @@ var Client = class {
 	});
 	/** When the user's own presence arrived. The `ttl_ms` of its claims count from then. */
 	selfAt = 0;
+	/** Whether the last server had the command `status.update`. */
+	hasStatusUpdate = false;
 	constructor(facade, options, transports) {
 		this.#facade = facade;
 		this.#options = options;
@@ -6705,6 +6717,7 @@ var Client = class {
 		};
 		const timer = this.signOuts && setInterval(reader.storage, SIGN_OUT_POLL_MS);
 		signal.addEventListener("abort", () => clearInterval(timer));
+		watchNavigation(signal);
 		listen(reader, signal, this.#options.appState);
 	}
 	visibilityChanged() {
@@ -6772,6 +6785,7 @@ var Client = class {
 		});
 		this.device.keep(session_id);
 		this.input.declared(conn);
+		this.hasStatusUpdate = !!conn.limits?.info_ms;
 		this.writes.start(user);
 		this.session.setConnection({ state: "connected" });
 		this.#applySelf(self);
@@ -9681,9 +9695,8 @@ var PresenceClient = class extends Target {
 	/** Makes the user appear offline to everyone. Pass `false` to restore their previous status. */
 	setInvisible(on = true) {
 		if (on) return this.setStatus({ state: "invisible" });
-		const { writes, selfAt } = this.#client;
-		const { state_until, text_until, emoji_until } = this.me ?? {};
-		if (writes.list.some((w) => w.data.method === "status.update") || state_until || text_until || emoji_until) return this.updateStatus({ end_invisible: true });
+		const { writes, selfAt, hasStatusUpdate } = this.#client;
+		if (hasStatusUpdate) return this.updateStatus({ end_invisible: true });
 		const queued = writes.list.filter((w) => w.data.method === "status" && w.data.params.state !== "invisible").pop();
 		const { id, source, priority, activity, client_id, ...status } = queued?.data.params ?? this.manualStatus;
 		if (status.ttl_ms && !queued) status.ttl_ms = Math.max(status.ttl_ms - (Date.now() - selfAt), MIN_TTL_MS);

@@ -10,7 +10,7 @@ import { hidden, listen } from "./page.js";
 import { backoff } from "./retry.js";
 import { type Connection, type Owner, REVOKED, Session } from "./session.js";
 import { SignOuts } from "./signouts.js";
-import { inheritedInput, saveInput } from "./start.js";
+import { inheritedInput, saveInput, watchNavigation } from "./start.js";
 import { SafeStore, type Store } from "./storage.js";
 import { type RoomEvent, type SubscriptionHost, Subscriptions } from "./subscriptions.js";
 import type { Transports } from "./transports.js";
@@ -61,6 +61,8 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
   });
   /** When the user's own presence arrived. The `ttl_ms` of its claims count from then. */
   selfAt = 0;
+  /** Whether the last server had the command `status.update`. */
+  hasStatusUpdate = false;
 
   constructor(facade: Facade, options: PresenceOptions, transports?: Transports) {
     this.#facade = facade;
@@ -162,6 +164,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     };
     const timer = this.signOuts && setInterval(reader.storage, SIGN_OUT_POLL_MS); // not every storage has events
     signal.addEventListener("abort", () => clearInterval(timer));
+    watchNavigation(signal);
     listen(reader, signal, this.#options.appState);
   }
   protected visibilityChanged(): void {
@@ -230,6 +233,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     Object.assign(this.#facade, { user, node, resumed });
     this.device.keep(session_id);
     this.input.declared(conn);
+    this.hasStatusUpdate = !!conn.limits?.info_ms;
     this.writes.start(user);
     this.session.setConnection({ state: "connected" });
     this.#applySelf(self);

@@ -112,11 +112,8 @@ export class PresenceClient<Events = PresenceEvents> extends Target<Events> {
   /** Makes the user appear offline to everyone. Pass `false` to restore their previous status. */
   setInvisible(on = true): Promise<wire.Empty> {
     if (on) return this.setStatus({ state: "invisible" });
-    const { writes, selfAt } = this.#client;
-    const { state_until, text_until, emoji_until } = this.me ?? {};
-    const hasUpdate = writes.list.some((w) => w.data.method === "status.update");
-    // Older servers lack this command, so it is used only if repeating the status would lose something.
-    if (hasUpdate || state_until || text_until || emoji_until) return this.updateStatus({ end_invisible: true });
+    const { writes, selfAt, hasStatusUpdate } = this.#client;
+    if (hasStatusUpdate) return this.updateStatus({ end_invisible: true });
     const queued = writes.list.filter((w) => w.data.method === "status" && w.data.params.state !== "invisible").pop();
     const previous = (queued?.data.params ?? this.manualStatus) as Partial<wire.Claim>;
     const { id, source, priority, activity, client_id, ...status } = previous;

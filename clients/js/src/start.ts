@@ -14,13 +14,25 @@ export interface LastInput {
 interface Saved extends LastInput {
   savedAt: number;
   page: number;
+  navigates: boolean;
+}
+
+let navigates = false; // this page itself is loading another one
+
+/** @internal Notes a navigation that a link or a script starts. A page may withhold the referrer that would show it. */
+export function watchNavigation(signal: AbortSignal): void {
+  const note = (event: NavigateEvent) => {
+    navigates = !event.destination.sameDocument;
+  };
+  globalThis.navigation?.addEventListener?.("navigate", note, { signal });
 }
 
 /** @internal Saves the last input for the next client of this tab, or without one forgets it. */
 export function saveInput(last?: LastInput): void {
   try {
-    if (!last) sessionStorage.removeItem(KEY);
-    else sessionStorage.setItem(KEY, JSON.stringify({ ...last, savedAt: Date.now(), page: performance.timeOrigin }));
+    const saved = { ...last, savedAt: Date.now(), page: performance.timeOrigin, navigates };
+    if (last) sessionStorage.setItem(KEY, JSON.stringify(saved));
+    else sessionStorage.removeItem(KEY);
   } catch {
     // Without the storage, the next page counts as opened by a person.
   }
@@ -33,7 +45,8 @@ export function inheritedInput(seesAllInput: boolean, app?: AppState): LastInput
   try {
     const saved: Saved = JSON.parse(sessionStorage.getItem(KEY) ?? "");
     const [{ type }] = performance.getEntriesByType("navigation") as [PerformanceNavigationTiming];
-    const fromThisSite = type === "navigate" && document.referrer.startsWith(`${location.origin}/`);
+    const fromThisSite =
+      type === "navigate" && (saved.navigates || document.referrer.startsWith(`${location.origin}/`));
     const continues = type === "reload" || (seesAllInput && (fromThisSite || saved.page === performance.timeOrigin));
     const isRecent = Date.now() - saved.savedAt < HANDOVER_MS;
     return hidden() || (continues && isRecent && !navigator.userActivation?.isActive) ? saved : undefined;

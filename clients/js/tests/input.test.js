@@ -43,3 +43,13 @@ test("with a short away time, input is reported within two thirds of it", async 
   const reports = socket.of("activity").map(({ activity }) => activity);
   assert.deepEqual(reports, [{}, { idle_ms: 4_000 }]);
 });
+
+test("becoming visible repeats no cached text", async () => {
+  const muster = client();
+  const self = { invisible: true, claims: [{ id: "manual", text: "outdated" }] };
+  const socket = await up(muster, { self, limits: { ...limits, info_ms: 25 } });
+  muster.setInvisible(false).catch(() => {});
+  await pass(0);
+  assert.equal(socket.of("status").length, 0);
+  assert.equal(socket.of("status.update")[0]["status.update"].end_invisible, true);
+});

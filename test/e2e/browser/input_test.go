@@ -15,7 +15,9 @@ import (
 
 // selfReloadingPage records the state with which each of its loads starts. Once its user is away, it reloads itself,
 // and then navigates by itself.
-const selfReloadingPage = `<!doctype html><link rel="icon" href="data:,"><button>input</button><script type="module">
+const selfReloadingPage = `<!doctype html>
+<link rel="icon" href="data:,"><meta name="referrer" content="no-referrer">
+<script type="module">
 import { Muster } from "%s/muster.js";
 const muster = (window.muster = new Muster({ url: %q, token: %q }));
 await muster.connect();
