@@ -25,8 +25,6 @@ import (
 const (
 	stallTimeout = 2 * time.Minute // for a connection that moves no bytes
 	maxDocument  = 16 << 20        // the largest XML response
-	attempts     = 3
-	retryDelay   = 200 * time.Millisecond
 )
 
 // Config is how to reach a bucket.
@@ -38,6 +36,9 @@ type Config struct {
 	Credentials       string // where they come from; empty means KeyCredentials
 	AccessKey, Secret string
 	MaxConns          int // the most requests at once; 0 selects 128
+
+	// Guard returns why nothing may be written or deleted now, or nil. It may be nil.
+	Guard func() error
 }
 
 // Bucket is an S3-compatible bucket, or the part of one below a prefix. It sends objects only to the configured URL:
@@ -47,6 +48,11 @@ type Bucket struct {
 	signer signer
 	client *http.Client
 	root   atomic.Pointer[root] // known after the first listing
+	guard  func() error
+
+	responded  atomic.Bool  // the store has sent a response
+	leftMarker atomic.Bool  // the last deletion left a delete marker
+	skew       atomic.Int64 // the Skew of the last document
 }
 
 var plainPath = regexp.MustCompile(`^(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*/?$`)
@@ -64,7 +70,7 @@ func CheckURL(text string) error {
 // New returns a bucket whose URL has passed CheckURL. It sends no request.
 func New(cfg Config) *Bucket {
 	return &Bucket{
-		url: strings.TrimSuffix(cfg.URL, "/"), signer: newSigner(cfg),
+		url: strings.TrimSuffix(cfg.URL, "/"), signer: newSigner(cfg), guard: cfg.Guard,
 		client: &http.Client{
 			Transport: &http.Transport{
 				DialContext: dial, DisableCompression: true,
@@ -77,6 +83,11 @@ func New(cfg Config) *Bucket {
 
 // URL returns the bucket's URL, without a final slash.
 func (b *Bucket) URL() string { return b.url }
+
+// Age returns how long ago a listed object was written, by the store's own clock.
+func (b *Bucket) Age(o Object) time.Duration {
+	return time.Since(o.Modified) + time.Duration(b.skew.Load())
+}
 
 // Close closes the idle connections.
 func (b *Bucket) Close() { b.client.CloseIdleConnections() }
@@ -144,10 +155,14 @@ func (b *Bucket) send(ctx context.Context, q request) (*http.Response, error) {
 
 // Do sends a request that is already signed, as a client would. It returns an *Error unless the status is 2xx.
 func (b *Bucket) Do(r *http.Request) (*http.Response, error) {
+	if err := b.checkMethod(r.Method); err != nil {
+		return nil, err
+	}
 	resp, err := b.client.Do(r)
 	if err != nil { // a *url.Error would put a signature into the log
 		return nil, &Error{Method: r.Method, URL: b.url, Cause: Unreachable, Err: cmp.Or(errors.Unwrap(err), err)}
 	}
+	b.responded.Store(true)
 	if resp.StatusCode/100 == 2 {
 		return resp, nil
 	}
@@ -156,24 +171,20 @@ func (b *Bucket) Do(r *http.Request) (*http.Response, error) {
 	return nil, b.responseError(r.Method, resp, body)
 }
 
-// sendRetrying repeats a request after a failure that may be temporary.
-func (b *Bucket) sendRetrying(ctx context.Context, q request) (*http.Response, error) {
-	for attempt := 1; ; attempt++ {
-		resp, err := b.send(ctx, q)
-		if cause := CauseOf(err); attempt == attempts || cause != Unreachable && cause != Unavailable {
-			return resp, err
-		}
-		select {
-		case <-time.After(retryDelay * time.Duration(attempt*attempt)):
-		case <-ctx.Done():
-			return nil, err
-		}
+func (b *Bucket) checkMethod(method string) error {
+	if b.guard == nil || method == http.MethodGet || method == http.MethodHead {
+		return nil
 	}
+	return b.guard()
 }
 
 // call sends a request with retries, and decodes its XML response into result.
 func (b *Bucket) call(ctx context.Context, q request, result any) error {
-	resp, err := b.sendRetrying(ctx, q)
+	return b.retry(ctx, func() error { return b.callOnce(ctx, q, result) })
+}
+
+func (b *Bucket) callOnce(ctx context.Context, q request, result any) error {
+	resp, err := b.send(ctx, q)
 	if err != nil {
 		return err
 	}
@@ -185,7 +196,12 @@ func (b *Bucket) call(ctx context.Context, q request, result any) error {
 	if failed := b.responseError(q.method, resp, body); failed.Code != "" { // a slow operation fails after status 200
 		return failed
 	}
-	if err := xml.Unmarshal(body, result); err != nil {
+	b.skew.Store(int64(Skew(resp)))
+	err = xml.Unmarshal(body, result)
+	if err == io.EOF && q.method == http.MethodPost { // only the whitespace that keeps the connection alive
+		return &Error{Method: q.method, URL: b.url, Cause: Unavailable, Err: io.ErrUnexpectedEOF}
+	}
+	if err != nil {
 		return &Error{Method: q.method, URL: b.url, Cause: NotS3, Err: fmt.Errorf("unexpected response: %w", err)}
 	}
 	return nil

@@ -8,5 +8,7 @@
 //	objects.go      putting, getting and deleting objects
 //	multipart.go    multipart uploads
 //	list.go         listing objects
+//	retry.go        retries, and downloads that resume
+//	versions.go     whether the store keeps deleted objects
 //	errors.go       the store's errors, and their likely causes
 package bucket

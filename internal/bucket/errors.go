@@ -52,6 +52,7 @@ var causeOfCode = map[string]Cause{
 	"PermanentRedirect": WrongRegion, "TemporaryRedirect": WrongRegion, "InvalidRegion": WrongRegion,
 	"InvalidRegionName": WrongRegion, "IllegalLocationConstraintException": WrongRegion,
 	"RequestTimeout": Unavailable, "InternalError": Unavailable, "SlowDown": Unavailable,
+	"ServiceUnavailable": Unavailable, "OperationAborted": Unavailable,
 }
 
 // MaxSkew is the largest difference between clocks that S3 accepts.

@@ -39,18 +39,20 @@ func (b *Bucket) put(ctx context.Context, key string, body io.Reader, size int) 
 		return err
 	}
 	var parts []Part
+	var total int64
 	for err == nil && len(buffer) > 0 {
 		var part Part
 		if part, err = b.putPart(ctx, upload, len(parts)+1, buffer); err != nil {
 			break
 		}
+		total += int64(len(buffer))
 		if parts = append(parts, part); len(parts) == smallParts {
 			size = largePartSize
 		}
 		buffer, err = readPart(body, buffer, size)
 	}
 	if err == nil {
-		err = b.CompleteUpload(ctx, upload, parts)
+		err = b.complete(ctx, upload, parts, total)
 	}
 	if err != nil {
 		cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), abortTimeout)
@@ -58,6 +60,21 @@ func (b *Bucket) put(ctx context.Context, key string, body io.Reader, size int) 
 		_ = b.AbortUpload(cleanup, upload) // Uploads still lists it if this fails
 	}
 	return err
+}
+
+// complete is CompleteUpload that also succeeds if an attempt whose response was lost has completed the upload.
+func (b *Bucket) complete(ctx context.Context, u Upload, parts []Part, size int64) error {
+	err := b.CompleteUpload(ctx, u, parts)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return b.retry(ctx, func() error {
+		stored, sizeErr := b.Size(ctx, u.Key)
+		if sizeErr == nil && stored != size {
+			return err
+		}
+		return sizeErr
+	})
 }
 
 // readPart reads up to size bytes into buffer, which it grows only as needed. Unlike io.ReadFull, it does not mistake
@@ -99,11 +116,19 @@ func (b *Bucket) Get(ctx context.Context, key string) (io.ReadCloser, error) {
 
 // GetFrom is like Get, but starts at an offset, which must be 0 or less than the object's size.
 func (b *Bucket) GetFrom(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	body := &resumingBody{ctx: ctx, bucket: b, key: key, offset: offset}
+	if err := b.retry(ctx, body.connect); err != nil {
+		return nil, err
+	}
+	return body, nil
+}
+
+func (b *Bucket) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
 	q := b.object(http.MethodGet, key, nil)
 	if offset > 0 {
 		q.header = http.Header{"Range": {fmt.Sprintf("bytes=%d-", offset)}}
 	}
-	resp, err := b.sendRetrying(ctx, q)
+	resp, err := b.send(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +155,11 @@ func (b *Bucket) Size(ctx context.Context, key string) (int64, error) {
 // Delete deletes an object, without retries. It succeeds if there is none, but not if the bucket is missing: the
 // object may still exist in the right one.
 func (b *Bucket) Delete(ctx context.Context, key string) error {
-	if err := discard(b.send(ctx, b.object(http.MethodDelete, key, nil))); !errors.Is(err, fs.ErrNotExist) {
+	resp, err := b.send(ctx, b.object(http.MethodDelete, key, nil))
+	if discard(resp, err) == nil {
+		b.leftMarker.Store(resp.Header.Get("X-Amz-Delete-Marker") == "true")
+	}
+	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
