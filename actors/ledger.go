@@ -38,7 +38,15 @@ func (n *Node) DeleteLedger(id uint32, entries []*ledger.Entry) error {
 
 // SeriesKey returns the key of the cluster's ledger.Series, and creates it if there is none. The node must lead
 // ledger.SeriesShard.
-func (n *Node) SeriesKey() (key []byte, err error) {
+func (n *Node) SeriesKey() ([]byte, error) { return n.updateSeries(nil) }
+
+// SkipErasures adds periods to the skipped ones of the ledger.Series. The node must lead ledger.SeriesShard.
+func (n *Node) SkipErasures(periods []*ledger.Period) error {
+	_, err := n.updateSeries(periods)
+	return err
+}
+
+func (n *Node) updateSeries(skipped []*ledger.Period) (key []byte, err error) {
 	at := core.Row{Kind: ledger.OfSeries}
 	err = n.Commit(ledger.SeriesShard, func(s *shard.Shard) []row.Write {
 		series := core.Read[ledger.Series](s.Storage.Rows(ledger.Owner), at)
@@ -46,6 +54,7 @@ func (n *Node) SeriesKey() (key []byte, err error) {
 			series.Key = make([]byte, 32)
 			rand.Read(series.Key)
 		}
+		series.Skipped = append(series.Skipped, skipped...)
 		key = series.Key
 		return row.Puts(nil, ledger.Owner, []core.Put{{Row: at, Value: series}})
 	})

@@ -85,6 +85,20 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations: {summary: "The cluster {{ $labels.job }} has no recent backup"}
+      - alert: MusterBackupFilesBehind
+        expr: max by (job) (muster_backup_files_waiting) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "The backups of {{ $labels.job }} lack attachments"}
+      - alert: MusterBackupsNotDeleted
+        expr: max by (job) (muster_backup_retention_problem) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "The expired backups of {{ $labels.job }} are not really deleted"}
+      - alert: MusterTwoOwners
+        expr: max by (job) (muster_ownership_contested) > 0
+        labels: {severity: critical}
+        annotations: {summary: "Another cluster uses the buckets of {{ $labels.job }}"}
       - alert: MusterLedgerBehind
         expr: muster_backup_ledger_delay_seconds > 300
         labels: {severity: warning}

@@ -71,8 +71,9 @@ type agreement struct {
 	own     atomic.Pointer[[]byte]
 	differs *prometheus.GaugeVec
 
-	mu     sync.Mutex
-	logged map[string]bool // the differences that the log has reported
+	mu        sync.Mutex
+	differing map[string]float64 // 1 for each setting that differs
+	logged    map[string]bool    // the differences that the log has reported
 }
 
 // announce publishes the node's settings. keyFile is the content of jwt-key-file that is in use.
@@ -227,6 +228,13 @@ func (n *Node) compareSettings(ctx context.Context) []DifferenceDoc {
 	return list
 }
 
+// disagrees reports whether a setting differed at the last comparison.
+func (a *agreement) disagrees(setting string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.differing[setting] > 0
+}
+
 // report sets the metric, and logs the differences that are new.
 func (a *agreement) report(list []DifferenceDoc, log *slog.Logger) {
 	a.mu.Lock()
@@ -242,6 +250,7 @@ func (a *agreement) report(list []DifferenceDoc, log *slog.Logger) {
 		log.Info("the settings of all nodes agree again")
 	}
 	a.logged = current
+	a.differing = differs
 	for _, s := range config.Settings(Config{}) {
 		if s.MustAgree() {
 			a.differs.WithLabelValues(s.Name).Set(differs[s.Name])

@@ -70,6 +70,11 @@ var sicknesses = map[string][]series{
 	"MusterDiskFull":       {{"muster_store_low": turnsOn}},
 	"MusterDataDamaged":    {{"muster_store_damaged_files": turnsOn}},
 	"MusterLedgerBehind":   {{"muster_backup_ledger_delay_seconds": "300x20 301x20"}},
+
+	"MusterBackupFilesBehind": {{"muster_backup_files_waiting": "0x20 1x20"}},
+	"MusterBackupsNotDeleted": {{"muster_backup_retention_problem": "0x20 1x20"}},
+	"MusterTwoOwners":         {{"muster_ownership_contested": "0x20 1x20"}},
+
 	"MusterBackupOverdue": {
 		{lastBackup("a"): "0+60x10 600x30", lastBackup("restarted"): "0x41", maxBackupAge: "600x41"},
 		{lastBackup("a"): "0x41", maxBackupAge: "600x41"},

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,6 +16,8 @@ import (
 	"muster/actors"
 	"muster/actors/ledger"
 	"muster/internal/bucket"
+	"muster/internal/release"
+	"muster/node/attachments"
 	"muster/node/backups"
 	"muster/persistence"
 )
@@ -42,7 +45,10 @@ type BackupDoc struct {
 	LastAt     int64  `json:"last_at,omitempty" doc:"The time of the last good backup, in Unix milliseconds. Absent if none is known."`
 	AgeMs      int64  `json:"age_ms,omitempty" doc:"The age of that backup."`
 	Overdue    bool   `json:"overdue,omitempty" doc:"True if that backup is older than two intervals and 30 minutes."`
-	Error      string `json:"error,omitempty" doc:"Why the last attempt failed."`
+	Error      string `json:"error,omitempty" doc:"Why the last attempt failed, or how the settings contradict each other."`
+
+	FilesWaiting   int    `json:"files_waiting,omitempty" doc:"The number of attachments that are not backed up yet."`
+	RetentionError string `json:"retention_error,omitempty" doc:"Why expired backups are not really deleted."`
 }
 
 func (c *Config) backupBucket() bucket.Config {
@@ -70,7 +76,13 @@ func (c *Config) checkBackups() error {
 	if _, err := backups.ParseRecipients(c.BackupRecipient); err != nil {
 		return fmt.Errorf("backup-recipient: %w", err)
 	}
+	if !slices.Contains([]string{"", emptyWait, emptyRestore, emptyFresh}, c.BackupIfEmpty) {
+		return fmt.Errorf("backup-if-empty: %q is not wait, restore or fresh", c.BackupIfEmpty)
+	}
 	if c.BackupLocation == "" {
+		if c.BackupIfEmpty == emptyRestore && c.isCore() {
+			return errors.New("backup-if-empty: restore requires backup-location")
+		}
 		if len(c.BackupRecipient) > 0 || c.BackupAccessKey+c.BackupSecretKey != "" {
 			return errors.New("backup-recipient, backup-access-key, backup-secret-key: require backup-location")
 		}
@@ -112,10 +124,21 @@ func (n *Node) openBackups() (err error) {
 		return err
 	}
 	recipients, _ := backups.ParseRecipients(c.BackupRecipient) // checkBackups has validated them
-	b.scheduler = backups.NewScheduler(backups.Config{
+	cfg := backups.Config{
 		Location: b.location, Recipients: recipients, Interval: c.BackupInterval, FullInterval: c.BackupFullInterval,
 		Keep: c.BackupKeep, Cluster: b, ClusterID: n.durable.Store.Identity().Cluster, Now: n.clock.Now, Log: n.log,
-	})
+		Upgraded: func() bool { return n.level() >= release.V05 },
+	}
+	if c.hasBucket() && !c.BackupSkipFiles {
+		cfg.Files = &backups.FileSource{Named: attachments.Named, Open: n.files.Open}
+	}
+	if backups.IsBucket(c.BackupLocation) {
+		cfg.MaxObject = backups.MaxObject
+	}
+	if problem := b.contradiction(); problem != "" {
+		n.log.Error(problem)
+	}
+	b.scheduler = backups.NewScheduler(cfg)
 	if n.members != nil {
 		n.members.HandleCoreCall(backupStatusMethod, b.serveStatus)
 		n.members.HandleCoreCall(ledgerMethod, b.serveLedger)
@@ -131,11 +154,8 @@ func (n *Node) startBackups(ctx context.Context) {
 		return
 	}
 	b.registerMetrics()
-	n.serving.Go(func() {
-		defer b.location.Close()
-		b.scheduler.Run(ctx)
-	})
-	n.serving.Go(func() { b.recorder.Run(ctx, n.core, b.record, n.log) })
+	n.serveAsOwner(ctx, func() { b.scheduler.Run(ctx) })
+	n.serveAsOwner(ctx, func() { b.recorder.Run(ctx, n.core, b.record, n.log) })
 	n.serving.Go(func() {
 		for {
 			select {
@@ -158,7 +178,7 @@ func (n *Node) ledger() actors.Ledger {
 
 // flushLedger gives recent erasures and revocations a moment to reach the location, because a restore may be next.
 func (n *Node) flushLedger() {
-	if n.backups != nil {
+	if n.backups != nil && n.gate.Check() == nil {
 		ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
 		defer cancel()
 		n.backups.recorder.Flush(ctx)
@@ -169,7 +189,7 @@ func (n *Node) flushLedger() {
 func (b *scheduledBackups) Leads() bool {
 	select {
 	case <-b.n.edgeStarted:
-		return b.n.core.Serves(ledger.SeriesShard)
+		return b.n.gate.Check() == nil && b.n.core.Serves(ledger.SeriesShard)
 	default:
 		return false
 	}
@@ -196,7 +216,7 @@ func (b *scheduledBackups) WriteBackup(ctx context.Context, w io.Writer, base *p
 	if err != nil {
 		return err
 	}
-	return b.n.writeCompressed(ctx, w, sources, persistence.BackupPlan{Base: base})
+	return b.n.writeCompressed(ctx, w, sources, persistence.BackupPlan{Base: base, NoFiles: b.n.cfg.BackupSkipFiles})
 }
 
 // callWriter calls the node that writes the backups, and returns its name too.
@@ -270,6 +290,23 @@ func (b *scheduledBackups) refresh(ctx context.Context) {
 	}
 }
 
+// contradiction explains why the backups may not be where, or as secret as, the operator thinks, or returns "". The
+// node still writes them, but reports none as good.
+func (b *scheduledBackups) contradiction() string {
+	for _, setting := range []string{"backup-location", "backup-recipient"} {
+		if b.n.agreement.disagrees(setting) {
+			return setting + " differs between the core nodes, so the backups depend on which node writes them"
+		}
+	}
+	access := b.n.cfg.backupBucket()
+	hasCredentials := access.AccessKey+access.Secret != "" || !access.UsesKey()
+	if hasCredentials && !backups.IsBucket(access.URL) {
+		return fmt.Sprintf("backup-location: %s is a local directory, but the credentials of a bucket are set; start "+
+			"it with https://, or remove them", access.URL)
+	}
+	return ""
+}
+
 func (b *scheduledBackups) maxAge() time.Duration { return 2*b.n.cfg.BackupInterval + backupGrace }
 
 // doc returns the status as of the last refresh.
@@ -278,7 +315,12 @@ func (b *scheduledBackups) doc() *BackupDoc {
 	defer b.mu.Unlock()
 	doc := &BackupDoc{
 		Location: b.location.String(), Node: b.writer, IntervalMs: b.n.cfg.BackupInterval.Milliseconds(),
-		LastAt: b.status.LastAt, Error: b.status.Error,
+		LastAt: b.status.LastAt, Error: b.status.Error, FilesWaiting: b.status.FilesWaiting,
+		RetentionError: b.status.RetentionError,
+	}
+	if problem := b.contradiction(); problem != "" {
+		doc.LastAt = 0
+		doc.Error = problem
 	}
 	if doc.LastAt != 0 {
 		doc.AgeMs = max(1, b.n.clock.Now().UnixMilli()-doc.LastAt)
@@ -310,6 +352,10 @@ func (b *scheduledBackups) registerMetrics() {
 		gauge("muster_backup_ledger_delay_seconds",
 			"How long an erasure or revocation on this node has waited to be recorded at the backup location.",
 			func() float64 { return b.recorder.Delay(b.n.clock.Now()).Seconds() }),
+		gauge("muster_backup_files_waiting", "Attachments that a scheduled backup names, but has not copied yet.",
+			func() float64 { return float64(b.doc().FilesWaiting) }),
+		gauge("muster_backup_retention_problem", "1 if expired backups are not really deleted.",
+			func() float64 { return oneIf(b.doc().RetentionError != "") }),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "muster_backup_failures_total",
 			Help: "Failed attempts of this node to write, check or delete scheduled backups.",

@@ -35,6 +35,8 @@ type ClusterDoc struct {
 	Progress *ProgressDoc `json:"progress,omitempty" doc:"The progress of shard moves. Absent if nothing needs to move."`
 
 	Backup *BackupDoc `json:"backup,omitempty" doc:"The scheduled backups. Absent if the node has no backup location."`
+
+	Copy bool `json:"copy,omitempty" doc:"True if the cluster is a restored copy, which changes nothing outside itself."`
 }
 
 // ProgressDoc describes all shard moves that are in flight or still to begin.
@@ -103,6 +105,7 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 		n.explainUpgrade(&doc, view.Nodes)
 		doc.Differences = n.compareSettings(ctx)
 	}
+	doc.Copy = n.gate.Standing().Isolated()
 	doc.Backup = n.backupDoc(ctx)
 	if in.given.Has("counters") {
 		n.addCounters(ctx, &doc)

@@ -118,6 +118,10 @@ type Config struct {
 	BackupFullInterval time.Duration `name:"backup-full-interval" topic:"backups" default:"7d" min:"1s" max:"365d" since:"3" agree:"core" help:"Time between full backups. The others are incremental."`
 	BackupKeep         time.Duration `name:"backup-keep" topic:"backups" default:"14d" min:"1s" max:"3650d" since:"3" agree:"core" help:"How far back you can restore. Muster deletes a full backup and its increments once no time in this period needs them."`
 	BackupRecipient    []string      `name:"backup-recipient" topic:"backups" default:"" since:"4" agree:"core" help:"Public age keys (age1...) to encrypt scheduled backups to. A restore needs one of the private keys."`
+	BackupSkipFiles    bool          `name:"backup-skip-files" topic:"backups" default:"false" since:"4" agree:"core" help:"Leave attachments out of scheduled backups."`
+	BackupIfEmpty      string        `name:"backup-if-empty" topic:"backups" default:"wait" since:"4" agree:"no" help:"What a new, empty cluster does if it finds backups at --backup-location: wait out of service, restore the newest one, or start fresh."`
+	BackupIdentity     []string      `name:"backup-identity" topic:"backups" default:"" path:"true" since:"4" agree:"no" help:"Files with the private age keys for --backup-if-empty restore."`
+	Copy               bool          `name:"copy" topic:"backups" default:"false" since:"4" agree:"no" help:"Run a restored cluster as a copy, which changes no bucket and calls no backend or push service until you run muster promote."`
 	BackupRegion       string        `name:"backup-region" topic:"backups" default:"us-east-1" since:"3" agree:"no" help:"Region of the bucket for backups."`
 	BackupCredentials  string        `name:"backup-credentials" topic:"backups" default:"key" since:"3" agree:"no" help:"Source of the credentials for the bucket for backups: key, aws or google, as for --file-credentials."`
 	BackupAccessKey    string        `name:"backup-access-key" topic:"backups" default:"" since:"3" agree:"no" help:"ID of the access key for the bucket for backups."`

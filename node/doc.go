@@ -20,6 +20,8 @@
 //	operator.go, cluster.go, replicas.go, backup.go     the routes of the HTTP API for operators
 //	usage.go, usage                                     disk usage by node, shard, app and room
 //	restore_file.go                                     storing the files of a restored room
+//	restored.go, empty.go, files_restore.go             starting after a restore or without data; lost attachments
+//	ownership.go, promote.go, owner                     keeping a restored copy from acting for the original
 //	purge.go                                            removing erased and deleted data from all disks
 //	stopcheck.go                                        whether it is safe to stop a node
 //	metrics.go, lobby_metrics.go, counters.go           metrics

@@ -94,12 +94,13 @@ func (c *Config) fileOrigin() string {
 // settings say, so that deletions reach the files in it.
 func (n *Node) openFiles() (err error) {
 	c := &n.cfg
-	n.filePurges.stopped, n.filePurges.stop = context.WithCancel(context.Background())
+	n.fileJobs.stopped, n.fileJobs.stop = context.WithCancel(context.Background())
 	cfg := filestore.Config{Now: n.clock.Now, Log: n.log, Stranded: n.strandedFiles}
 	if cfg.MaxSize, _, err = c.fileLimits(); err != nil {
 		return err
 	}
 	if access, _ := c.FileBucket(); access != nil { // checkFiles has validated it
+		access.Guard = n.gate.Check
 		cfg.Bucket = filestore.NewBucket(filestore.BucketConfig{
 			Config: *access, PublicURL: c.FilePublicURL, Node: c.NodeName, Origins: c.Origin,
 		})

@@ -68,33 +68,39 @@ func (n *Node) purgeFiles(ctx context.Context) error {
 
 // purgeOwnFiles answers purgeFilesMethod.
 func (n *Node) purgeOwnFiles(ctx context.Context, _ []byte) ([]byte, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(n.filePurges.stopped, cancel)()
-	n.filePurges.RLock()
-	defer n.filePurges.RUnlock()
-	if n.filePurges.stopped.Err() != nil {
-		return nil, errors.New("the node is stopping")
-	}
 	remove := func(string) error { return errors.New(n.strandedFiles()) }
 	if n.files != nil {
 		remove = n.files.Remove
 	}
-	return nil, attachments.Purge(ctx, n.durable.Store, remove)
+	return nil, n.fileJobs.run(ctx, func(ctx context.Context) error {
+		return attachments.Purge(ctx, n.durable.Store, remove)
+	})
 }
 
-// filePurges keeps the store open while a purge reads it, which holds the lock for reading.
-type filePurges struct {
+// fileJobs keeps the store open while a purge or a restore of files reads it, which holds the lock for reading.
+type fileJobs struct {
 	sync.RWMutex
 	stopped context.Context
 	stop    context.CancelFunc
+}
+
+func (j *fileJobs) run(ctx context.Context, job func(context.Context) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(j.stopped, cancel)()
+	j.RLock()
+	defer j.RUnlock()
+	if j.stopped.Err() != nil {
+		return errors.New("the node is stopping")
+	}
+	return job(ctx)
 }
 
 func (n *Node) closeFiles() {
 	if n.files != nil {
 		n.files.Close()
 	}
-	if p := &n.filePurges; p.stop != nil {
+	if p := &n.fileJobs; p.stop != nil {
 		p.stop()
 		p.Lock()
 		defer p.Unlock()

@@ -14,6 +14,7 @@ import (
 	"muster/edge/hooks"
 	"muster/edge/request/runner"
 	"muster/edge/secret"
+	"muster/node/owner"
 )
 
 // hookClients are the clients of the hooks that this node calls with single requests. A field is nil without a URL.
@@ -65,11 +66,17 @@ func (h *hookClients) close() {
 	}
 }
 
-func (h *hookClients) moderation(c *Config) runner.Moderation {
+func (h *hookClients) moderation(c *Config, gate *owner.Gate) runner.Moderation {
 	if h.checker == nil {
 		return runner.Moderation{}
 	}
-	return runner.Moderation{Kinds: c.checkedKinds(), Content: c.checkedContent(), Ask: h.checker.Ask}
+	ask := func(question []byte) (hooks.Verdict, error) {
+		if err := gate.Check(); err != nil {
+			return hooks.Verdict{}, err
+		}
+		return h.checker.Ask(question)
+	}
+	return runner.Moderation{Kinds: c.checkedKinds(), Content: c.checkedContent(), Ask: ask}
 }
 
 // replaceHooks switches to the hooks of a new configuration. differs reports whether any of some settings has changed.
@@ -79,7 +86,7 @@ func (n *Node) replaceHooks(c *Config, clients *hookClients, differs func(settin
 		clients.audience, unused.audience = unused.audience, clients.audience
 	}
 	n.hooks.Store(clients)
-	n.edge.SetModeration(clients.moderation(c))
+	n.edge.SetModeration(clients.moderation(c, n.gate))
 	unused.close()
 	if n.core != nil && differs("webhook", "webhook-secret") {
 		if err := n.startWebhook(c, n.core); err != nil { // newHookClients has validated the settings
@@ -104,6 +111,10 @@ func (n *Node) resumeHooks() {
 
 // askAudience implements actors.Config.Graph. A reload cannot remove the audience hook.
 func (n *Node) askAudience(app string, users []string, done func(map[string][]string, error)) {
+	if err := n.gate.Check(); err != nil {
+		done(nil, err)
+		return
+	}
 	n.hooks.Load().audience.Ask(app, users, done)
 }
 

@@ -64,6 +64,9 @@ func (l *launcher) requestServer(app, room, id string, state []byte) (result str
 	if err != nil {
 		return "error", err
 	}
+	if err := l.n.gate.Check(); err != nil {
+		return "error", err
+	}
 	hook := l.n.hooks.Load().launcher
 	if hook == nil {
 		return "error", errors.New("a reload has removed the hook")

@@ -16,8 +16,7 @@ import (
 // joins a cluster.
 func (n *Node) openMember(ctx context.Context) error {
 	err := n.openStorage(nil)
-	var code persistence.Code
-	if errors.As(err, &code) && code == persistence.ErrNotInitialized {
+	if n.isEmpty(err) {
 		return n.bootstrapOrJoin(ctx)
 	}
 	if err != nil {
@@ -34,9 +33,21 @@ func (n *Node) bootstrapOrJoin(ctx context.Context) error {
 	if err := n.startMembers(nil); err != nil {
 		return err
 	}
+	if err := n.awaitEmptyStart(ctx); err != nil {
+		return err
+	}
 	id, err := n.members.BootstrapOrJoin(ctx)
 	if err != nil {
 		return Fault(err)
+	}
+	restored, err := n.restoreIfEmpty(ctx, id)
+	if err != nil {
+		return err
+	}
+	if restored { // start over, as a node with data; the others wait, because they have pledged
+		n.members.Stop()
+		n.members = nil
+		return n.openMember(ctx)
 	}
 	if err := n.openStorage(&id); err != nil {
 		return err
@@ -80,6 +91,7 @@ func (n *Node) startMembers(store *persistence.Store) (err error) {
 		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Lowest), Needs: needs,
 		Setting: setting, Fatal: n.failMembership, Backups: n.backupStore, Replay: n.replayLocal,
 		Settings: n.agreement.announcement, Quota: n.quotas.Cluster,
+		Isolated: func() bool { return n.gate.Standing().Isolated() },
 	})
 	return Fault(err)
 }

@@ -33,6 +33,7 @@ import (
 	"muster/internal/release"
 	"muster/node/durable"
 	"muster/node/members"
+	"muster/node/owner"
 	"muster/node/push/queue"
 	"muster/node/usage"
 	"muster/persistence"
@@ -58,7 +59,9 @@ type Node struct {
 	backups   *scheduledBackups // nil on an edge node, and without a location
 	temporary bool              // the data directory is deleted when the node stops
 
-	filePurges filePurges
+	fileJobs  fileJobs
+	gate      *owner.Gate // closed while the node must not act outside its cluster
+	ownership *ownership  // nil on an edge node
 
 	reloading    sync.Mutex // held by Reload and Reread; guards the next two fields
 	stopped      bool
@@ -118,7 +121,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	lifetime, stop := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{
 		cfg: cfg, log: log, clock: cluster.NewClock(cfg.systemClock(), log), stop: stop,
-		quotas: listen.NewQuotas(log, cfg.isCore()),
+		quotas: listen.NewQuotas(log, cfg.isCore()), gate: owner.NewGate(),
 		failed: make(chan struct{}), edgeStarted: make(chan struct{}), registry: prometheus.NewRegistry(),
 	}
 	n.current.Store(&cfg)
@@ -156,6 +159,7 @@ func (n *Node) open(start, ctx context.Context) error {
 	if err := n.openBackups(); err != nil {
 		return err
 	}
+	n.openOwnership()
 	replay, err := n.planReplay()
 	if err != nil {
 		return err
@@ -173,14 +177,15 @@ func (n *Node) open(start, ctx context.Context) error {
 	if err := n.applyReplay(start, replay); err != nil {
 		return err
 	}
+	if err := n.settleStanding(start); err != nil {
+		return err
+	}
 	if err := n.serveMembers(start); err != nil {
 		return err
 	}
-	if n.files != nil {
-		n.files.StartProbes()
-	}
 	close(n.edgeStarted)
 	n.startBackups(ctx)
+	n.startOwnership(ctx)
 	return n.startHTTP(ctx)
 }
 
@@ -358,7 +363,7 @@ func (n *Node) edgeConfig() edge.Config {
 
 func (n *Node) startEdge() (err error) {
 	cfg := n.edgeConfig()
-	cfg.Check = n.hooks.Load().moderation(&n.cfg)
+	cfg.Check = n.hooks.Load().moderation(&n.cfg, n.gate)
 	if n.edge, err = edge.New(cfg); err != nil {
 		return Fault(err)
 	}

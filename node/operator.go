@@ -45,6 +45,8 @@ func (n *Node) OperatorCalls(a *api.API) {
 	addPurgeRoute(a, n)
 	n.addRestoreFileRoute(a)
 	n.addFileCheckRoute(a)
+	n.addFileRestoreRoute(a)
+	n.addPromoteRoute(a)
 }
 
 const (

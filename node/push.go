@@ -117,7 +117,19 @@ func (n *Node) startPush(core *actors.Node) error {
 
 // sendTestPush implements actors.Config.SendTestPush. Shards call it only if push is enabled.
 func (n *Node) sendTestPush(app, user string, to []wire.PushDevice, badge uint64, done func([]link.PushDelivery)) {
-	n.push.SendTest(app, user, to, badge, done)
+	err := n.gate.Check()
+	if err == nil {
+		n.push.SendTest(app, user, to, badge, done)
+		return
+	}
+	var refused []link.PushDelivery
+	for _, d := range to {
+		refused = append(refused, link.PushDelivery{
+			At: n.clock.Now().UTC(), Device: d.Device, Provider: d.Provider, Outcome: string(queue.Failed),
+			Answer: err.Error(),
+		})
+	}
+	go done(refused)
 }
 
 // vapidKey fetches the cluster's VAPID key from the shard that stores it, which another node may lead.

@@ -21,7 +21,8 @@ const (
 	replayPatience = time.Minute // for one entry
 )
 
-// feedGate keeps a restored node from sending webhooks and pushes with data that it is about to erase.
+// feedGate keeps a restored node from sending webhooks and pushes with data that it is about to erase, or while it is
+// a copy.
 type feedGate struct {
 	mu      sync.Mutex
 	holding bool
@@ -97,6 +98,9 @@ func (n *Node) applyReplay(ctx context.Context, replay *backups.Replay) error {
 	for shard, entries := range replay.Unknown {
 		all.Go(func() error { return n.core.RecordErasures(shard, entries) })
 	}
+	if len(replay.Skipped) > 0 {
+		all.Go(func() error { return n.core.SkipErasures(replay.Skipped) })
+	}
 	err := all.Wait()
 	for round := 0; round < settleRounds && err == nil; round++ {
 		err = settleShards(ctx, n, &link.Settle{Id: rand.Uint64()})
@@ -110,7 +114,6 @@ func (n *Node) applyReplay(ctx context.Context, replay *backups.Replay) error {
 	if n.backups != nil {
 		n.backups.recorder.Pause(false)
 	}
-	n.feedGate.release()
 	n.log.Info("applied the erasures and revocations that came after the backup", "users", len(replay.ByUser))
 	return nil
 }

@@ -39,6 +39,7 @@ func (n *Node) Stop() {
 		ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
 		defer cancel()
 		n.actions.Flush(ctx)
+		n.ownership.release()
 		n.shutDown()
 	})
 }
@@ -86,6 +87,7 @@ func (n *Node) shutDown() {
 		n.pusherWebhook.Close()
 	}
 	n.closeFiles()
+	n.ownership.close()
 	n.flush()
 	if n.members != nil {
 		n.members.StopTasks()

@@ -13,7 +13,6 @@ import (
 	"muster/edge/auth"
 	"muster/edge/transport/listen"
 	"muster/node/durable"
-	"muster/node/members"
 	"muster/persistence"
 )
 
@@ -57,6 +56,9 @@ func (n *Node) openStorage(create *persistence.Identity) error {
 	if err := n.loadLevel(); err != nil {
 		return err
 	}
+	if err := n.loadStanding(); err != nil {
+		return err
+	}
 	return n.checkClock(n.clock.Now())
 }
 
@@ -80,7 +82,7 @@ func (n *Node) openDataDir(ctx context.Context) (err error) {
 		}
 	}()
 	if !n.cfg.clustered() {
-		return n.openStorage(&persistence.Identity{Node: members.NewID(), Name: n.cfg.NodeName})
+		return n.openStandalone(ctx)
 	}
 	return n.openMember(ctx)
 }

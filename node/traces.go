@@ -56,6 +56,7 @@ type exporter struct {
 	log      *slog.Logger
 	spans    *prometheus.CounterVec
 	failing  bool
+	guard    func() error
 
 	ctx   context.Context
 	abort context.CancelFunc // cancels ctx, after which nothing is sent
@@ -74,7 +75,7 @@ func (n *Node) startTraces(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("OTEL_RESOURCE_ATTRIBUTES: %w", err)
 	}
-	e := &exporter{log: n.log, spans: prometheus.NewCounterVec(prometheus.CounterOpts{
+	e := &exporter{log: n.log, guard: n.gate.Check, spans: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "muster_trace_spans_total", Help: "Spans that the collector accepted (sent) or did not accept " +
 			"(failed).",
 	}, []string{"outcome"})}
@@ -92,7 +93,7 @@ func (n *Node) startTraces(ctx context.Context) error {
 // ExportSpans logs only the first of consecutive failures. It never returns an error, because the SDK would print each
 // one and bypass the node's logger.
 func (e *exporter) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) error {
-	if e.ctx.Err() != nil {
+	if e.ctx.Err() != nil || e.guard() != nil {
 		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)

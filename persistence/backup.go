@@ -145,8 +145,10 @@ func RestoreChain(dir string, files []BackupFile, o Options) (Summary, error) {
 // restoredIdentity returns the identity of the new cluster.
 func restoredIdentity(from BackupOrigin, create *Identity) (Identity, error) {
 	id := Identity{Node: from.Node, Name: from.Name, Origin: from.Cluster}
+	id.BornAt = time.Now().UnixMilli() // before Options.Pending, which thus covers all that is older
 	if create != nil {
 		id.Cluster, id.Store = create.Cluster, create.Store
+		id.Isolated = create.Isolated
 		if create.Node != 0 {
 			id.Node = create.Node
 		}
@@ -166,6 +168,9 @@ var ownNames = []string{formatFile, creatingFile, pebbleDir, stagedDir, markFile
 
 // errUnfinished explains why a directory has data but no identity: Restore writes the identity last.
 var errUnfinished = errors.New("an earlier restore into this directory did not finish; run the restore again")
+
+// IsUnfinishedRestore reports whether an error of Open is for a directory that only another restore can use.
+func IsUnfinishedRestore(err error) bool { return errors.Is(err, errUnfinished) }
 
 // checkEmpty returns an error unless the directory is empty. It removes the remains of an interrupted restore.
 func (s *Store) checkEmpty() error {
@@ -198,13 +203,13 @@ func isUnfinishedRestore(names []string, openErr error) bool {
 }
 
 // listContents returns the names in the directory, except for the lost+found that some file systems put in a volume's
-// root.
+// root, and the state of a node that has waited for a cluster.
 func (s *Store) listContents() ([]string, error) {
 	names, err := s.fs.List(s.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	return slices.DeleteFunc(names, func(n string) bool { return n == "lost+found" }), err
+	return slices.DeleteFunc(names, func(n string) bool { return n == "lost+found" || n == bootstrapFile }), err
 }
 
 func (s *Store) restore(chain backupChain, id Identity) (Summary, error) {

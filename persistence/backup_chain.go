@@ -117,7 +117,12 @@ func Verify(files []BackupFile) (Summary, error) {
 
 // VerifyAgainst is Verify for one compressed backup, which may be an increment of base. It needs only the manifest of
 // that base, and so checks the rows of new chunks and the hashes of reused ones. It returns the backup's own manifest.
-func VerifyAgainst(file BackupFile, base *Manifest) (manifest *Manifest, err error) {
+func VerifyAgainst(file BackupFile, base *Manifest) (*Manifest, error) {
+	return ScanAgainst(file, base, func(_, _ []byte) error { return nil })
+}
+
+// ScanAgainst is VerifyAgainst that also visits each row of a shard that the base lacks, and some that it has.
+func ScanAgainst(file BackupFile, base *Manifest, visit func(key, value []byte) error) (manifest *Manifest, err error) {
 	r, err := openBackup(file)
 	if err != nil {
 		return nil, err
@@ -130,7 +135,13 @@ func VerifyAgainst(file BackupFile, base *Manifest) (manifest *Manifest, err err
 		return nil, r.blame(fail(ErrChain, nil, "it is uncompressed, or has another base"))
 	}
 	r.onManifest = func(m *Manifest) { manifest = m }
-	if _, err := (backupChain{r}).read(skipRows); err != nil {
+	_, err = backupChain{r}.read(func(h groupHead, group rowSource) error {
+		if h.group == 0 {
+			return skipRows(h, group)
+		}
+		return group.rows(visit)
+	})
+	if err != nil {
 		return nil, err
 	}
 	return manifest, nil

@@ -16,7 +16,8 @@ type Identity struct {
 	BornAt  int64  `json:"born_at"`          // Unix ms; set by Open when 0
 	Joined  bool   `json:"joined,omitempty"` // the node joined an existing cluster, so it never creates the groups
 
-	Origin string `json:"restored_from,omitempty"` // the cluster from whose backup the directory was restored
+	Origin   string `json:"restored_from,omitempty"` // the cluster from whose backup the directory was restored
+	Isolated bool   `json:"isolated,omitempty"`      // the cluster may be a copy; see Store.Standing
 }
 
 // Op is one write to a shard's rows. Key and End are inner keys, to which the store adds the group's prefix.

@@ -138,6 +138,7 @@ func (x *Entry) GetUntil() int64 {
 type Series struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Skipped       []*Period              `protobuf:"bytes,2,rep,name=skipped,proto3" json:"skipped,omitempty"` // whose erasures a restore has undone, so that no later restore repeats them
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -179,6 +180,66 @@ func (x *Series) GetKey() []byte {
 	return nil
 }
 
+func (x *Series) GetSkipped() []*Period {
+	if x != nil {
+		return x.Skipped
+	}
+	return nil
+}
+
+// Period is a span of time in Unix ms, including both ends.
+type Period struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          int64                  `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            int64                  `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Period) Reset() {
+	*x = Period{}
+	mi := &file_actors_ledger_ledger_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Period) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Period) ProtoMessage() {}
+
+func (x *Period) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_ledger_ledger_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Period.ProtoReflect.Descriptor instead.
+func (*Period) Descriptor() ([]byte, []int) {
+	return file_actors_ledger_ledger_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Period) GetFrom() int64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *Period) GetTo() int64 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
 var File_actors_ledger_ledger_proto protoreflect.FileDescriptor
 
 const file_actors_ledger_ledger_proto_rawDesc = "" +
@@ -193,9 +254,13 @@ const file_actors_ledger_ledger_proto_rawDesc = "" +
 	"\x04user\x18\x06 \x01(\tR\x04user\x12\x16\n" +
 	"\x06before\x18\a \x01(\x03R\x06before\x12\x10\n" +
 	"\x03jti\x18\b \x01(\tR\x03jti\x12\x14\n" +
-	"\x05until\x18\t \x01(\x03R\x05until\"\x1a\n" +
+	"\x05until\x18\t \x01(\x03R\x05until\"K\n" +
 	"\x06Series\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\fR\x03keyB\x16Z\x14muster/actors/ledgerb\x06proto3"
+	"\x03key\x18\x01 \x01(\fR\x03key\x12/\n" +
+	"\askipped\x18\x02 \x03(\v2\x15.muster.ledger.PeriodR\askipped\",\n" +
+	"\x06Period\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\x03R\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\x03R\x02toB\x16Z\x14muster/actors/ledgerb\x06proto3"
 
 var (
 	file_actors_ledger_ledger_proto_rawDescOnce sync.Once
@@ -209,17 +274,19 @@ func file_actors_ledger_ledger_proto_rawDescGZIP() []byte {
 	return file_actors_ledger_ledger_proto_rawDescData
 }
 
-var file_actors_ledger_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_actors_ledger_ledger_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_actors_ledger_ledger_proto_goTypes = []any{
 	(*Entry)(nil),  // 0: muster.ledger.Entry
 	(*Series)(nil), // 1: muster.ledger.Series
+	(*Period)(nil), // 2: muster.ledger.Period
 }
 var file_actors_ledger_ledger_proto_depIdxs = []int32{
-	0, // [0:0] is the sub-list for method output_type
-	0, // [0:0] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	2, // 0: muster.ledger.Series.skipped:type_name -> muster.ledger.Period
+	1, // [1:1] is the sub-list for method output_type
+	1, // [1:1] is the sub-list for method input_type
+	1, // [1:1] is the sub-list for extension type_name
+	1, // [1:1] is the sub-list for extension extendee
+	0, // [0:1] is the sub-list for field type_name
 }
 
 func init() { file_actors_ledger_ledger_proto_init() }
@@ -233,7 +300,7 @@ func file_actors_ledger_ledger_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_ledger_ledger_proto_rawDesc), len(file_actors_ledger_ledger_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -81,3 +81,17 @@ func writeSynced(path string, b []byte) error {
 	}
 	return errors.Join(err, f.Close())
 }
+
+// ReservedNode returns the node ID that data in a directory must have, because a node has already been started there.
+// It returns 0 if there is none, and an error if that node is still running.
+func ReservedNode(dir string) (uint64, error) {
+	if _, err := os.Stat(filepath.Join(dir, fileName)); err != nil {
+		return 0, nil
+	}
+	lock, err := lockDir(dir)
+	if err != nil {
+		return 0, err
+	}
+	s, _, err := load(dir)
+	return s.Node, errors.Join(err, lock.Close())
+}

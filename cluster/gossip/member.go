@@ -53,6 +53,7 @@ type Member struct {
 	Draining    bool
 	Release     release.Level // of its build; 0 before 0.4
 	Level       release.Level // the cluster level, as far as it knows; 0 before 0.4
+	Isolated    bool          // its cluster is a restored copy, as far as it knows
 }
 
 const (
@@ -138,6 +139,7 @@ const (
 	_
 	fieldRelease
 	fieldLevel
+	fieldIsolated
 )
 
 // encodeMeta encodes a member, except for the name, incarnation and gossip address, which memberlist carries itself.
@@ -165,6 +167,7 @@ func encodeMeta(m *Member, leaving bool) ([]byte, error) {
 	number(fieldLeaving, protowire.EncodeBool(leaving))
 	number(fieldRelease, uint64(m.Release))
 	number(fieldLevel, uint64(m.Level))
+	number(fieldIsolated, protowire.EncodeBool(m.Isolated))
 	if len(b) > memberlist.MetaMaxSize {
 		return nil, fmt.Errorf("gossip: the metadata of node %s has %d bytes, but the maximum is %d; shorten one "+
 			"of these: zone (%d bytes), version (%d), actor address (%d), raft address (%d), cluster id (%d)",
@@ -228,6 +231,8 @@ func (m *Member) set(f protowire.Number, number uint64, text string) (leaving bo
 		m.Release = release.Level(number)
 	case fieldLevel:
 		m.Level = release.Level(number)
+	case fieldIsolated:
+		m.Isolated = number != 0
 	case fieldLeaving:
 		return number != 0
 	}

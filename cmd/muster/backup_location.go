@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/time/rate"
 
+	"muster/internal/bucket"
 	"muster/internal/progress"
 	"muster/node/backups"
 	"muster/node/config"
@@ -133,6 +135,10 @@ func listBackups(cmd *cobra.Command, args []string) (b *storedBackup, err error)
 	if b.location, err = cfg.OpenBackupLocation(); err != nil {
 		return nil, err
 	}
+	warnings := rate.Sometimes{Interval: 30 * time.Second}
+	cmd.SetContext(bucket.WithPatience(cmd.Context(), func(err error) {
+		warnings.Do(func() { fmt.Fprintln(cmd.ErrOrStderr(), "retrying for up to 5 minutes:", err) })
+	}))
 	if b.catalog, err = b.location.List(cmd.Context()); err != nil {
 		b.location.Close()
 		return nil, fault(err)
@@ -152,6 +158,14 @@ func (b *storedBackup) describe() string {
 	newest := b.chain.Newest()
 	return fmt.Sprintf("the backup of cluster %s from %s (%d files, %.1f MB)", newest.Cluster,
 		newest.At.Format(backups.TimeFormat), len(b.chain), float64(b.chain.Size())/1e6)
+}
+
+// describeFiles says which attachments a backup has. b may be nil.
+func (b *storedBackup) describeFiles(sum persistence.Summary) string {
+	if b == nil || b.chain == nil || sum.Files > 0 || !b.catalog.ListsFiles(b.chain) {
+		return sum.DescribeFiles()
+	}
+	return "attachments: copied to the location; a restored node puts back those that the bucket lacks"
 }
 
 // track shows the progress of reading the chain once.

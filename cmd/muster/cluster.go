@@ -14,6 +14,7 @@ import (
 
 	"muster/node"
 	"muster/node/config"
+	"muster/node/owner"
 )
 
 func clusterCommand() *cobra.Command {
@@ -89,7 +90,9 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 		fmt.Fprintln(out, "settings differ:", d)
 	}
 	printShards(out, doc, shards)
-	if doc.Backup != nil {
+	if doc.Copy {
+		fmt.Fprintln(out, owner.ErrCopy)
+	} else if doc.Backup != nil {
 		printBackup(out, doc.Backup)
 	}
 }
@@ -120,6 +123,12 @@ func printBackup(out io.Writer, b *node.BackupDoc) {
 		config.FormatDuration(time.Duration(b.IntervalMs)*time.Millisecond))
 	if b.Error != "" {
 		fmt.Fprintln(out, "backup error:", b.Error)
+	}
+	if b.FilesWaiting > 0 {
+		fmt.Fprintln(out, "not backed up yet:", countOf(b.FilesWaiting, "attachment"))
+	}
+	if b.RetentionError != "" {
+		fmt.Fprintln(out, "old backups are not deleted:", b.RetentionError)
 	}
 }
 

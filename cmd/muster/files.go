@@ -2,11 +2,13 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -15,15 +17,17 @@ import (
 	"muster/internal/progress"
 	"muster/node"
 	"muster/node/attachments"
+	"muster/node/backups"
+	"muster/node/owner"
 	"muster/persistence"
 )
 
 func filesCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "files", Short: "Check the store of attachments, or move them to a bucket", Args: cobra.NoArgs,
+		Use: "files", Short: "Check, move, prune or restore attachments", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(filesCheckCommand(), filesMoveCommand(), filesPruneCommand())
+	cmd.AddCommand(filesCheckCommand(), filesMoveCommand(), filesPruneCommand(), filesRestoreCommand())
 	return cmd
 }
 
@@ -68,6 +72,38 @@ failure. The exit code is 1 if there is a problem.`,
 	}
 	addClusterAPIFlags(cmd)
 	cmd.Flags().StringVar(&origin, "for-origin", "", "Check CORS for this origin instead of the node's --origin.")
+	return cmd
+}
+
+func filesRestoreCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "restore",
+		Short: "Refill a running cluster's file bucket from its backups",
+		Long: `Copy each attachment that the bucket lacks from the backup location. Deleted files stay deleted. If
+the command is interrupted, run it again. The exit code is 1 if a missing file has no backup.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			client, err := newAPIClient(cmd)
+			if err != nil {
+				return err
+			}
+			var body bytes.Buffer
+			err = client.ask(cmd.Context(), http.MethodPost, node.FileRestorePath, &limited{&body, 1 << 20})
+			if err != nil {
+				return err
+			}
+			var doc node.FileRestoreDoc
+			if err := json.Unmarshal(body.Bytes(), &doc); err != nil {
+				return faultf("the server's response is not JSON: %w", err)
+			}
+			fmt.Fprintln(cmd.OutOrStdout(), "restored", countOf(doc.Restored, "file"))
+			if doc.Lost > 0 {
+				return faultf("the backups lack %s; see the logs of the core nodes", countOf(doc.Lost, "file"))
+			}
+			return nil
+		},
+	}
+	addClusterAPIFlags(cmd)
 	return cmd
 }
 
@@ -149,6 +185,7 @@ func stoppedFilesCommand(cmd *cobra.Command, run func(*cobra.Command, attachment
 		if err != nil {
 			return err
 		} else if access != nil {
+			access.Guard = sync.OnceValue(func() error { return checkOwner(cmd.Context(), s, cfg.Copy) })
 			s.Bucket = bucket.New(*access)
 			defer s.Bucket.Close()
 		}
@@ -162,6 +199,28 @@ func stoppedFilesCommand(cmd *cobra.Command, run func(*cobra.Command, attachment
 		return errors.Join(err, fault(s.Store.Close()))
 	}
 	return cmd
+}
+
+// checkOwner returns an error if a directory is a restored copy, which must not change the bucket.
+func checkOwner(ctx context.Context, s attachments.Stopped, told bool) error {
+	standing, err := owner.Load(s.Store, told)
+	if err != nil || !standing.Isolated() {
+		return err
+	}
+	if standing == owner.Copy {
+		return owner.ErrCopy
+	}
+	series, err := backups.ReadSeries(s.Store)
+	if err != nil {
+		return err
+	}
+	id := s.Store.Identity()
+	self := owner.Heartbeat{Cluster: id.Cluster, Series: backups.NewSeries(series.Key).ID, Origin: id.Origin}
+	rival, err := owner.Places{s.Bucket}.Watch(ctx, self)
+	if rival != "" {
+		return fmt.Errorf("this directory is a copy, and cluster %s is still running with the same bucket", rival)
+	}
+	return err
 }
 
 // checkApplied rejects a directory whose rows lack acknowledged writes, and so perhaps some files.

@@ -63,7 +63,8 @@ func newRoot() *cobra.Command {
 		pushCommand(), inspectCommand())
 	addGroup(root, "Manage a cluster", clusterCommand(), safeToStopCommand(), drainCommand(), removeCommand())
 	addGroup(root, "Manage storage", diskUsageCommand(), filesCommand(), purgeCommand())
-	addGroup(root, "Back up and restore", backupCommand(), verifyCommand(), restoreCommand(), unsafeRecoverCommand())
+	addGroup(root, "Back up and restore", backupCommand(), verifyCommand(), restoreCommand(), rehearseCommand(),
+		promoteCommand(), unsafeRecoverCommand())
 	addGroup(root, "Import and export", importCommand(), exportCommand(), convertSlackCommand())
 	addGroup(root, "Test Muster", benchCommand(), chaosCommand(), chaosWritersCommand(), chaosWorkerCommand())
 	improveUsage(root)

@@ -1,13 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"muster/actors/ledger"
+	"muster/cluster/bootstrap"
 	"muster/node"
 	"muster/node/backups"
 	"muster/node/members"
@@ -55,7 +59,8 @@ Muster tells clients to fetch their state again.`,
 			config, _ := cmd.Flags().GetString("config")
 			fmt.Fprintf(cmd.ErrOrStderr(), "%d rows restored into %s; %s, and any other nodes with empty directories\n",
 				sum.Rows, r.dir, startHint(config, r.dir))
-			fmt.Fprintln(cmd.ErrOrStderr(), sum.DescribeFiles())
+			fmt.Fprintln(cmd.ErrOrStderr(), r.source.describeFiles(sum))
+			fmt.Fprintln(cmd.ErrOrStderr(), "for a drill, add --copy, which keeps it away from buckets and backends")
 			if r.ledgerNote != "" {
 				fmt.Fprintln(cmd.ErrOrStderr(), r.ledgerNote)
 			}
@@ -64,6 +69,7 @@ Muster tells clients to fetch their state again.`,
 	}
 	cmd.Flags().Var((*pathFlag)(&r.dir), "data", "Data directory to create.")
 	addBackupSourceFlags(cmd)
+	r.addSkipFlag(cmd)
 	addRoomRestore(cmd)
 	return cmd
 }
@@ -76,6 +82,27 @@ type restorer struct {
 	source     *storedBackup // supplies the ledger; nil if there is no location
 	ledgerErr  error
 	ledgerNote string
+	skipped    []*ledger.Period
+}
+
+func (r *restorer) addSkipFlag(cmd *cobra.Command) {
+	cmd.Flags().Func("skip-erasures", "Don't repeat the erasures of the period `FROM/TO`, with times as for --at. "+
+		"Can be repeated.", func(text string) error {
+		period, err := parsePeriod(text, time.Now())
+		r.skipped = append(r.skipped, period)
+		return err
+	})
+}
+
+// parsePeriod ends a period no later than now, because the restored cluster's own erasures must stay in force.
+func parsePeriod(text string, now time.Time) (*ledger.Period, error) {
+	first, last, _ := strings.Cut(text, "/")
+	from, _ := parseBackupTime(first, now) // zero after an error
+	to, _ := parseBackupTime(last, now)
+	if from.IsZero() || to.Before(from) {
+		return nil, errors.New("use two times, the earlier first, such as 2027-01-31T14:00Z/2027-01-31T15:00Z or 3h/2h")
+	}
+	return &ledger.Period{From: from.UnixMilli(), To: min(to.UnixMilli(), now.UnixMilli())}, nil
 }
 
 func (r *restorer) fromLocation(args []string) (sum persistence.Summary, err error) {
@@ -101,9 +128,14 @@ func (r *restorer) fromFiles(names []string) (sum persistence.Summary, err error
 }
 
 func (r *restorer) restore(files []persistence.BackupFile) (persistence.Summary, error) {
+	reserved, err := bootstrap.ReservedNode(r.dir)
+	if err != nil {
+		return persistence.Summary{}, faultf("%w; stop the node, or choose another directory with --data", err)
+	}
+	id := persistence.Identity{Node: cmp.Or(reserved, members.NewID()), Isolated: true}
 	// Not beside DIR and then renamed: DIR may be a volume of its own.
 	sum, err := persistence.RestoreChain(r.dir, files, persistence.Options{
-		Ballast: -1, Create: &persistence.Identity{Node: members.NewID()}, Pending: r.readLedger,
+		Ballast: -1, Create: &id, Pending: r.readLedger,
 	})
 	if r.ledgerErr != nil {
 		return sum, r.ledgerErr
@@ -130,13 +162,26 @@ func (r *restorer) readLedger(origin persistence.BackupOrigin) ([]byte, error) {
 		records, err = b.location.ReadLedger(r.cmd.Context(), series, at, b.ids)
 		r.ledgerErr = b.explain(err)
 	}
+	pending := backups.Pending{BackupAt: origin.TakenAt, Records: records, Skipped: r.skipped}
+	r.ledgerNote = describeTally(pending.Tally())
 	if !complete {
-		r.ledgerNote = fmt.Sprintf("warning: the ledger at %s does not reach back to this backup; the node applies "+
+		r.ledgerNote += fmt.Sprintf("\nwarning: the ledger at %s does not reach back to this backup; the node applies "+
 			"what it has, but repeat all later erasures and revocations yourself", b.location)
-	} else if len(records) > 0 {
-		r.ledgerNote = "the node applies later erasures and revocations when it starts, before it serves anyone"
 	}
-	return backups.Pending{BackupAt: origin.TakenAt, Records: records}.Encode(), r.ledgerErr
+	return pending.Encode(), r.ledgerErr
+}
+
+func describeTally(t backups.Tally) string {
+	text := "the node applies later erasures and revocations when it starts, before it serves anyone: " +
+		countOf(t.Erasures, "erasure")
+	if t.Erasures > 0 {
+		text += fmt.Sprintf(" (%s/%s)", t.First.Format(backups.TimeFormat), t.Last.Format(backups.TimeFormat))
+	}
+	text += " and " + countOf(t.Revocations, "revocation")
+	if t.Skipped > 0 {
+		text += "; it skips " + countOf(t.Skipped, "erasure")
+	}
+	return text
 }
 
 // directoryFault explains a failed restore, unless one of the backups caused it.
@@ -147,6 +192,10 @@ func directoryFault(dir string, err error) error {
 	if errors.Is(err, persistence.ErrDiskFull) {
 		return faultf("data directory %s: %s; free up disk space, or choose a directory on another disk", dir,
 			strings.TrimPrefix(err.Error(), "persistence: "))
+	}
+	if _, statErr := os.Stat(dir); statErr != nil && errors.Is(err, persistence.ErrReadOnly) {
+		return faultf("%w; to create it for the user muster, run: sudo install -d -o muster -m 700 %s",
+			node.StorageFault(dir, err), dir)
 	}
 	return node.StorageFault(dir, err)
 }

@@ -13,6 +13,7 @@ import (
 	"muster/cmd/muster/archiver"
 	"muster/edge/auth"
 	"muster/internal/progress"
+	"muster/node/backups"
 	"muster/persistence"
 )
 
@@ -57,6 +58,8 @@ func (r *roomRestorer) checkFlags() error {
 	switch flags := r.cmd.Flags(); {
 	case flags.Changed("data"):
 		return usageErrorf(r.cmd, "use either --data to restore a whole cluster, or --room to restore one room")
+	case flags.Changed("skip-erasures"):
+		return usageErrorf(r.cmd, "--skip-erasures needs --data, because a running cluster keeps its erasures")
 	case !wire.ValidRoom(r.room):
 		return usageErrorf(r.cmd, "--room must be the ID of a persistent room, such as team:general")
 	case flags.Changed("as") && (!wire.ValidRoom(r.As) || wire.KindOf(r.As) == wire.DirectKind && r.As != r.room):
@@ -113,7 +116,7 @@ func (r *roomRestorer) readBackup(args []string) (err error) {
 		if sum, err = source.read("reading", read); err != nil {
 			return err
 		}
-		return r.addErasures(source, source.chain.Newest().Series, sum)
+		return r.addStored(source, source.chain.Newest().Series, sum)
 	}
 	if err := rejectLocationFlags(r.cmd); err != nil {
 		return err
@@ -129,21 +132,25 @@ func (r *roomRestorer) readBackup(args []string) (err error) {
 	}
 	at := time.UnixMilli(sum.TakenAt).Add(time.Second) // as in restorer.readLedger
 	series, _ := source.catalog.SeriesAt(at, sum.Cluster)
-	return r.addErasures(source, series, sum)
+	return r.addStored(source, series, sum)
 }
 
-// addErasures reads the ledger, for a cluster that is not the one in which the users were erased.
-func (r *roomRestorer) addErasures(source *storedBackup, series string, sum persistence.Summary) error {
+// addStored reads the ledger, for a cluster that is not the one in which the users were erased, and the room's files.
+func (r *roomRestorer) addStored(source *storedBackup, series string, sum persistence.Summary) error {
 	if series == "" {
 		return nil
 	}
 	records, err := source.location.ReadLedger(r.cmd.Context(), series, time.UnixMilli(sum.TakenAt), source.ids)
 	for _, record := range records {
-		if record.Erased != nil {
+		if record.Erased != nil && !record.SkippedBy(r.From.Series.Skipped) {
 			r.From.AddErasure(record.Erased, record.At, record.Messages)
 		}
 	}
-	return source.explain(err)
+	if err != nil {
+		return source.explain(err)
+	}
+	copies := source.location.Files(backups.NewSeries(r.From.Series.Key))
+	return fault(r.From.FetchFiles(r.cmd.Context(), copies.Open))
 }
 
 // restore imports the extracted room and its files, and describes the outcome.

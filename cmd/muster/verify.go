@@ -36,7 +36,7 @@ The exit code is 0 if the files can be restored, and 1 if one is damaged, missin
 			}
 			sum, err := readBackups(cmd, "verifying", args, persistence.Verify)
 			if err == nil {
-				printVerified(cmd, sum)
+				printVerified(cmd, sum, sum.DescribeFiles())
 			}
 			return err
 		},
@@ -45,10 +45,10 @@ The exit code is 0 if the files can be restored, and 1 if one is damaged, missin
 	return cmd
 }
 
-func printVerified(cmd *cobra.Command, sum persistence.Summary) {
+func printVerified(cmd *cobra.Command, sum persistence.Summary, files string) {
 	fmt.Fprintf(cmd.OutOrStdout(), "ok: %d rows (%.1f MB) of cluster %s, as of %s\n", sum.Rows,
 		float64(sum.Bytes)/1e6, sum.Cluster, time.UnixMilli(sum.TakenAt).UTC().Format(time.RFC3339))
-	fmt.Fprintln(cmd.ErrOrStderr(), sum.DescribeFiles())
+	fmt.Fprintln(cmd.ErrOrStderr(), files)
 }
 
 func verifyLocation(cmd *cobra.Command, args []string) error {
@@ -77,7 +77,7 @@ func verifyLocation(cmd *cobra.Command, args []string) error {
 	if _, err := b.location.ReadLedger(ctx, newest.Series, newest.At, b.ids); err != nil {
 		return b.explain(err)
 	}
-	printVerified(cmd, sum)
+	printVerified(cmd, sum, b.describeFiles(sum))
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 )
 
@@ -36,8 +37,11 @@ func (s *Store) Put(ctx context.Context, key string, content io.Reader, size uin
 }
 
 func (s *Store) checkTakesUploads() error {
-	if !s.TakesUploads() {
-		return fmt.Errorf("this node stores no new files, because %s", s.stranded())
+	if s.cfg.Bucket != nil {
+		return s.cfg.Bucket.client.CheckMethod(http.MethodPut)
+	}
+	if why := s.stranded(); why != "" {
+		return fmt.Errorf("this node stores no new files, because %s", why)
 	}
 	return nil
 }

@@ -149,7 +149,7 @@ func (s *Store) stranded() string {
 }
 
 // TakesUploads reports whether new files can be stored. A directory takes none that other nodes could not reach.
-func (s *Store) TakesUploads() bool { return s.cfg.Bucket != nil || s.stranded() == "" }
+func (s *Store) TakesUploads() bool { return s.checkTakesUploads() == nil }
 
 // SignUpload returns a copy of a reply with its URL and headers. The URL permits only the declared size, and cannot
 // replace a file that has been sent.

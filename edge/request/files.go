@@ -50,7 +50,9 @@ func checkUpload(from Caller, m *wire.Upload) *Fault {
 		return bad
 	}
 	if !from.Files.TakesUploads() {
-		return rejectNoStore("upload")
+		fault := rejectNoStore("upload")
+		fault.Message += ", and a cluster that is not a restored copy"
+		return fault
 	}
 	if limit := from.Files.MaxSize(); !from.Backend && m.Size > limit {
 		return rejectSize(limit).In("upload")

@@ -155,7 +155,7 @@ func (b *Bucket) send(ctx context.Context, q request) (*http.Response, error) {
 
 // Do sends a request that is already signed, as a client would. It returns an *Error unless the status is 2xx.
 func (b *Bucket) Do(r *http.Request) (*http.Response, error) {
-	if err := b.checkMethod(r.Method); err != nil {
+	if err := b.CheckMethod(r.Method); err != nil {
 		return nil, err
 	}
 	resp, err := b.client.Do(r)
@@ -171,7 +171,8 @@ func (b *Bucket) Do(r *http.Request) (*http.Response, error) {
 	return nil, b.responseError(r.Method, resp, body)
 }
 
-func (b *Bucket) checkMethod(method string) error {
+// CheckMethod returns the error of Config.Guard, unless the method only reads.
+func (b *Bucket) CheckMethod(method string) error {
 	if b.guard == nil || method == http.MethodGet || method == http.MethodHead {
 		return nil
 	}

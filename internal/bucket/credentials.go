@@ -51,7 +51,7 @@ type signer interface {
 // SignURL returns the URL for a grant, and when it stops working. That is earlier than requested if temporary
 // credentials expire first. It may block to fetch credentials or a signature.
 func (b *Bucket) SignURL(ctx context.Context, g Grant) (signed string, expires time.Time, err error) {
-	if err := b.checkMethod(g.Method); err != nil {
+	if err := b.CheckMethod(g.Method); err != nil {
 		return "", time.Time{}, err
 	}
 	r, err := http.NewRequestWithContext(ctx, g.Method, ObjectURL(cmp.Or(g.Base, b.url), g.Key), nil)

@@ -4,4 +4,5 @@
 //	inventory.go  which files the rows know
 //	purge.go      finishing deletions at once, for muster purge
 //	move.go       moving local files to a bucket, and pruning files that no row knows
+//	backup.go     which files to back up, and putting them back
 package attachments

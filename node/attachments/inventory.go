@@ -47,18 +47,21 @@ func heldShards(store *persistence.Store) (shards []uint32) {
 	return shards
 }
 
-// takeInventory reads the store's shards. A file's row moves from the uploads to its room and back, so it reads them in
-// that order.
+// takeInventory reads the store's shards.
 func takeInventory(ctx context.Context, store *persistence.Store) (inventory, error) {
 	in := inventory{}
 	for _, shard := range heldShards(store) {
-		err := cmp.Or(scanUploads(store, shard, in.add), scanSent(store, shard, in.add),
-			scanUploads(store, shard, in.add), ctx.Err())
-		if err != nil {
+		if err := cmp.Or(scanShard(store, shard, in.add), ctx.Err()); err != nil {
 			return nil, err
 		}
 	}
 	return in, nil
+}
+
+// scanShard visits all files of a shard. A file's row moves from the uploads to its room and back, so it reads them in
+// that order.
+func scanShard(store *persistence.Store, shard uint32, visit func(key string, s state)) error {
+	return cmp.Or(scanUploads(store, shard, visit), scanSent(store, shard, visit), scanUploads(store, shard, visit))
 }
 
 // scanUploads visits the files that the uploads actors of a shard know.
@@ -66,21 +69,34 @@ func scanUploads(store *persistence.Store, shard uint32, visit func(key string, 
 	all := row.DurableOfKind(files.UploadsKind)
 	return store.Scan(shard, all.From, all.To, func(key, _ []byte) bool {
 		at, _ := row.Locate(key)
-		if len(at.ID) < idLength {
-			return true
-		}
-		id, s := at.ID[:idLength], kept // any other row that starts with a file's ID keeps it
-		switch at.Prefix {
-		case files.OfExpiry:
-			return true
-		case files.OfUpload:
-			s = unsent
-		case files.OfDeletion:
-			id, s = at.ID[len(at.ID)-idLength:], deleted
-		}
-		visit(link.FileKey(at.Owner.App, at.Owner.ID, id), s)
+		visitUpload(at, visit)
 		return true
 	})
+}
+
+func visitUpload(at row.Location, visit func(key string, s state)) {
+	if len(at.ID) < idLength {
+		return
+	}
+	id, s := at.ID[:idLength], kept // any other row that starts with a file's ID keeps it
+	switch at.Prefix {
+	case files.OfExpiry:
+		return
+	case files.OfUpload:
+		s = unsent
+	case files.OfDeletion:
+		id, s = at.ID[len(at.ID)-idLength:], deleted
+	}
+	visit(link.FileKey(at.Owner.App, at.Owner.ID, id), s)
+}
+
+func visitSent(room core.Actor, value []byte, visit func(key string, s state)) error {
+	var list files.Objects
+	err := row.DecodeDurable(value, &list)
+	for _, o := range list.Objects {
+		visit(link.FileKey(room.App, room.ID, o.Id), kept)
+	}
+	return err
 }
 
 // scanSent visits the files of a shard's messages. It skips from room to room, and so reads no message.
@@ -97,11 +113,7 @@ func scanSent(store *persistence.Store, shard uint32, visit func(key string, s s
 		}
 		sent := row.DurableRows(room, files.OfSent)
 		err = store.Scan(shard, sent.From, sent.To, func(_, value []byte) bool {
-			var list files.Objects
-			bad = row.DecodeDurable(value, &list)
-			for _, o := range list.Objects {
-				visit(link.FileKey(room.App, room.ID, o.Id), kept)
-			}
+			bad = visitSent(room, value, visit)
 			return bad == nil
 		})
 		if err != nil || bad != nil {

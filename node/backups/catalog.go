@@ -36,7 +36,8 @@ type Backup struct {
 	Size            int64
 	Encrypted       bool
 
-	base *Backup // nil for a full backup, or if the base is missing
+	base  *Backup // nil for a full backup, or if the base is missing
+	parts []int64 // the sizes of the objects that hold it
 }
 
 var backupKey = regexp.MustCompile(
@@ -105,19 +106,19 @@ func (l *Location) list(ctx context.Context, prefix string) (*Catalog, error) {
 		}
 		c.keys[o.Key] = o.Size
 	}
-	for key, size := range c.keys {
+	for key := range c.keys {
 		m := backupKey.FindStringSubmatch(key)
 		at, dated := timeOfKey(key)
 		if _, checked := c.keys[key+checksumSuffix]; m != nil && dated && checked {
 			c.Backups = append(c.Backups, &Backup{
-				Key: key, Series: m[1], Cluster: m[2], ID: m[3], BaseID: m[4], At: at, Size: size,
-				Encrypted: m[5] != "",
+				Key: key, Series: m[1], Cluster: m[2], ID: m[3], BaseID: m[4], At: at, Encrypted: m[5] != "",
 			})
 		}
 	}
 	slices.SortFunc(c.Backups, func(a, b *Backup) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Key, b.Key)) })
 	earlier := map[[2]string]*Backup{}
 	for _, b := range c.Backups {
+		c.findParts(b)
 		b.base, earlier[[2]string{b.Cluster, b.ID}] = earlier[[2]string{b.Cluster, b.BaseID}], b
 	}
 	return c, nil
@@ -191,6 +192,9 @@ func (c *Catalog) SeriesAt(at time.Time, cluster string) (series string, complet
 	}
 	return c.Backups[i].Series, !c.Backups[i].At.After(at)
 }
+
+// String lists the clusters with the times of their backups.
+func (c *Catalog) String() string { return describeClusters(c.Backups) }
 
 func describeClusters(backups []*Backup) string {
 	var firsts []*Backup

@@ -82,7 +82,8 @@ func (d directory) List(ctx context.Context, prefix string) iter.Seq2[bucket.Obj
 			case errors.Is(err, fs.ErrNotExist): // nothing was written yet, or the file was just deleted
 			case err != nil:
 				return &fs.PathError{Op: "list", Path: filepath.Join(root, name), Err: rootCause(err)}
-			case info != nil && !yield(bucket.Object{Key: prefix + name, Size: info.Size()}, nil):
+			case info == nil:
+			case !yield(bucket.Object{Key: prefix + name, Size: info.Size(), Modified: info.ModTime()}, nil):
 				return fs.SkipAll
 			}
 			return ctx.Err()
@@ -118,5 +119,9 @@ func (d directory) deleteUnfinished(ctx context.Context, prefix string, before t
 	}
 	return nil
 }
+
+func (directory) Age(o bucket.Object) time.Duration { return time.Since(o.Modified) }
+
+func (directory) KeepsDeleted(context.Context) bool { return false }
 
 func (directory) Close() {}

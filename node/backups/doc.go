@@ -6,6 +6,10 @@
 //	backups/SERIES/CLUSTER/TIME-ID-after-BASE.backup  an increment of the backup with the ID BASE
 //	backups/SERIES/CLUSTER/….sha256                   its checksum, which is written last and makes it count
 //	backups/SERIES/CLUSTER/….manifest                 the newest backup's list of chunks, sealed
+//	backups/SERIES/CLUSTER/….partNNNNN                the rest of a backup that is larger than MaxObject
+//	backups/SERIES/CLUSTER/….files                    the attachments that it adds to its chain, sealed
+//	files/SERIES/KEY                                  a copy of an attachment, encrypted
+//	app-_owner/CLUSTER.json                           a heartbeat; see package owner
 //	ledger/SERIES/TIME-SHA256.json                    erasures and revocations
 //
 // A series is a cluster together with the clusters that were restored from it. They share a key, which is a row and so
@@ -22,8 +26,13 @@
 //	keys.go       age keys, and the key of a series
 //	ledger.go     the ledger's files
 //	write.go      writing and verifying one backup
+//	parts.go      splitting a backup into objects
+//	files.go      the copies of attachments
+//	copier.go     which attachments to copy
 //	retention.go  deleting old files
-//	schedule.go   when to do so, and the status
+//	round.go      which backup is due
+//	schedule.go   leading, and the status
+//	restore.go    restoring without an operator
 //	recorder.go   moving ledger entries from the shards to the location
 //	replay.go     which entries a restored cluster must apply
 package backups

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/internal/bucket"
+	"muster/node/owner"
 	"muster/persistence"
 )
 
@@ -19,6 +20,7 @@ const (
 	ErrNotFound  persistence.Code = "BACKUP_NOT_FOUND"       // no backup matches
 	ErrAmbiguous persistence.Code = "BACKUP_AMBIGUOUS"       // backups of several clusters match
 	ErrKey       persistence.Code = "BACKUP_KEY_WRONG"       // no identity decrypts a file
+	ErrFound     persistence.Code = "BACKUP_FOUND"           // a new, empty cluster has found backups
 )
 
 func fail(code persistence.Code, format string, args ...any) error {
@@ -37,6 +39,10 @@ type store interface {
 	Delete(ctx context.Context, key string) error
 	// deleteUnfinished deletes what interrupted calls of Put below a prefix left behind before a time.
 	deleteUnfinished(ctx context.Context, prefix string, before time.Time) error
+	// Age returns how long ago a listed file was written.
+	Age(bucket.Object) time.Duration
+	// KeepsDeleted reports whether Delete is known to leave the content behind.
+	KeepsDeleted(ctx context.Context) bool
 	Close()
 }
 
@@ -64,6 +70,9 @@ func Open(cfg bucket.Config) (*Location, error) {
 // String returns the location's URL or directory.
 func (l *Location) String() string { return l.name }
 
+// Place returns the location as a place for heartbeats.
+func (l *Location) Place() owner.Place { return l.store }
+
 // Close releases idle connections.
 func (l *Location) Close() { l.store.Close() }
 
@@ -80,8 +89,12 @@ type bucketStore struct{ *bucket.Bucket }
 func (b bucketStore) deleteUnfinished(ctx context.Context, prefix string, before time.Time) error {
 	uploads, err := b.Uploads(ctx, prefix)
 	for _, u := range uploads {
-		// Not every store reports when an upload began, but the name does.
-		if at, ok := timeOfKey(u.Key); ok && at.Before(before) {
+		// Not every store reports when an upload began, but the name of a backup does.
+		at, ok := timeOfKey(u.Key)
+		if !ok {
+			at = u.Initiated
+		}
+		if !at.IsZero() && at.Before(before) {
 			err = errors.Join(err, b.AbortUpload(ctx, u))
 		}
 	}

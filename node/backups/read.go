@@ -98,7 +98,8 @@ func (l *Location) ReadChain(ctx context.Context, chain Chain, ids Identities, c
 		}
 	}()
 	err := forEach(ctx, len(chain), func(i int) (err error) {
-		downloads[i] = download{ctx: ctx, store: l.store, key: chain[i].Key, size: chain[i].Size, count: count}
+		b := chain[i]
+		downloads[i] = download{ctx: ctx, store: l.storeOf(b), key: b.Key, size: b.Size, count: count}
 		files[i].Name = chain[i].Key
 		files[i].Reader, err = ids.Decrypt(&downloads[i])
 		return blame(chain[i].Key, err)
@@ -156,7 +157,7 @@ func (l *Location) CheckSums(ctx context.Context, chain Chain, count func(n int)
 }
 
 func (l *Location) checkSum(ctx context.Context, b *Backup, want string, count func(n int)) error {
-	d, sum := &download{ctx: ctx, store: l.store, key: b.Key, size: b.Size, count: count}, sha256.New()
+	d, sum := &download{ctx: ctx, store: l.storeOf(b), key: b.Key, size: b.Size, count: count}, sha256.New()
 	defer d.close()
 	if _, err := io.Copy(sum, d); err != nil {
 		return err

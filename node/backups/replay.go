@@ -3,6 +3,7 @@ package backups
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"time"
 
@@ -26,6 +27,41 @@ const captureWindow = time.Minute
 type Pending struct {
 	BackupAt int64    `json:"backup_at"` // Unix ms
 	Records  []Record `json:"records"`   // oldest first
+
+	Skipped []*ledger.Period `json:"skipped,omitempty"` // whose erasures are not repeated
+}
+
+// Tally counts the distinct records that came after a backup.
+type Tally struct {
+	Erasures, Skipped, Revocations int
+	First, Last                    time.Time // of the erasures that are repeated
+}
+
+// Tally counts what the node will repeat, and what it will skip.
+func (p Pending) Tally() (t Tally) {
+	seen := map[string]bool{}
+	for _, r := range p.Records {
+		id := fmt.Sprint(r.At, r.Shard, r.Erased)
+		switch {
+		case r.At < p.BackupAt || seen[id]:
+		case r.Erased == nil:
+			t.Revocations++
+		case r.SkippedBy(p.Skipped):
+			t.Skipped++
+		default:
+			t.Erasures++
+			t.Last = time.UnixMilli(r.At).UTC()
+			t.First = cmp.Or(t.First, t.Last)
+		}
+		seen[id] = true
+	}
+	return t
+}
+
+// SkippedBy reports whether the record is an erasure within one of the periods.
+func (r Record) SkippedBy(periods []*ledger.Period) bool {
+	within := func(p *ledger.Period) bool { return p.From <= r.At && r.At <= p.To }
+	return r.Erased != nil && slices.ContainsFunc(periods, within)
 }
 
 // Encode returns what persistence.Options.Pending must return.
@@ -49,6 +85,8 @@ type Replay struct {
 	ByUser map[core.Key][]*ledger.Entry
 	// Unknown holds the erasures of users whom the backup does not name, by shard. Only their records are missing.
 	Unknown map[uint32][]*ledger.Entry
+	// Skipped holds the periods to add to the ledger.Series.
+	Skipped []*ledger.Period
 }
 
 // PlanReplay compares an encoded Pending with the restored rows. It leaves out what they already reflect, so a user who
@@ -64,6 +102,8 @@ func PlanReplay(encoded []byte, rows Rows, now time.Time) (*Replay, error) {
 		// The backup is from before the cluster had a location, so it lacks the key that seals revocations.
 		pending.Records = slices.DeleteFunc(pending.Records, func(r Record) bool { return r.Erased == nil })
 	}
+	skipped := slices.Concat(pending.Skipped, stored.Skipped)
+	pending.Records = slices.DeleteFunc(pending.Records, func(r Record) bool { return r.SkippedBy(skipped) })
 	series, erased := NewSeries(stored.Key), map[erasure.Hash]*core.Key{}
 	var missing []*ledger.Entry
 	for _, r := range pending.Records {
@@ -79,6 +119,7 @@ func PlanReplay(encoded []byte, rows Rows, now time.Time) (*Replay, error) {
 	}
 	p.findUsers(erased)
 	replay := &Replay{ByUser: map[core.Key][]*ledger.Entry{}, Unknown: map[uint32][]*ledger.Entry{}}
+	replay.Skipped = pending.Skipped
 	for _, e := range missing {
 		if e.Erased != nil {
 			user := erased[erasure.Hash(e.Erased)]
@@ -92,6 +133,14 @@ func PlanReplay(encoded []byte, rows Rows, now time.Time) (*Replay, error) {
 		replay.ByUser[user] = append(replay.ByUser[user], e)
 	}
 	return replay, p.err
+}
+
+// ReadSeries returns the row of the series, which is empty if the cluster has never had a location or a bucket.
+func ReadSeries(rows Rows) (*ledger.Series, error) {
+	p := &planner{rows: rows}
+	stored := &ledger.Series{}
+	p.read(ledger.SeriesShard, ledger.Owner, core.Row{Kind: ledger.OfSeries}, stored)
+	return stored, p.err
 }
 
 type planner struct {

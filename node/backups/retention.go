@@ -16,13 +16,22 @@ const abandonedAfter = 7 * 24 * time.Hour
 // cluster that asks. A chain of any cluster in the series expires once own's cluster has a later full backup from
 // before the cutoff, so a cluster that stops making backups loses none.
 func (c *Catalog) expired(own *Backup, cutoff time.Time) (trees [][]*Backup) {
-	var floor time.Time
+	var kept Chain // restores the cutoff
 	for _, b := range c.upTo(cutoff, own.Cluster) {
 		if b.BaseID == "" {
-			floor = b.At
+			kept = Chain{b}
+		} else if len(kept) > 0 && b.base == kept.Newest() {
+			kept = append(kept, b)
 		}
 	}
-	return slices.DeleteFunc(c.trees(), func(tree []*Backup) bool { return !tree[len(tree)-1].At.Before(floor) })
+	if kept == nil {
+		return nil
+	}
+	// Chains overlap, because the old one continues while the next full backup is written.
+	return slices.DeleteFunc(c.trees(), func(tree []*Backup) bool {
+		superseded := tree[0].At.Before(kept[0].At) && tree[len(tree)-1].At.Before(kept.Newest().At)
+		return !superseded
+	})
 }
 
 // leftovers returns the files that are part of no backup, and the manifests that own, a new backup, supersedes.
@@ -32,7 +41,7 @@ func (c *Catalog) leftovers(own *Backup) (keys []string) {
 		complete[b.Key] = true
 	}
 	for _, key := range slices.Sorted(maps.Keys(c.keys)) {
-		backup := strings.TrimSuffix(strings.TrimSuffix(key, manifestSuffix), checksumSuffix)
+		backup := companion.ReplaceAllString(key, "")
 		m := backupKey.FindStringSubmatch(backup)
 		at, dated := timeOfKey(key)
 		switch {
@@ -48,30 +57,61 @@ func (c *Catalog) leftovers(own *Backup) (keys []string) {
 	return keys
 }
 
-// cleanUp deletes what a new backup has made unnecessary. c was listed before that backup began.
-func (s *Scheduler) cleanUp(ctx context.Context, c *Catalog, own *Backup) error {
-	l := s.cfg.Location
-	expired := c.expired(own, own.At.Add(-s.cfg.Keep))
+var errVersioned = errors.New("the bucket keeps deleted backups as old versions, including the data of erased " +
+	"users; add a lifecycle rule that expires noncurrent versions, and let the credentials read it")
+
+// cleanUp deletes what a new backup has made unnecessary, and reports in the status whether that works.
+func (r *round) cleanUp(ctx context.Context, own *Backup) {
+	err := r.deleteOld(ctx, own)
+	switch {
+	case ctx.Err() != nil:
+		return
+	case err != nil:
+		r.Failures.Add(1)
+	case r.cfg.Location.store.KeepsDeleted(ctx):
+		err = errVersioned
+	}
+	if err != nil && err.Error() != r.Status().RetentionError {
+		r.cfg.Log.Warn("cannot delete old backups", "location", r.cfg.Location, "error", err)
+	}
+	r.update(func() { r.status.RetentionError = textOf(err) })
+}
+
+// deleteOld relies on a catalog that was listed before the new backup began.
+func (r *round) deleteOld(ctx context.Context, own *Backup) error {
+	l := r.cfg.Location
+	c := r.catalog
+	expired := c.expired(own, own.At.Add(-r.cfg.Keep))
+	if len(expired) > 0 || own.BaseID == "" {
+		r.term.pruneDue = true
+	}
 	for _, tree := range expired {
 		for _, b := range slices.Backward(tree) { // so that an interruption leaves a shorter chain, not a broken one
-			for _, key := range []string{b.Key + checksumSuffix, b.Key} {
+			keys := append([]string{b.Key + checksumSuffix}, b.partKeys()...)
+			if c.ListsFiles(Chain{b}) {
+				keys = append(keys, b.Key+fileListSuffix)
+			}
+			for _, key := range keys {
 				if err := l.store.Delete(ctx, key); err != nil {
 					return failed(err)
 				}
 			}
 		}
-		s.cfg.Log.Info("deleted an expired chain of backups", "first", tree[0].Key, "files", len(tree))
+		r.cfg.Log.Info("deleted an expired chain of backups", "first", tree[0].Key, "files", len(tree))
 	}
 	var err error
-	if len(expired) > 0 || own.BaseID == "" {
+	if r.term.pruneDue {
 		oldest := own.At
 		for _, tree := range slices.Backward(c.trees()) {
 			if !slices.ContainsFunc(expired, func(e []*Backup) bool { return e[0] == tree[0] }) {
 				oldest = minTime(oldest, tree[0].At)
 			}
 		}
-		err = errors.Join(l.pruneLedger(ctx, own.Series, oldest),
+		err = errors.Join(l.pruneLedger(ctx, own.Series, oldest), r.files().prune(ctx),
+			l.store.deleteUnfinished(ctx, r.files().path(""), own.At.Add(-abandonedAfter)),
 			l.store.deleteUnfinished(ctx, seriesPrefix(own.Series), own.At.Add(-abandonedAfter)))
+		r.term.copier.forget()
+		r.term.pruneDue = err != nil
 	}
 	return failed(errors.Join(err, l.deleteKeys(ctx, c.leftovers(own)),
 		l.store.deleteUnfinished(ctx, seriesPrefix(own.Series)+own.Cluster+"/", own.At)))

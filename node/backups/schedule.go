@@ -1,24 +1,26 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"muster/actors/ledger"
+	"muster/internal/bucket"
 	"muster/persistence"
 )
 
 const (
-	// maxChain is the most files in a chain. A restore has all of them open at once.
+	// maxChain is the length of a chain at which a full backup is due.
 	maxChain = 1000
+	// maxOpenFiles is how long a chain may grow while that is written. A restore has all of its files open at once.
+	maxOpenFiles = 1500
 	// auditEvery is after how many intervals the current chain is compared with its checksums again: a day by default.
 	auditEvery = 96
 	leaderPoll = 100 * time.Millisecond
@@ -37,7 +39,7 @@ type Cluster interface {
 	WriteBackup(ctx context.Context, w io.Writer, base *persistence.Manifest) error
 }
 
-// Config configures a Scheduler. All fields but Recipients are required.
+// Config configures a Scheduler. Recipients and the last three fields are optional.
 type Config struct {
 	Location                     *Location
 	Recipients                   Recipients
@@ -47,6 +49,11 @@ type Config struct {
 	ClusterID string
 	Now       func() time.Time
 	Log       *slog.Logger
+
+	Files     *FileSource // nil: attachments are not copied
+	MaxObject int64       // the size at which a backup is split; 0: never
+	// Upgraded returns false while release 0.4 may take over or restore, which knows neither parts nor attachments.
+	Upgraded func() bool
 }
 
 // Status is what the responsible node knows about the backups.
@@ -55,6 +62,9 @@ type Status struct {
 	LastAt  int64  // of the last good backup, in Unix ms; 0 if there is none
 	FullKey string // of the full backup in its chain
 	Error   string // why the last attempt failed
+
+	FilesWaiting   int    // attachments that are not copied yet
+	RetentionError string // why old backups are not really deleted
 }
 
 // Scheduler writes a cluster's backups and its ledger while its node leads. It keeps nothing that it could not read
@@ -68,12 +78,16 @@ type Scheduler struct {
 	mu          sync.Mutex
 	status      Status
 	ledgerError string
+	filesError  string
 }
 
 // term is the state of one period in which the node leads.
 type term struct {
-	unusable  map[string]bool // the keys of backups on which no increment may be based
-	auditedAt time.Time
+	unusable   map[string]bool // the keys of backups on which no increment may be based
+	auditedAt  time.Time
+	fullFailed bool // increments beside a full backup must not postpone its retry
+	pruneDue   bool // the ledger or the attachments may have expired files
+	copier     copier
 }
 
 // NewScheduler returns a Scheduler that does nothing until Run.
@@ -84,9 +98,7 @@ func (s *Scheduler) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	status := s.status
-	if status.Error == "" {
-		status.Error = s.ledgerError
-	}
+	status.Error = cmp.Or(status.Error, s.ledgerError, s.filesError)
 	return status
 }
 
@@ -105,7 +117,11 @@ func (s *Scheduler) Run(ctx context.Context) {
 		s.awaitLeads(ctx, false)
 		cancel()
 		work.Wait()
-		s.update(func() { s.status, s.ledgerError = Status{}, "" })
+		s.update(func() {
+			s.status = Status{}
+			s.ledgerError = ""
+			s.filesError = ""
+		})
 	}
 }
 
@@ -125,8 +141,13 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
+// newTerm plans the first audit for a fixed time, so that restarts neither cause audits nor prevent them.
+func (s *Scheduler) newTerm() *term {
+	return &term{unusable: map[string]bool{}, auditedAt: s.cfg.Now().Truncate(auditEvery * s.cfg.Interval)}
+}
+
 func (s *Scheduler) lead(ctx context.Context) {
-	t := &term{unusable: map[string]bool{}}
+	t := s.newTerm()
 	for retry := firstRetry; ; {
 		wait, err := s.runRound(ctx, t)
 		if ctx.Err() != nil {
@@ -158,100 +179,25 @@ func (s *Scheduler) loadSeries() (Series, error) {
 	return *s.series.Load(), nil
 }
 
-// runRound writes a backup if one is due, and returns when to look again.
-func (s *Scheduler) runRound(ctx context.Context, t *term) (wait time.Duration, err error) {
-	series, err := s.loadSeries()
-	if err != nil {
-		return 0, err
-	}
-	catalog, err := s.cfg.Location.list(ctx, seriesPrefix(series.ID))
-	if err != nil {
-		return 0, err
-	}
-	last := s.lastGood(catalog, t)
-	s.reportGood(last)
-	if last == nil || s.cfg.Now().Sub(last.At) >= s.cfg.Interval {
-		if last, err = s.backUp(ctx, t, series, catalog, last); err != nil {
-			return 0, err
-		}
-		s.reportGood(last)
-		// write has confirmed the leadership since the listing, so none of these files is a later leader's.
-		if err := s.cleanUp(ctx, catalog, last); err != nil && ctx.Err() == nil {
-			s.Failures.Add(1)
-			s.cfg.Log.Warn("cannot delete old backups", "location", s.cfg.Location, "error", err)
-		}
-	}
-	if err := s.audit(ctx, t, last); err != nil {
-		return 0, err
-	}
-	return min(s.cfg.Interval, last.At.Add(s.cfg.Interval).Sub(s.cfg.Now())), nil
-}
-
-// lastGood returns the cluster's newest backup that can be restored, or nil. It ignores those from a clock that was far
-// ahead, which would otherwise stop the schedule.
-func (s *Scheduler) lastGood(c *Catalog, t *term) *Backup {
-	horizon := s.cfg.Now().Add(min(s.cfg.Interval, clockSlack))
-	for _, b := range slices.Backward(c.upTo(horizon, s.cfg.ClusterID)) {
-		chain := b.chain()
-		if chain.complete() && !slices.ContainsFunc(chain, func(b *Backup) bool { return t.unusable[b.Key] }) {
-			return b
-		}
-	}
-	return nil
-}
-
 func (s *Scheduler) reportGood(b *Backup) {
 	s.update(func() {
-		s.status = Status{Listed: true, Error: s.status.Error}
+		s.status.Listed = true
+		s.status.LastAt = 0
+		s.status.FullKey = ""
 		if b != nil {
-			s.status.LastAt, s.status.FullKey = b.At.UnixMilli(), b.chain()[0].Key
+			s.status.LastAt = b.At.UnixMilli()
+			s.status.FullKey = b.chain()[0].Key
 		}
 	})
 }
 
-// backUp writes an increment of last, or a full backup if that is due or last cannot be a base.
-func (s *Scheduler) backUp(ctx context.Context, t *term, series Series, c *Catalog, last *Backup) (*Backup, error) {
-	began, chain := s.cfg.Now(), last.chain()
-	var manifest *persistence.Manifest
-	if last != nil && len(chain) < maxChain && began.Sub(chain[0].At) < s.cfg.FullInterval {
-		var err error
-		if manifest, err = s.readManifest(ctx, series, c, last); err != nil {
-			return nil, err
-		}
-	}
-	if manifest == nil {
-		last = nil
-	}
-	b, err := s.write(ctx, series, last, manifest)
-	if errors.Is(err, persistence.ErrChain) { // the cluster has lost writes that the base has
-		b, err = s.write(ctx, series, nil, nil)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if b.BaseID == "" {
-		t.auditedAt = b.At
-	}
-	s.cfg.Log.Info("backup written and verified", "file", b.Key, "bytes", b.Size,
-		"took", s.cfg.Now().Sub(began).Round(time.Millisecond))
-	return b, nil
-}
+func (s *Scheduler) upgraded() bool { return s.cfg.Upgraded == nil || s.cfg.Upgraded() }
 
-// audit looks for damage in the current chain after a takeover, and then regularly. Otherwise one damaged file would
-// make all increments until the next full backup useless, while the status showed them as good.
-func (s *Scheduler) audit(ctx context.Context, t *term, last *Backup) error {
-	if s.cfg.Now().Sub(t.auditedAt).Abs() < auditEvery*s.cfg.Interval {
-		return nil
-	}
-	err := s.cfg.Location.CheckSums(ctx, last.chain(), nil)
-	if file, ok := errors.AsType[*persistence.BackupFileError](err); ok && errors.Is(err, persistence.ErrBackup) {
-		t.unusable[file.Name] = true
-		return fmt.Errorf("%w; the backups based on it cannot be restored, so a full backup follows", err)
-	}
-	if err == nil {
-		t.auditedAt = s.cfg.Now()
-	}
-	return err
+// withPatience lets a transfer outlast an outage of the location, which the status shows meanwhile.
+func (s *Scheduler) withPatience(ctx context.Context) context.Context {
+	return bucket.WithPatience(ctx, func(err error) {
+		s.update(func() { s.status.Error = "retrying: " + err.Error() })
+	})
 }
 
 // ErrNotLeader is returned by Record on a node that is not responsible for backups.

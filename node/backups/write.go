@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"path"
 	"strings"
 	"time"
@@ -23,16 +24,18 @@ import (
 func (s *Scheduler) manifestPurpose(b *Backup) string { return b.Key + " " + s.cfg.Recipients.text }
 
 // readManifest returns the list of chunks that an increment of b needs. It returns nil if that is gone or unusable.
-func (s *Scheduler) readManifest(ctx context.Context, series Series, c *Catalog,
-	b *Backup) (*persistence.Manifest, error) {
-	if _, ok := c.keys[b.Key+manifestSuffix]; !ok {
+func (r *round) readManifest(ctx context.Context, b *Backup) (*persistence.Manifest, error) {
+	if b == nil {
 		return nil, nil
 	}
-	sealed, err := s.cfg.Location.readFile(ctx, b.Key+manifestSuffix)
+	if _, ok := r.catalog.keys[b.Key+manifestSuffix]; !ok {
+		return nil, nil
+	}
+	sealed, err := r.cfg.Location.readFile(ctx, b.Key+manifestSuffix)
 	if err != nil {
 		return nil, err
 	}
-	encoded, err := series.open(sealed, s.manifestPurpose(b))
+	encoded, err := r.series.open(sealed, r.manifestPurpose(b))
 	if err != nil {
 		return nil, nil
 	}
@@ -45,43 +48,72 @@ func (s *Scheduler) readManifest(ctx context.Context, series Series, c *Catalog,
 
 // write stores a backup, which is an increment if base is not nil. It counts only once its checksum is stored, after
 // the rows were verified and the file was read back.
-func (s *Scheduler) write(ctx context.Context, series Series, base *Backup,
-	baseManifest *persistence.Manifest) (*Backup, error) {
-	l := s.cfg.Location
+func (r *round) write(ctx context.Context, base *Backup,
+	baseManifest *persistence.Manifest) (*Backup, *persistence.Manifest, error) {
+	began := r.cfg.Now()
+	l := r.cfg.Location
 	b := &Backup{
-		Series: series.ID, Cluster: s.cfg.ClusterID, ID: strings.ToLower(rand.Text()[:12]),
-		Encrypted: len(s.cfg.Recipients.keys) > 0, base: base,
+		Series: r.series.ID, Cluster: r.cfg.ClusterID, ID: strings.ToLower(rand.Text()[:12]),
+		Encrypted: len(r.cfg.Recipients.keys) > 0, base: base,
 	}
 	if base != nil {
 		b.BaseID = base.ID
 	}
-	manifest, sum, err := s.upload(ctx, b, baseManifest)
-	if err != nil {
-		return nil, err
-	}
-	var encoded bytes.Buffer
-	if _, err = manifest.WriteTo(&encoded); err == nil {
-		err = blame(b.Key, l.checkSum(ctx, b, sum, nil))
-	}
+	patient := r.withPatience(ctx)
+	manifest, sum, err := r.storeBackup(patient, b, baseManifest)
 	if err == nil {
-		sealed := series.seal(encoded.Bytes(), s.manifestPurpose(b))
-		err = failed(l.store.Put(ctx, b.Key+manifestSuffix, bytes.NewReader(sealed)))
-	}
-	if err == nil {
-		err = s.cfg.Cluster.Confirm(ctx)
+		r.copyFiles(ctx, copyWait)
+		err = r.cfg.Cluster.Confirm(ctx)
 	}
 	if err != nil {
-		_ = l.deleteKeys(ctx, []string{b.Key, b.Key + manifestSuffix}) // otherwise a later round does
-		return nil, err
+		if len(b.parts) > 0 {
+			_ = l.deleteKeys(ctx, append(b.partKeys(), b.Key+manifestSuffix)) // otherwise a later round does
+		}
+		return nil, nil, err
 	}
 	line := fmt.Sprintf("%s  %s\n", sum, path.Base(b.Key)) // as sha256sum writes it
-	return b, failed(l.store.Put(ctx, b.Key+checksumSuffix, strings.NewReader(line)))
+	if err := l.store.Put(patient, b.Key+checksumSuffix, strings.NewReader(line)); err != nil {
+		return nil, nil, failed(err)
+	}
+	r.cfg.Log.Info("backup written and verified", "file", b.Key, "bytes", b.Size,
+		"took", r.cfg.Now().Sub(began).Round(time.Millisecond))
+	manifest.File = path.Base(b.Key)
+	return b, manifest, nil
 }
 
-// upload streams a backup from the cluster through verification and encryption to the location. It completes b, and
-// returns the backup's manifest and the file's checksum. If any stage fails, no file appears.
-func (s *Scheduler) upload(ctx context.Context, b *Backup,
+// storeBackup uploads a backup, reads it back, and adds its manifest and its list of attachments.
+func (r *round) storeBackup(ctx context.Context, b *Backup,
 	base *persistence.Manifest) (manifest *persistence.Manifest, sum string, err error) {
+	var named []string
+	addFile := func(file string) { named = append(named, file) }
+	manifest, sum, err = r.upload(ctx, b, base, func(key, value []byte) error {
+		if r.source == nil {
+			return nil
+		}
+		return r.source.Named(key, value, addFile)
+	})
+	if err != nil {
+		return nil, "", err
+	}
+	if err := r.cfg.Location.checkSum(ctx, b, sum, nil); err != nil {
+		return nil, "", blame(b.Key, err)
+	}
+	var encoded bytes.Buffer
+	if _, err := manifest.WriteTo(&encoded); err != nil {
+		return nil, "", err
+	}
+	sealed := r.series.seal(encoded.Bytes(), r.manifestPurpose(b))
+	err = failed(r.cfg.Location.store.Put(ctx, b.Key+manifestSuffix, bytes.NewReader(sealed)))
+	if err == nil && r.source != nil {
+		err = r.term.copier.add(ctx, r.files(), b, named)
+	}
+	return manifest, sum, err
+}
+
+// upload streams a backup from the cluster through verification and encryption to the location, and visits its new
+// rows. It completes b, and returns the backup's manifest and checksum.
+func (s *Scheduler) upload(ctx context.Context, b *Backup, base *persistence.Manifest,
+	visit func(key, value []byte) error) (manifest *persistence.Manifest, sum string, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var stages errgroup.Group
 	defer stages.Wait()
@@ -109,32 +141,28 @@ func (s *Scheduler) upload(ctx context.Context, b *Backup,
 		b.At = b.base.At.Add(time.Millisecond)
 	}
 	b.Key = b.buildKey()
-	hash, size := sha256.New(), new(byteCounter)
+	hash := sha256.New()
 	file := stage(func(w io.Writer) error {
-		encrypted, err := s.cfg.Recipients.encrypt(io.MultiWriter(w, hash, size))
+		encrypted, err := s.cfg.Recipients.encrypt(io.MultiWriter(w, hash))
 		if err != nil {
 			return err
 		}
-		manifest, err = persistence.VerifyAgainst(persistence.BackupFile{
+		manifest, err = persistence.ScanAgainst(persistence.BackupFile{
 			Name: "the new backup", Reader: io.TeeReader(plain, encrypted),
-		}, base)
+		}, base, visit)
 		if err != nil {
 			return err
 		}
 		return encrypted.Close()
 	})
-	if err := s.cfg.Location.store.Put(ctx, b.Key, file); err != nil {
+	limit := s.cfg.MaxObject
+	if limit == 0 || !s.upgraded() {
+		limit = math.MaxInt64
+	}
+	if err := s.cfg.Location.putParts(ctx, b, file, limit); err != nil {
 		return nil, "", cmp.Or(context.Cause(ctx), failed(err))
 	}
-	b.Size = int64(*size)
 	return manifest, fmt.Sprintf("%x", hash.Sum(nil)), nil
 }
 
 var errAborted = errors.New("the backup was aborted")
-
-type byteCounter int64
-
-func (c *byteCounter) Write(p []byte) (int, error) {
-	*c += byteCounter(len(p))
-	return len(p), nil
-}

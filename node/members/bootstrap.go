@@ -63,6 +63,7 @@ func (n *Node) BootstrapOrJoin(ctx context.Context) (persistence.Identity, error
 	n.nodeTable = joined.Nodes
 	n.mu.Unlock()
 	id.Cluster, id.BornAt, id.Joined = joined.Cluster.ID, joined.Cluster.Born.UnixMilli(), true
+	id.Isolated = !n.SeesOwner(id.Cluster)
 	return id, nil
 }
 

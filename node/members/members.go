@@ -60,6 +60,7 @@ type Config struct {
 	Replay func(ctx context.Context, shard uint32, seq uint64) error
 
 	Counters func() []byte // returns this node's response to Node.Counters; optional
+	Isolated func() bool   // reports whether this node is part of a restored copy; optional
 	Settings func() []byte // returns this node's response to Node.Settings; optional
 }
 
@@ -132,7 +133,7 @@ func Start(cfg Config) (_ *Node, err error) {
 	}()
 	n.self = gossip.Member{
 		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone,
-		Version: cfg.Version, Expect: cfg.Expect, Release: cfg.Release,
+		Version: cfg.Version, Expect: cfg.Expect, Release: cfg.Release, Isolated: n.isolated(),
 	}
 	n.checker.monitor = health.NewMonitor(health.Peer{Name: cfg.Name, Core: cfg.Core})
 	n.checker.own = health.Status{Incarnation: n.self.Incarnation, Clients: cfg.Edge}
@@ -292,7 +293,11 @@ func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.En
 	n.mu.Unlock()
 	n.engine.Store(engine)
 	n.handleProbes()
-	if err := n.gossip.Update(func(m *gossip.Member) { m.Cluster, m.Expect, m.Level = id, 0, n.Level() }); err != nil {
+	err := n.gossip.Update(func(m *gossip.Member) {
+		m.Cluster, m.Expect, m.Level = id, 0, n.Level()
+		m.Isolated = n.isolated()
+	})
+	if err != nil {
 		return err
 	}
 	n.actor.SetCluster(id)

@@ -5,6 +5,7 @@ import (
 
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
+	"muster/internal/release"
 )
 
 // recordForeign remembers a core node of another cluster for checkRestored. It ignores edge nodes, which may keep
@@ -37,4 +38,41 @@ func (n *Node) checkRestored() error {
 		"cluster %s, so starting would create a second cluster; to join the running cluster, empty the directory "+
 		"and restart; to use the backup, stop that cluster first", id.Origin, m.Name,
 		m.Gossip, m.Cluster)
+}
+
+// SeesCluster reports whether gossip shows a core node of an existing cluster.
+func (n *Node) SeesCluster() bool {
+	return n.gossip.Any(func(m gossip.Member) bool { return m.Role&gossip.Core != 0 && m.Cluster != "" })
+}
+
+// SeesOwner reports whether gossip shows that a cluster is not isolated. Isolation never returns, so one core node's
+// word is enough. Release 0.4 knows no isolation, so its nodes count only if no other core node is isolated.
+func (n *Node) SeesOwner(cluster string) bool {
+	var older, isolated bool
+	for _, m := range n.gossip.Members() {
+		switch {
+		case m.Role&gossip.Core == 0 || m.Cluster != cluster:
+		case m.Isolated:
+			isolated = true
+		case m.Release < release.V05:
+			older = true
+		default:
+			return true
+		}
+	}
+	return older && !isolated
+}
+
+// Cluster returns the ID that was passed to Serve.
+func (n *Node) Cluster() string { return n.gossip.Self().Cluster }
+
+func (n *Node) isolated() bool { return n.cfg.Core && n.cfg.Isolated != nil && n.cfg.Isolated() }
+
+// AnnounceIsolation tells the other nodes if Config.Isolated has changed on a core node.
+func (n *Node) AnnounceIsolation() error {
+	isolated := n.isolated()
+	if n.gossip.Self().Isolated == isolated {
+		return nil
+	}
+	return n.gossip.Update(func(m *gossip.Member) { m.Isolated = isolated })
 }

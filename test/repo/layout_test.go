@@ -318,7 +318,7 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{
 			"github.com/danielgtaylor/huma", "github.com/prometheus/client_golang", "github.com/prometheus/procfs",
-			"go.opentelemetry.io/otel", "golang.org/x/sync",
+			"go.opentelemetry.io/otel", "golang.org/x/sync", "golang.org/x/time",
 		},
 	},
 	"node/attachments": {
@@ -332,10 +332,11 @@ var rules = map[string]rule{
 	"node/backups": {
 		module: []string{
 			"actors/core", "actors/erasure", "actors/inventory", "actors/ledger", "actors/link", "actors/presence",
-			"actors/row", "internal/bucket", "persistence",
+			"actors/row", "internal/bucket", "node/owner", "persistence",
 		},
 		thirdParty: []string{"filippo.io/age", "golang.org/x/sync", "golang.org/x/time", "google.golang.org/protobuf"},
 	},
+	"node/owner": {module: []string{"internal/bucket", "persistence"}},
 	"node/usage": {
 		module: []string{
 			"actors/chat", "actors/kernel", "actors/link", "actors/row", "clients/wire", "cluster/stream",
@@ -385,7 +386,7 @@ var rules = map[string]rule{
 			"internal/progress",
 			"node", "lab", "persistence", "cluster", "clients", "actors/link", "actors/presence", "actors/row", "edge",
 			"actors/inventory", "actors/chat/archive", "actors/chat/schema", "cmd/muster", "internal/bucket",
-			"actors/chat", "actors/core", "actors/erasure", "actors/kernel", "internal/displaytext",
+			"actors/chat", "actors/core", "actors/erasure", "actors/kernel", "actors/ledger", "internal/displaytext",
 		},
 		thirdParty: []string{""},
 	},

@@ -16,6 +16,7 @@ import (
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
 	"muster/internal/bucket"
+	"muster/node/owner"
 	"muster/test/testkit/wait"
 )
 
@@ -109,7 +110,7 @@ func (s *S3) Config(prefix string) bucket.Config {
 	return bucket.Config{URL: s.URL + "/" + prefix, Region: "us-east-1", AccessKey: S3AccessKey, Secret: S3SecretKey}
 }
 
-// Keys returns the keys below a prefix, without it. There must be at most 1,000.
+// Keys returns the keys below a prefix, without it, except for heartbeats. There must be at most 1,000.
 func (s *S3) Keys(prefix string) (keys []string) {
 	s.t.Helper()
 	var list struct {
@@ -124,7 +125,9 @@ func (s *S3) Keys(prefix string) (keys []string) {
 		s.t.Fatalf("listing the bucket: %v, truncated: %v", err, list.IsTruncated)
 	}
 	for _, object := range list.Contents {
-		keys = append(keys, strings.TrimPrefix(object.Key, prefix+"/"))
+		if key := strings.TrimPrefix(object.Key, prefix+"/"); !strings.HasPrefix(key, owner.Prefix) {
+			keys = append(keys, key)
+		}
 	}
 	return keys
 }

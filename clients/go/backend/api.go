@@ -168,6 +168,14 @@ func (c *Client) CheckFileStore(ctx context.Context, r CheckFileStoreRequest) (F
 	})
 }
 
+// RestoreFileStore calls POST /v1/file-store/restore. Restore the attachments that the bucket lacks. Copies
+// them from the backup location, and responds when that is done.
+func (c *Client) RestoreFileStore(ctx context.Context) (FileRestoreDoc, error) {
+	return ask[FileRestoreDoc](ctx, c, call{
+		method: "POST", path: "/v1/file-store/restore",
+	})
+}
+
 // Ghosts calls GET /v1/ghosts. Audit online users against open sockets. Compares the users who are shown as
 // online with the sockets that exist, across all shards and edge nodes. The audit changes nothing and takes at
 // most 25 seconds.
@@ -405,6 +413,15 @@ func (c *Client) Profiles(ctx context.Context, r ProfilesRequest) (ProfilesReply
 		method: "POST", path: "/v1/profiles",
 		body:   &r,
 		asUser: true,
+	})
+}
+
+// Promote calls POST /v1/promote. Promote a restored copy. The cluster takes over its buckets, and carries out
+// the webhooks, pushes and deletions that it has held back. The checks take up to 30 seconds.
+func (c *Client) Promote(ctx context.Context, r PromoteRequest) error {
+	return c.act(ctx, call{
+		method: "POST", path: "/v1/promote",
+		query: map[string]any{"force": r.Force},
 	})
 }
 
@@ -1518,8 +1535,10 @@ type Attachment struct {
 type BackupDoc struct {
 	// The age of that backup.
 	AgeMs int64 `json:"age_ms,omitzero"`
-	// Why the last attempt failed.
+	// Why the last attempt failed, or how the settings contradict each other.
 	Error string `json:"error,omitzero"`
+	// The number of attachments that are not backed up yet.
+	FilesWaiting int64 `json:"files_waiting,omitzero"`
 	// The time between backups.
 	IntervalMs int64 `json:"interval_ms"`
 	// The time of the last good backup, in Unix milliseconds. Absent if none is known.
@@ -1530,6 +1549,8 @@ type BackupDoc struct {
 	Node string `json:"node,omitzero"`
 	// True if that backup is older than two intervals and 30 minutes.
 	Overdue bool `json:"overdue,omitzero"`
+	// Why expired backups are not really deleted.
+	RetentionError string `json:"retention_error,omitzero"`
 }
 
 // BanUserRequest holds the parameters of BanUser.
@@ -1668,6 +1689,8 @@ type ClusterDoc struct {
 	BornAt int64 `json:"born_at"`
 	// The cluster ID.
 	Cluster string `json:"cluster"`
+	// True if the cluster is a restored copy, which changes nothing outside itself.
+	Copy bool `json:"copy,omitzero"`
 	// The settings that must agree across nodes, but don't.
 	Differences []DifferenceDoc `json:"differences,omitzero"`
 	// The cluster level: the oldest release among the nodes, such as 0.4.
@@ -2197,6 +2220,13 @@ type EventsRequest struct {
 type ExplainRequest struct {
 	// Also report which privacy rules hide which fields from this user.
 	Watcher string `json:"-"`
+}
+
+type FileRestoreDoc struct {
+	// The number of missing files without a usable backup. The logs name them.
+	Lost int64 `json:"lost"`
+	// The number of files that were put back.
+	Restored int64 `json:"restored"`
 }
 
 type FileStoreCheck struct {
@@ -3490,6 +3520,12 @@ type ProgressDoc struct {
 	Moves int64 `json:"moves"`
 	// The estimated remaining time. Absent until the moves have made progress.
 	RemainingMs int64 `json:"remaining_ms,omitzero"`
+}
+
+// PromoteRequest holds the parameters of Promote.
+type PromoteRequest struct {
+	// Skip the checks.
+	Force bool `json:"-"`
 }
 
 type PublishReply struct {

@@ -205,6 +205,12 @@ var Operations = class {
 			query: ["origin"]
 		}, request, options);
 	}
+	restoreFileStore(options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/file-store/restore"
+		}, void 0, options);
+	}
 	ghosts(options) {
 		return this.call({
 			method: "GET",
@@ -406,6 +412,13 @@ var Operations = class {
 			path: "/v1/profiles",
 			body: true,
 			asUser: true
+		}, request, options);
+	}
+	promote(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/promote",
+			query: ["force"]
 		}, request, options);
 	}
 	publish(request, options) {

@@ -131,6 +131,11 @@ declare abstract class Operations {
    */
   checkFileStore(request?: CheckFileStoreRequest, options?: CallOptions): Promise<FileStoreCheck>;
   /**
+   * Restore the attachments that the bucket lacks. Copies them from the backup location, and responds when that
+   * is done.
+   */
+  restoreFileStore(options?: CallOptions): Promise<FileRestoreDoc>;
+  /**
    * Audit online users against open sockets. Compares the users who are shown as online with the sockets that
    * exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
    */
@@ -218,6 +223,11 @@ declare abstract class Operations {
   presence(request: PresenceRequest, options?: CallOptions): Promise<PresenceReply>;
   /** Get the profiles of up to 200 users. Users without a profile are left out. */
   profiles(request?: ProfilesRequest, options?: CallOptions): Promise<ProfilesReply>;
+  /**
+   * Promote a restored copy. The cluster takes over its buckets, and carries out the webhooks, pushes and
+   * deletions that it has held back. The checks take up to 30 seconds.
+   */
+  promote(request?: PromoteRequest, options?: CallOptions): Promise<void>;
   /**
    * Publish an entry to the outboxes of up to 1,000 users. A result without an error means that the entry is
    * durably stored. If you publish faster than the cluster can store, some results have the error BUSY within
@@ -724,8 +734,10 @@ interface Attachment {
 interface BackupDoc {
   /** The age of that backup. */
   age_ms?: number;
-  /** Why the last attempt failed. */
+  /** Why the last attempt failed, or how the settings contradict each other. */
   error?: string;
+  /** The number of attachments that are not backed up yet. */
+  files_waiting?: number;
   /** The time between backups. */
   interval_ms: number;
   /** The time of the last good backup, in Unix milliseconds. Absent if none is known. */
@@ -736,6 +748,8 @@ interface BackupDoc {
   node?: string;
   /** True if that backup is older than two intervals and 30 minutes. */
   overdue?: boolean;
+  /** Why expired backups are not really deleted. */
+  retention_error?: string;
 }
 /** BanUserRequest holds the parameters of BanUser. */
 interface BanUserRequest {
@@ -890,6 +904,8 @@ interface ClusterDoc {
   born_at: number;
   /** The cluster ID. */
   cluster: string;
+  /** True if the cluster is a restored copy, which changes nothing outside itself. */
+  copy?: boolean;
   /** The settings that must agree across nodes, but don't. */
   differences?: DifferenceDoc[];
   /** The cluster level: the oldest release among the nodes, such as 0.4. */
@@ -1463,6 +1479,12 @@ interface EventsRequest {
 interface ExplainRequest {
   /** Also report which privacy rules hide which fields from this user. */
   watcher?: string;
+}
+interface FileRestoreDoc {
+  /** The number of missing files without a usable backup. The logs name them. */
+  lost: number;
+  /** The number of files that were put back. */
+  restored: number;
 }
 interface FileStoreCheck {
   /** For a bucket: enforced, ignored or unsupported. */
@@ -2894,6 +2916,11 @@ interface ProgressDoc {
   moves: number;
   /** The estimated remaining time. Absent until the moves have made progress. */
   remaining_ms?: number;
+}
+/** PromoteRequest holds the parameters of Promote. */
+interface PromoteRequest {
+  /** Skip the checks. */
+  force?: boolean;
 }
 interface PublishReply {
   /** One result for each user, in the order of the request. */
@@ -4902,4 +4929,4 @@ export declare class Webhook {
     end(): unknown;
   }) => Promise<void>;
 }
-export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppUsage, AppendReply, AppendRequest, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportActivityRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, UnreadThreadsReply, UnreadThreadsRequest, UpdateStatusRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, Vacancy, ValueDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };
+export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppUsage, AppendReply, AppendRequest, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileRestoreDoc, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PromoteRequest, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportActivityRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, UnreadThreadsReply, UnreadThreadsRequest, UpdateStatusRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, Vacancy, ValueDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };

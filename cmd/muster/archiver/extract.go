@@ -3,24 +3,29 @@ package archiver
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
 	"muster/actors/chat/archive"
 	"muster/actors/core"
 	"muster/actors/erasure"
+	"muster/actors/ledger"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/node/attachments"
 	"muster/persistence"
 )
 
@@ -31,7 +36,8 @@ const extractBatch = 1 << 20
 // files, the records of erasures, and which users were guests. It implements core.Rows for the room.
 type Extract struct {
 	Room    core.Key
-	TakenAt int64 // of the backup, in Unix ms
+	TakenAt int64         // of the backup, in Unix ms
+	Series  ledger.Series // of the backup
 
 	dir     string
 	store   *persistence.Store // has the rows of all shards as those of shard 0
@@ -85,8 +91,12 @@ func (x *Extract) Read(files []persistence.BackupFile) (persistence.Summary, err
 	room := row.DurableOfActor(x.actor()).From
 	records := row.DurableRows(erasureRecords, erasure.OfRecord).From
 	users := row.UsersOfApp(x.Room.App).From
+	series := row.DurableKey(ledger.Owner, core.Row{Kind: ledger.OfSeries})
 	sum, err := persistence.ScanBackup(files, persistence.BackupVisitor{
 		Row: func(_ uint32, key, value []byte) error {
+			if bytes.Equal(key, series) {
+				return row.DecodeDurable(bytes.Clone(value), &x.Series)
+			}
 			wanted := bytes.HasPrefix(key, room) || bytes.HasPrefix(key, records)
 			if bytes.HasPrefix(key, users) {
 				_, letter, _, _ := row.ParseUserRow(key)
@@ -126,10 +136,37 @@ func (x *Extract) keepFile(key string, copyTo func(io.Writer) error) error {
 		return temporaryError(err)
 	}
 	err = errors.Join(copyTo(f), f.Close())
+	if err != nil {
+		_ = os.Remove(f.Name()) // a part must not pass for the file
+	}
 	if _, fromBackup := errors.AsType[*persistence.BackupFileError](err); fromBackup {
 		return err
 	}
 	return temporaryError(err)
+}
+
+// FetchFiles adds the room's attachments from a backup location. It leaves out those that are missing or damaged there.
+func (x *Extract) FetchFiles(ctx context.Context, open func(context.Context, string) (io.ReadCloser, error)) error {
+	fetches, ctx := errgroup.WithContext(ctx)
+	fetches.SetLimit(fileLanes)
+	fetch := func(key string) error {
+		content, err := open(ctx, key)
+		if err == nil {
+			defer content.Close()
+			err = x.keepFile(key, func(w io.Writer) error {
+				if _, err := io.Copy(w, content); err != nil {
+					return &persistence.BackupFileError{Name: key, Err: err}
+				}
+				return nil
+			})
+		}
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, persistence.ErrBackup) {
+			return nil
+		}
+		return err
+	}
+	err := attachments.SentIn(x.store, 0, func(key string) { fetches.Go(func() error { return fetch(key) }) })
+	return cmp.Or(fetches.Wait(), err)
 }
 
 // filePath returns where the extract has a file's content, if the backup had it. The ID must be valid.

@@ -65,6 +65,7 @@ var exampleSteps = map[string]exampleStep{
 	"/drain":        {fails: "NOT_AVAILABLE"},
 	"/undrain":      {fails: "NOT_AVAILABLE"},
 	"$NODE/remove":  {fails: "NOT_AVAILABLE"},
+	"store/restore": {fails: "NOT_AVAILABLE"},
 }
 
 // TestAPIExamples runs the curl command of every operation, in the order in which the overview lists their pages.

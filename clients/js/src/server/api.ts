@@ -154,6 +154,14 @@ export abstract class Operations {
   }
 
   /**
+   * Restore the attachments that the bucket lacks. Copies them from the backup location, and responds when that
+   * is done.
+   */
+  restoreFileStore(options?: CallOptions): Promise<FileRestoreDoc> {
+    return this.call({ method: "POST", path: "/v1/file-store/restore" }, undefined, options);
+  }
+
+  /**
    * Audit online users against open sockets. Compares the users who are shown as online with the sockets that
    * exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
    */
@@ -311,6 +319,14 @@ export abstract class Operations {
   /** Get the profiles of up to 200 users. Users without a profile are left out. */
   profiles(request?: ProfilesRequest, options?: CallOptions): Promise<ProfilesReply> {
     return this.call({ method: "POST", path: "/v1/profiles", body: true, asUser: true }, request, options);
+  }
+
+  /**
+   * Promote a restored copy. The cluster takes over its buckets, and carries out the webhooks, pushes and
+   * deletions that it has held back. The checks take up to 30 seconds.
+   */
+  promote(request?: PromoteRequest, options?: CallOptions): Promise<void> {
+    return this.call({ method: "POST", path: "/v1/promote", query: ["force"] }, request, options);
   }
 
   /**
@@ -1095,8 +1111,10 @@ export interface Attachment {
 export interface BackupDoc {
   /** The age of that backup. */
   age_ms?: number;
-  /** Why the last attempt failed. */
+  /** Why the last attempt failed, or how the settings contradict each other. */
   error?: string;
+  /** The number of attachments that are not backed up yet. */
+  files_waiting?: number;
   /** The time between backups. */
   interval_ms: number;
   /** The time of the last good backup, in Unix milliseconds. Absent if none is known. */
@@ -1107,6 +1125,8 @@ export interface BackupDoc {
   node?: string;
   /** True if that backup is older than two intervals and 30 minutes. */
   overdue?: boolean;
+  /** Why expired backups are not really deleted. */
+  retention_error?: string;
 }
 
 /** BanUserRequest holds the parameters of BanUser. */
@@ -1273,6 +1293,8 @@ export interface ClusterDoc {
   born_at: number;
   /** The cluster ID. */
   cluster: string;
+  /** True if the cluster is a restored copy, which changes nothing outside itself. */
+  copy?: boolean;
   /** The settings that must agree across nodes, but don't. */
   differences?: DifferenceDoc[];
   /** The cluster level: the oldest release among the nodes, such as 0.4. */
@@ -1882,6 +1904,13 @@ export interface EventsRequest {
 export interface ExplainRequest {
   /** Also report which privacy rules hide which fields from this user. */
   watcher?: string;
+}
+
+export interface FileRestoreDoc {
+  /** The number of missing files without a usable backup. The logs name them. */
+  lost: number;
+  /** The number of files that were put back. */
+  restored: number;
 }
 
 export interface FileStoreCheck {
@@ -3394,6 +3423,12 @@ export interface ProgressDoc {
   moves: number;
   /** The estimated remaining time. Absent until the moves have made progress. */
   remaining_ms?: number;
+}
+
+/** PromoteRequest holds the parameters of Promote. */
+export interface PromoteRequest {
+  /** Skip the checks. */
+  force?: boolean;
 }
 
 export interface PublishReply {
