@@ -115,6 +115,9 @@ func serve(ctx context.Context, cfg Config, stderr *logQueue, signals <-chan os.
 	go func() {
 		defer close(drained)
 		n.Drain(drain)
+		if cfg.SafeStop {
+			n.AwaitSafeStop(drain)
+		}
 	}()
 	select {
 	case <-signals:
