@@ -70,7 +70,9 @@ Muster tells clients to fetch their state again.`,
 	cmd.Flags().Var((*pathFlag)(&r.dir), "data", "Data directory to create.")
 	addBackupSourceFlags(cmd)
 	r.addSkipFlag(cmd)
+	addFirstNodeFlag(cmd)
 	addRoomRestore(cmd)
+	ignoreFlags(cmd, with("room"), "first-node")
 	return cmd
 }
 
