@@ -125,7 +125,7 @@ proto:
 docs:
 	$(GO) test ./internal/release -run Packages -update
 	$(GO) test ./clients/wire -run Docs -update
-	$(GO) test ./cmd/muster -run 'ConfigurationDocs|OpenAPIGolden' -update
+	$(GO) test ./cmd/muster -run 'ConfigurationDocs|OpenAPIGolden|ChartKnows' -update
 	$(GO) run ./clients/wire/internal/apigen
 	$(GO) run ./tools/limitsgen
 

@@ -76,15 +76,42 @@ spec:
       - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       automountServiceAccountToken: false
       enableServiceLinks: false # avoids warnings about unknown settings such as MUSTER_PORT
-      terminationGracePeriodSeconds: 60 # preStop + drain-window + 20 s
-      securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
+      securityContext:
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      volumes:
+      - {name: tmp, emptyDir: {}}
+      terminationGracePeriodSeconds: 60 # preStop + drain-window + 30 s
       containers:
       - name: muster
         image: muster:0.5.0
-        securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"1","memory":"1Gi"}}
+        volumeMounts:
+        - {name: tmp, mountPath: /tmp}
+        env:
+        - {name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: MUSTER_API_KEY, valueFrom: {"secretKeyRef":{"key":"api-key","name":"muster"}}}
+        - {name: MUSTER_CLUSTER_SECRET, valueFrom: {"secretKeyRef":{"key":"cluster-secret","name":"muster"}}}
+        - {name: MUSTER_JWT_KEY, valueFrom: {"secretKeyRef":{"key":"jwt-key","name":"muster"}}}
+        - {name: MUSTER_ORIGIN, value: "https://app.example"}
         # The port opens only after the node finds its cluster, so allow up to a day for its peers to start.
         startupProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 2, failureThreshold: 43200}
-        livenessProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6}
+        livenessProbe:
+          httpGet: {path: /healthz, port: 8000}
+          periodSeconds: 10
+          timeoutSeconds: 10
+          failureThreshold: 6
+          terminationGracePeriodSeconds: 60
         # Keep this probe: it stops Kubernetes from taking down a second core pod while one copies its data.
         readinessProbe: {httpGet: {path: /readyz, port: 8000}, periodSeconds: 2, timeoutSeconds: 5}
         lifecycle: {preStop: {sleep: {seconds: 10}}} # keep serving while Services remove the pod
@@ -97,17 +124,6 @@ spec:
         - --join=muster-core-0.muster-core:7946,muster-core-1.muster-core:7946,muster-core-2.muster-core:7946
         - --listen=0.0.0.0:8000
         - --api-listen=0.0.0.0:8001
-        env:
-        - {name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-        - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-        - name: MUSTER_CLUSTER_SECRET
-          valueFrom: {secretKeyRef: {name: "muster", key: cluster-secret}}
-        - name: MUSTER_JWT_KEY
-          valueFrom: {secretKeyRef: {name: "muster", key: jwt-key}}
-        - name: MUSTER_API_KEY
-          valueFrom: {secretKeyRef: {name: "muster", key: api-key}}
-        - {name: MUSTER_ORIGIN, value: "https://app.example"}
-        resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"1","memory":"1Gi"}}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -133,21 +149,47 @@ spec:
         labelSelector: {matchLabels: {app: "muster", role: core}}
       automountServiceAccountToken: false
       enableServiceLinks: false # avoids warnings about unknown settings such as MUSTER_PORT
-      terminationGracePeriodSeconds: 60 # preStop + drain-window + 20 s
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      volumes:
+      - {name: tmp, emptyDir: {}}
+      # A rollout deletes a pod even if another is down. With safe-stop, it keeps voting until that one is back.
+      terminationGracePeriodSeconds: 86460
       containers:
       - name: muster
         image: muster:0.5.0
-        securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}}
+        volumeMounts:
+        - {name: data, mountPath: /data}
+        - {name: tmp, mountPath: /tmp}
+        env:
+        - {name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: MUSTER_API_KEY, valueFrom: {"secretKeyRef":{"key":"api-key","name":"muster"}}}
+        - {name: MUSTER_CLUSTER_SECRET, valueFrom: {"secretKeyRef":{"key":"cluster-secret","name":"muster"}}}
+        - {name: MUSTER_JWT_KEY, valueFrom: {"secretKeyRef":{"key":"jwt-key","name":"muster"}}}
+        - {name: MUSTER_MAX_USER_MESSAGE_BYTES, value: "512MiB"}
+        - {name: MUSTER_ZONE, valueFrom: {"fieldRef":{"fieldPath":"metadata.labels['topology.kubernetes.io/zone']"}}}
         # The port opens only after the node finds its cluster, so allow up to a day for its peers to start.
         startupProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 2, failureThreshold: 43200}
-        livenessProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6}
+        livenessProbe:
+          httpGet: {path: /healthz, port: 8000}
+          periodSeconds: 10
+          timeoutSeconds: 10
+          failureThreshold: 6
+          terminationGracePeriodSeconds: 60
         # Keep this probe: it stops Kubernetes from taking down a second core pod while one copies its data.
         readinessProbe: {httpGet: {path: /readyz, port: 8000}, periodSeconds: 2, timeoutSeconds: 5}
         lifecycle: {preStop: {sleep: {seconds: 10}}} # keep serving while Services remove the pod
@@ -162,20 +204,7 @@ spec:
         - --join=muster-core-0.muster-core:7946,muster-core-1.muster-core:7946,muster-core-2.muster-core:7946
         - --listen=0.0.0.0:8000
         - --api-listen=0.0.0.0:8001
-        env:
-        - {name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-        - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-        - name: MUSTER_CLUSTER_SECRET
-          valueFrom: {secretKeyRef: {name: "muster", key: cluster-secret}}
-        - name: MUSTER_JWT_KEY
-          valueFrom: {secretKeyRef: {name: "muster", key: jwt-key}}
-        - name: MUSTER_API_KEY
-          valueFrom: {secretKeyRef: {name: "muster", key: api-key}}
-        # Kubernetes 1.35 and later copy this label from the machine. On older versions it is empty.
-        - {name: MUSTER_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
-        - {name: MUSTER_MAX_USER_MESSAGE_BYTES, value: "512MiB"}
-        resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"2Gi"}}
-        volumeMounts: [{name: data, mountPath: /data}]
+        - --safe-stop
   volumeClaimTemplates:
   - metadata: {name: data}
     spec:

@@ -10,10 +10,22 @@ secret: ""
 origins: ["https://app.example"]
 
 # Any other settings for all nodes, by the name of their flag, such as `push: true`.
+# To read one from a Secret, write `webhook-secret: {secretKeyRef: {name: muster, key: webhook-secret}}`.
 settings: {}
 
 # Further environment variables for all nodes, as in a container's `env`, such as secrets.
 env: []
+
+# The names of Secrets with key files. All pods get each key as the file /secrets/NAME/KEY.
+secretFiles: []
+
+# Further volumes for all pods, such as a shared directory for backups.
+volumes: []
+volumeMounts: []
+
+# Fields that replace those of the default contexts, which meet the restricted Pod Security Standard. null removes one.
+# podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}
+# securityContext: {readOnlyRootFilesystem: false}
 
 # Set this to a service account that has a role for your buckets, if you use `credentials` below.
 serviceAccountName: ""
@@ -26,12 +38,16 @@ core:
   maxUserMessageBytes: 512MiB # what one user can store in all rooms
   # If true, a pod stays pending rather than share a zone with another, because its volume would pin it to that zone.
   requireZones: false
+  maxStopDelaySeconds: 86400 # how long a deleted pod keeps voting while the majority depends on it
+  skipUpgradeCheck: false # upgrade from the chart of 0.4 even if that causes an outage
+  settings: {} # for this role only
   nodeSelector: {}
   tolerations: []
 
 edge:
   replicas: 2 # with 0, the core pods accept clients
   resources: {requests: {cpu: "1", memory: 1Gi}, limits: {memory: 1Gi}} # see docs/operations/sizing.md
+  settings: {} # for this role only
   nodeSelector: {}
   tolerations: []
 
@@ -40,6 +56,13 @@ backups:
   location: "" # the URL of a bucket, such as https://s3.example/bucket/muster
   region: ""
   credentials: "" # aws or google
+
+# Restores from backups.location if the volume of the first core pod is empty. Disable it again afterward.
+restore:
+  enabled: false
+  at: "" # such as 2027-01-31T14:30:00Z; by default, the newest backup
+  cluster: "" # the cluster's ID, if several write to the location
+  identity: "" # the private age key of encrypted backups, such as /secrets/NAME/KEY
 
 # Attachments. Without `credentials`, the Secret needs file-access-key and file-secret-key.
 files:
@@ -58,3 +81,4 @@ serviceMonitor:
   enabled: false
   labels: {}
   interval: 15s
+  tlsConfig: {} # with api-tls-cert

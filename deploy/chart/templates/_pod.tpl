@@ -7,83 +7,90 @@
 {{ .Values.secret | default .Release.Name }}
 {{- end }}
 
-{{/* An environment variable from the Secret. Takes a list of the root and the name of a flag. */}}
-{{- define "muster.secretSetting" -}}
-- name: MUSTER_{{ last . | upper | replace "-" "_" }}
-  valueFrom: {secretKeyRef: {name: {{ include "muster.secret" (first .) | quote }}, key: {{ last . }}}}
+{{/* A security context. Takes a list of the defaults and the fields that replace them. A null removes a field. */}}
+{{- define "muster.securityContext" -}}
+{{- $context := first . }}
+{{- range $key, $value := last . }}
+{{- $_ := set $context $key $value }}
+{{- if kindIs "invalid" $value }}{{ $_ := unset $context $key }}{{ end }}
+{{- end -}}
+securityContext: {{- toYaml $context | nindent 2 }}
 {{- end }}
 
-{{/* An environment variable. Takes a list of the name of a flag and its value. Helm reads all numbers as floats. */}}
-{{- define "muster.setting" -}}
-{{- $value := last . }}
-{{- if kindIs "slice" $value }}{{ $value = join "," $value }}{{ end }}
-{{- if kindIs "float64" $value }}{{ $value = toJson $value }}{{ end -}}
-- {name: MUSTER_{{ first . | upper | replace "-" "_" }}, value: {{ $value | toString | replace "$" "$$" | quote }}}
-{{- end }}
-
-{{/* The region and credentials of a bucket. Takes a list of the root, the prefix of the flags and the values. */}}
-{{- define "muster.bucket" -}}
-{{- $prefix := index . 1 }}
-{{- with (last .).region }}
-{{ include "muster.setting" (list (print $prefix "-region") .) }}
-{{- end }}
-{{- if (last .).credentials }}
-{{ include "muster.setting" (list (print $prefix "-credentials") (last .).credentials) }}
-{{- else }}
-{{ include "muster.secretSetting" (list (first .) (print $prefix "-access-key")) }}
-{{ include "muster.secretSetting" (list (first .) (print $prefix "-secret-key")) }}
-{{- end }}
-{{- end }}
-
-{{/* The fields of a pod's spec that both roles share. */}}
+{{/* The fields of a pod's spec that both roles share. Takes a list of the root and the role, as do those below. */}}
 {{- define "muster.pod" -}}
+{{- $values := (first .).Values }}
+{{- $context := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 }}
+{{- $_ := set $context "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if eq (last .) "core" }}
+{{- $context = merge $context (dict "fsGroup" 65532 "fsGroupChangePolicy" "OnRootMismatch") }}
+{{- end -}}
 automountServiceAccountToken: false
 enableServiceLinks: false # avoids warnings about unknown settings such as MUSTER_PORT
-terminationGracePeriodSeconds: 60 # preStop + drain-window + 20 s
-{{- with .Values.serviceAccountName }}
+{{- with $values.serviceAccountName }}
 serviceAccountName: {{ quote . }}
 {{- end }}
-{{- with .Values.image.pullSecrets }}
+{{- with $values.image.pullSecrets }}
 imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{ include "muster.securityContext" (list $context $values.podSecurityContext) }}
+volumes:
+- {name: tmp, emptyDir: {}}
+{{- range $i, $name := $values.secretFiles }}
+- {name: secret-{{ $i }}, secret: {secretName: {{ quote $name }}}}
+{{- end }}
+{{- range $values.volumes }}
+- {{ toJson . }}
 {{- end }}
 {{- end }}
 
-{{/* The fields of a container that both roles share. */}}
+{{/* The fields that all containers share. It ends with the list of variables. */}}
 {{- define "muster.container" -}}
-image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
-securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+{{- $values := (first .).Values }}
+{{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true }}
+{{- $_ := set $context "capabilities" (dict "drop" (list "ALL")) -}}
+image: {{ $values.image.repository }}:{{ $values.image.tag | default (first .).Chart.AppVersion }}
+{{ include "muster.securityContext" (list $context $values.securityContext) }}
+resources: {{ toJson (get $values (last .)).resources }}
+volumeMounts:
+{{- if eq (last .) "core" }}
+- {name: data, mountPath: /data}
+{{- end }}
+- {name: tmp, mountPath: /tmp}
+{{- range $i, $name := $values.secretFiles }}
+- {name: secret-{{ $i }}, mountPath: /secrets/{{ $name }}, readOnly: true}
+{{- end }}
+{{- range $values.volumeMounts }}
+- {{ toJson . }}
+{{- end }}
+env:
+{{ include "muster.env" . }}
+{{- end }}
+
+{{- define "muster.probes" -}}
+{{- $port := "port: 8000" }}
+{{- if get (include "muster.settings" . | fromJson) "tls-cert" }}{{ $port = "port: 8000, scheme: HTTPS" }}{{ end -}}
 # The port opens only after the node finds its cluster, so allow up to a day for its peers to start.
-startupProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 2, failureThreshold: 43200}
-livenessProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6}
+startupProbe: {httpGet: {path: /healthz, {{ $port }}}, periodSeconds: 2, failureThreshold: 43200}
+livenessProbe:
+  httpGet: {path: /healthz, {{ $port }}}
+  periodSeconds: 10
+  timeoutSeconds: 10
+  failureThreshold: 6
+  terminationGracePeriodSeconds: 60
 # Keep this probe: it stops Kubernetes from taking down a second core pod while one copies its data.
-readinessProbe: {httpGet: {path: /readyz, port: 8000}, periodSeconds: 2, timeoutSeconds: 5}
+readinessProbe: {httpGet: {path: /readyz, {{ $port }}}, periodSeconds: 2, timeoutSeconds: 5}
 lifecycle: {preStop: {sleep: {seconds: 10}}} # keep serving while Services remove the pod
 {{- end }}
 
+{{/* The flags that both roles share. Takes the root. */}}
 {{- define "muster.args" -}}
-{{- $core := print .Release.Name "-core" -}}
+{{- $core := print .Release.Name "-core" }}
+{{- $suffix := print $core ":" (include "muster.port" (list . "core" "gossip")) -}}
 - --node-name=$(NAME)
 - --bind=0.0.0.0
 - --advertise=$(IP)
-- --join={{ $core }}-0.{{ $core }}:7946,{{ $core }}-1.{{ $core }}:7946,{{ $core }}-2.{{ $core }}:7946
+- --join={{ $core }}-0.{{ $suffix }},{{ $core }}-1.{{ $suffix }},{{ $core }}-2.{{ $suffix }}
 - --listen=0.0.0.0:8000
 - --api-listen=0.0.0.0:8001
-{{- end }}
-
-{{- define "muster.env" -}}
-- {name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-- {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-{{- range list "cluster-secret" "jwt-key" "api-key" }}
-{{ include "muster.secretSetting" (list $ .) }}
-{{- end }}
-{{- with .Values.files.store }}
-{{ include "muster.setting" (list "file-store" .) }}
-{{- include "muster.bucket" (list $ "file" $.Values.files) }}
-{{- end }}
-{{- range $name, $value := .Values.settings }}
-{{ include "muster.setting" (list $name $value) }}
-{{- end }}
-{{- range .Values.env }}
-- {{ toJson . }}
-{{- end }}
 {{- end }}

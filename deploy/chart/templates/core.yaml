@@ -1,5 +1,10 @@
 {{- if lt (int .Values.core.replicas) 3 }}{{ fail "core.replicas must be at least 3" }}{{ end }}
-{{- $labels := include "muster.labels" (list . "core") -}}
+{{- include "muster.checkUpgrade" . }}
+{{- $role := list . "core" }}
+{{- $settings := include "muster.settings" $role | fromJson }}
+{{- $labels := include "muster.labels" $role }}
+{{- /* "helm template" shows no notes. */}}
+{{- include "muster.warnings" . | replace "WARNING" "# WARNING" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: {{ .Release.Name }}-core}
@@ -33,37 +38,43 @@ spec:
       {{- with .Values.core.tolerations }}
       tolerations: {{ toJson . }}
       {{- end }}
-      {{- include "muster.pod" . | nindent 6 }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      {{- include "muster.pod" $role | nindent 6 }}
+      {{- $delay := dig "maxStopDelaySeconds" 86400 .Values.core }}
+      # A rollout deletes a pod even if another is down. With safe-stop, it keeps voting until that one is back.
+      terminationGracePeriodSeconds: {{ include "muster.stopSeconds" $role | add $delay }}
+      {{- if (.Values.restore).enabled }}
+      {{- if not (get $settings "backup-location") }}{{ fail "restore.enabled needs backups.location" }}{{ end }}
+      initContainers:
+      - name: restore
+        {{- include "muster.container" $role | nindent 8 }}
+        - {name: MUSTER_NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        args:
+        - restore
+        - --data=/data
+        - --first-node={{ .Release.Name }}-core-0
+        {{- range $flag, $value := pick .Values.restore "at" "cluster" "identity" }}
+        {{- if $value }}
+        - {{ print "--" $flag "=" $value | quote }}
+        {{- end }}
+        {{- end }}
+      {{- end }}
       containers:
       - name: muster
-        {{- include "muster.container" . | nindent 8 }}
+        {{- include "muster.container" $role | nindent 8 }}
+        {{- /* A chosen image may be of 0.4, which ignores an unknown variable but rejects an unknown flag. */}}
+        {{- if and .Values.image.tag (not (hasKey $settings "safe-stop")) }}
+        - {name: MUSTER_SAFE_STOP, value: "true"}
+        {{- end }}
+        {{- include "muster.probes" $role | nindent 8 }}
         args:
         - serve
         - --role={{ if int .Values.edge.replicas }}core{{ else }}both{{ end }}
         - --data=/data
         - --expect=3
         {{- include "muster.args" . | nindent 8 }}
-        env:
-        {{- include "muster.env" . | nindent 8 }}
-        # Kubernetes 1.35 and later copy this label from the machine. On older versions it is empty.
-        - {name: MUSTER_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
-        {{- include "muster.setting" (list "max-user-message-bytes" .Values.core.maxUserMessageBytes) | nindent 8 }}
-        {{- if not (int .Values.edge.replicas) }}
-        {{- include "muster.setting" (list "origin" .Values.origins) | nindent 8 }}
+        {{- if not (or .Values.image.tag (hasKey $settings "safe-stop")) }}
+        - --safe-stop
         {{- end }}
-        {{- with .Values.backups.location }}
-        {{- include "muster.setting" (list "backup-location" .) | nindent 8 }}
-        {{- include "muster.bucket" (list $ "backup" $.Values.backups) | trim | nindent 8 }}
-        {{- end }}
-        resources: {{ toJson .Values.core.resources }}
-        volumeMounts: [{name: data, mountPath: /data}]
   volumeClaimTemplates:
   - metadata: {name: data}
     spec:

@@ -1,5 +1,6 @@
 {{- if int .Values.edge.replicas }}
-{{- $labels := include "muster.labels" (list . "edge") -}}
+{{- $role := list . "edge" }}
+{{- $labels := include "muster.labels" $role -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: {{ .Release.Name }}-edge}
@@ -30,19 +31,16 @@ spec:
       {{- range .Values.edge.tolerations }}
       - {{ toJson . }}
       {{- end }}
-      {{- include "muster.pod" . | nindent 6 }}
-      securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
+      {{- include "muster.pod" $role | nindent 6 }}
+      terminationGracePeriodSeconds: {{ include "muster.stopSeconds" $role }} # preStop + drain-window + 30 s
       containers:
       - name: muster
-        {{- include "muster.container" . | nindent 8 }}
+        {{- include "muster.container" $role | nindent 8 }}
+        {{- include "muster.probes" $role | nindent 8 }}
         args:
         - serve
         - --role=edge
         {{- include "muster.args" . | nindent 8 }}
-        env:
-        {{- include "muster.env" . | nindent 8 }}
-        {{- include "muster.setting" (list "origin" .Values.origins) | nindent 8 }}
-        resources: {{ toJson .Values.edge.resources }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -21,6 +21,10 @@ spec:
   endpoints:
   - port: api
     interval: {{ .Values.serviceMonitor.interval }}
+    {{- if get (include "muster.settings" (list . "core") | fromJson) "api-tls-cert" }}
+    scheme: https
+    tlsConfig: {{ .Values.serviceMonitor.tlsConfig | default dict | toJson }}
+    {{- end }}
     # The alerts expect one job per cluster, with "muster" in its name.
     relabelings: [{targetLabel: job, replacement: "muster/{{ .Release.Namespace }}/{{ .Release.Name }}"}]
 {{- end }}

@@ -7,7 +7,7 @@ spec:
   publishNotReadyAddresses: true # nodes must find each other before they can become ready
   selector: {{ $core }}
   ports:
-  - {name: gossip, port: 7946}
+  - {name: gossip, port: {{ include "muster.port" (list . "core" "gossip") }}}
 ---
 apiVersion: v1
 kind: Service

@@ -19,7 +19,7 @@ import (
 )
 
 // unrun is how many blocks of commands say why no test runs them, in a comment above: <!-- not run: needs root -->.
-const unrun = 10
+const unrun = 12
 
 var (
 	// lasting commands end with ^C alone. So each is the last of its block, as what follows would not be reached.

@@ -1,0 +1,54 @@
+{{/* The keys of values.yaml, which templates cannot read, by section. */}}
+{{- define "muster.knownValues" -}}
+"": [image, secret, origins, settings, env, secretFiles, volumes, volumeMounts, podSecurityContext, securityContext,
+  serviceAccountName, core, edge, backups, restore, files, networkPolicy, serviceMonitor, global, enabled]
+image: [repository, tag, pullSecrets]
+core: [replicas, storage, storageClassName, resources, maxUserMessageBytes, requireZones, nodeSelector, tolerations,
+  settings, maxStopDelaySeconds, skipUpgradeCheck]
+edge: [replicas, resources, nodeSelector, tolerations, settings]
+backups: [location, region, credentials]
+restore: [enabled, at, cluster, identity]
+files: [store, region, credentials]
+networkPolicy: [enabled, clientsFrom, apiFrom]
+serviceMonitor: [enabled, labels, interval, tlsConfig]
+{{- end }}
+
+{{/* A line for each value that has no effect. */}}
+{{- define "muster.warnings" -}}
+{{- range $section, $known := include "muster.knownValues" . | fromYaml }}
+{{- range $key, $_ := ternary $.Values (index $.Values $section) (eq $section "") }}
+{{- if not (has $key $known) }}
+WARNING: {{ print $section "." $key | trimPrefix "." }} is ignored, because the chart has no such value.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $sections := dict "" .Values "core." .Values.core "edge." .Values.edge }}
+{{- range $prefix, $section := $sections }}
+{{- range $key, $_ := $section.settings }}
+{{- $name := include "muster.flag" $key }}
+{{- if has $name (include "muster.fixedSettings" $ | splitList " ") }}
+WARNING: {{ $prefix }}settings.{{ $key }} is ignored, because the chart controls it.
+{{- else if not (has $name ($.Files.Lines "settings.txt")) }}
+WARNING: {{ $prefix }}settings.{{ $key }} is ignored, because Muster {{ $.Chart.AppVersion }} has no such setting.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Rejects an upgrade that would endanger the majority of pods that run without safe-stop, as those of 0.4 do. */}}
+{{- define "muster.checkUpgrade" -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-core") }}
+{{- if and $live (not .Values.core.skipUpgradeCheck) }}
+  {{- $hasSafeStop := regexMatch "--safe-stop|MUSTER_SAFE_STOP" (toJson $live.spec.template) }}
+  {{- $ready := int $live.status.readyReplicas }}
+  {{- $replicas := int $live.spec.replicas }}
+  {{- $override := "To accept an outage instead, set core.skipUpgradeCheck=true." }}
+  {{- if and (not $hasSafeStop) (ge $ready 2) }}
+    {{- if lt (int .Values.core.replicas) $replicas }}
+      {{- fail (print "Upgrade the chart first, and lower core.replicas afterward. " $override) }}
+    {{- else if lt $ready $replicas }}
+      {{- fail (printf "Only %d of %d core pods are ready. Repair the others first. %s" $ready $replicas $override) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
