@@ -79,6 +79,11 @@ conda() { # PACKAGE DIRECTORY PROGRAM
 }
 
 conda kubernetes-helm=4.2 helm helm
+if [ "${1:-}" = control-plane ]; then # only `make test-release` needs it
+  conda kubernetes-server=1.34 kubernetes kube-apiserver
+  conda kubernetes-client=1.34 kubectl kubectl
+  conda etcd etcd etcd
+fi
 conda seaweedfs seaweedfs weed # the S3 server for the tests of attachments
 # One minor version, because each formats and analyzes a little differently.
 conda dart-sdk=3.12 dart dart

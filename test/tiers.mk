@@ -263,6 +263,7 @@ test-released:
 	$(call systest,released) -timeout=4h -tags released ./test/released -releases all
 
 test-rollout:
+	@sh .ci/packages.sh control-plane
 	cd tools/release && $(call gotest,rollout) -count=1 .
 
 vet-macos:
