@@ -197,7 +197,7 @@ func (m *machine) breakPod(name string, others int) (repair func()) {
 		m.broken = name
 	}
 	set(name)
-	m.kubectl("wait statefulset/muster-core --timeout=3m --for=jsonpath={.status.readyReplicas}=" + strconv.Itoa(others))
+	m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.readyReplicas}=" + strconv.Itoa(others))
 	return func() { set("") }
 }
 
