@@ -41,14 +41,10 @@ WARNING: {{ $prefix }}settings.{{ $key }} is ignored, because Muster {{ $.Chart.
 {{- if and $live (not .Values.core.skipUpgradeCheck) }}
   {{- $hasSafeStop := regexMatch "--safe-stop|MUSTER_SAFE_STOP" (toJson $live.spec.template) }}
   {{- $ready := int $live.status.readyReplicas }}
-  {{- $replicas := int $live.spec.replicas }}
+  {{- $replicas := min $live.spec.replicas .Values.core.replicas | int }}
   {{- $override := "To accept an outage instead, set core.skipUpgradeCheck=true." }}
-  {{- if and (not $hasSafeStop) (ge $ready 2) }}
-    {{- if lt (int .Values.core.replicas) $replicas }}
-      {{- fail (print "Upgrade the chart first, and lower core.replicas afterward. " $override) }}
-    {{- else if lt $ready $replicas }}
-      {{- fail (printf "Only %d of %d core pods are ready. Repair the others first. %s" $ready $replicas $override) }}
-    {{- end }}
+  {{- if and (not $hasSafeStop) (ge $ready 2) (lt $ready $replicas) }}
+    {{- fail (printf "Only %d of %d core pods are ready. Repair the others first. %s" $ready $replicas $override) }}
   {{- end }}
 {{- end }}
 {{- end }}
