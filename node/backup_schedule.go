@@ -256,12 +256,20 @@ func (b *scheduledBackups) serveStatus(context.Context, []byte) ([]byte, error) 
 	if !b.Leads() {
 		return nil, backups.ErrNotLeader
 	}
-	return json.Marshal(b.scheduler.Status())
+	return json.Marshal(b.ownStatus())
+}
+
+func (b *scheduledBackups) ownStatus() backups.Status {
+	status := b.scheduler.Status()
+	if b.n.ownership.contested.Load() {
+		status.Error = contestedText
+	}
+	return status
 }
 
 // refresh fetches the status from the node that writes the backups.
 func (b *scheduledBackups) refresh(ctx context.Context) {
-	status, writer, lacks := b.scheduler.Status(), b.n.cfg.NodeName, false
+	status, writer, lacks := b.ownStatus(), b.n.cfg.NodeName, false
 	if !b.Leads() {
 		ctx, cancel := context.WithTimeout(ctx, backupStatusTimeout)
 		defer cancel()

@@ -110,6 +110,10 @@ func (n *Node) findBackup(ctx context.Context) (backups.Chain, error) {
 }
 
 func explainEmpty(err error) error {
+	if errors.Is(err, backups.ErrLocation) {
+		return faultf("cannot look for the backups of a lost cluster: %v; fix backup-location, or for a new cluster "+
+			"set backup-if-empty to fresh", err)
+	}
 	return faultf("the data directory is empty, and a cluster may have been lost: %v; either run `muster restore` on "+
 		"one stopped node, or set backup-if-empty on all core nodes: to restore for the newest backup, or to fresh "+
 		"for an empty cluster", err)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -16,6 +17,7 @@ import (
 	"muster/edge/api"
 	"muster/node/attachments"
 	"muster/node/backups"
+	"muster/node/owner"
 )
 
 // FileRestorePath is where the HTTP API refills the file bucket from the backup location.
@@ -65,17 +67,32 @@ func (n *Node) addFileRestoreRoute(a *api.API) {
 	})
 }
 
-// restoreFilesOnTakeover logs a failure instead of returning it, because chat works without attachments.
-func (n *Node) restoreFilesOnTakeover(ctx context.Context) {
+// refillBucket restores the attachments of a cluster that takes over, and reports whether it is done.
+func (n *Node) refillBucket(ctx context.Context) bool {
 	if !n.hasFileBackup() {
-		return
+		return true
 	}
 	n.log.Info("restoring the attachments that the bucket lacks")
 	doc, err := n.restoreFiles(ctx)
 	if err != nil {
-		n.log.Error("cannot restore all attachments; fix the cause, and run `muster files restore`", "error", err)
+		n.log.Error("cannot restore all attachments yet", "error", err)
+		return false
 	}
 	n.log.Info("restored attachments", "files", doc.Restored, "lost", doc.Lost)
+	return true
+}
+
+// keepRefilling retries a failed refillBucket, also after a restart.
+func (n *Node) keepRefilling(ctx context.Context) {
+	if n.gate.Standing() != owner.Refilling {
+		return
+	}
+	for pause := time.Second; sleep(ctx, pause); pause = min(2*pause, time.Minute) {
+		if n.refillBucket(ctx) {
+			_ = n.durable.Store.SetStanding(string(owner.Owner)) // otherwise the next start looks again
+			return
+		}
+	}
 }
 
 // restoreFiles has the leader of each shard restore its files. A follower's rows could lack an erasure.

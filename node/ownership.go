@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,6 +21,9 @@ const (
 	rivalPeriods = 6 // heartbeats between an owner's looks for another
 )
 
+const contestedText = "another cluster with the same history uses the same buckets, and can delete this one's files " +
+	"and backups; stop one of them"
+
 // ownership connects package owner to a core node. A nil ownership can be released and closed.
 type ownership struct {
 	n      *Node
@@ -35,15 +39,18 @@ type ownership struct {
 
 // loadStanding sets the gate from the data directory, before gossip announces it.
 func (n *Node) loadStanding() error {
-	standing, err := owner.Load(n.durable.Store, n.cfg.Copy)
+	standing, err := owner.Load(n.durable.Store)
 	if err != nil {
 		return Fault(err)
 	}
-	if standing == owner.Copy { // removing the setting does not promote it
-		return n.setStanding(standing)
-	}
-	if n.cfg.Copy {
+	switch {
+	case !n.cfg.Copy:
+	case standing.Isolated(): // removing the setting does not promote it
+		return n.setStanding(owner.Copy)
+	case standing == owner.Promoted:
 		n.log.Warn("copy: has no effect, because this cluster was promoted; remove the setting")
+	default: // an owner is one again without the setting
+		standing = owner.Copy
 	}
 	return n.gate.Set(standing, nil)
 }
@@ -87,7 +94,8 @@ func (n *Node) settleStanding(ctx context.Context) error {
 		return Fault(err)
 	}
 	if err := n.ownership.decide(ctx); err != nil {
-		n.log.Warn("cannot tell whether the cluster of the backup is running; trying again", "error", err)
+		n.log.Warn("cannot tell whether the cluster of the backup is running; this one acts as a copy until it can",
+			"error", err)
 	}
 	return Fault(ctx.Err())
 }
@@ -101,9 +109,15 @@ func (o *ownership) decide(ctx context.Context) error {
 		o.n.log.Warn("the cluster that owns the buckets is still running", "owner", rival)
 		return o.n.setStanding(owner.Copy)
 	}
-	o.n.restoreFilesOnTakeover(ctx)
-	if ctx.Err() != nil { // the next start continues with the files
-		return ctx.Err()
+	switch err := o.n.catchUpWithLedger(ctx); {
+	case errors.Is(err, errOutdated):
+		o.n.log.Error("this cluster does not take over", "why", err)
+		return o.n.setStanding(owner.Copy)
+	case err != nil:
+		return err
+	}
+	if !o.n.refillBucket(ctx) { // chat works without attachments
+		return o.n.setStanding(owner.Refilling)
 	}
 	return o.n.setStanding(owner.Owner)
 }
@@ -123,8 +137,10 @@ func (o *ownership) findRival(ctx context.Context) (string, error) {
 // startOwnership starts whatever acts outside the cluster, now or when the isolation ends.
 func (n *Node) startOwnership(ctx context.Context) {
 	n.adoptStanding()
-	if err := n.gate.Check(); err != nil {
-		n.log.Warn(err.Error())
+	if n.gate.Standing() == owner.Copy {
+		n.log.Warn(owner.ErrCopy.Error())
+	}
+	if n.gate.Standing().Isolated() {
 		n.serving.Go(func() { n.followStanding(ctx) })
 	}
 	n.serveAsOwner(ctx, func() {
@@ -148,6 +164,7 @@ func (n *Node) startOwnership(ctx context.Context) {
 		}, func() float64 { return oneIf(o.contested.Load()) }),
 	)
 	if len(o.places) > 0 {
+		n.serveAsOwner(ctx, func() { n.keepRefilling(ctx) })
 		n.serveAsOwner(ctx, func() { o.keepBeating(ctx) })
 		n.serveAsOwner(ctx, func() { o.watchRivals(ctx) })
 	}
@@ -234,8 +251,7 @@ func (o *ownership) watchRivals(ctx context.Context) {
 			rival, _ = o.findRival(ctx) // keepBeating reports a failing bucket
 		}
 		if known := o.contested.Swap(rival != ""); rival != "" && !known {
-			o.n.log.Error("another cluster with the same history uses the same buckets, and can delete this one's "+
-				"files and backups; stop one of them", "other", rival)
+			o.n.log.Error(contestedText, "other", rival)
 		}
 	}
 }

@@ -2,15 +2,14 @@ package node
 
 import (
 	"context"
+	"errors"
 	"net/http"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"muster/clients/wire"
 	"muster/edge/access"
 	"muster/edge/api"
-	"muster/node/backups"
 	"muster/node/owner"
 )
 
@@ -61,18 +60,11 @@ func (n *Node) objectToPromotion(ctx context.Context) (string, error) {
 	if rival != "" {
 		return "cluster " + rival + " is still running with the same buckets; stop it first", nil
 	}
-	if err != nil || n.backups == nil {
-		return "", err
+	if err == nil {
+		_, err = n.checkLedger(ctx)
 	}
-	key, err := n.ownership.seriesKey(ctx)
-	if err != nil {
-		return "", err
-	}
-	restoredAt := time.UnixMilli(n.durable.Store.Identity().BornAt)
-	outdated, err := n.backups.location.RecordedSince(ctx, backups.NewSeries(key).ID, restoredAt)
-	if outdated {
-		return "the original cluster has erased users or revoked tokens since this copy was restored; restore " +
-			"again, or force the promotion and repeat them yourself", nil
+	if errors.Is(err, errOutdated) {
+		return err.Error(), nil
 	}
 	return "", err
 }

@@ -15,6 +15,7 @@ import (
 	"muster/edge/api"
 	"muster/edge/feature/archive"
 	"muster/edge/filestore"
+	"muster/node/owner"
 )
 
 // restoreFileRequest is a call of archive.FilePath.
@@ -63,6 +64,8 @@ func (n *Node) restoreFile(ctx context.Context, in *restoreFileRequest) (result 
 	switch {
 	case errors.Is(err, filestore.ErrWrongSize):
 		return archive.FileResult{}, nil
+	case errors.Is(err, owner.ErrCopy):
+		return result, api.Fail(wire.CodeNotAvailable, 0, "%v", err)
 	case err != nil:
 		return result, api.Fail(wire.CodeNotReady, 0, "the file store has failed: %v", err)
 	}

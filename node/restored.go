@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -66,6 +67,55 @@ func (n *Node) planReplay() (*backups.Replay, error) {
 	n.log.Info("applying the erasures and revocations that came after the backup; the node serves nobody until then")
 	replay, err := backups.PlanReplay(pending, n.durable.Store, n.clock.Now())
 	return replay, n.replayFault(err)
+}
+
+var errOutdated = errors.New("the original cluster has erased users or revoked tokens since this one was restored; " +
+	"restore again, or run `muster promote --force` and repeat them yourself")
+
+func (n *Node) restoredAt() time.Time { return time.UnixMilli(n.durable.Store.Identity().BornAt) }
+
+// checkLedger returns errOutdated if the ledger of an isolated cluster's series has grown since the restore.
+func (n *Node) checkLedger(ctx context.Context) (series string, err error) {
+	if n.backups == nil {
+		return "", nil
+	}
+	key, err := n.ownership.seriesKey(ctx)
+	if err != nil {
+		return "", err
+	}
+	series = backups.NewSeries(key).ID
+	grown, err := n.backups.location.RecordedSince(ctx, series, n.restoredAt())
+	if grown {
+		return series, errOutdated
+	}
+	return series, err
+}
+
+// catchUpWithLedger repeats what the original cluster has recorded between the restore and its own end. It returns
+// errOutdated if the node cannot decrypt that, or already serves, and so may no longer hold all shards.
+func (n *Node) catchUpWithLedger(ctx context.Context) error {
+	series, err := n.checkLedger(ctx)
+	if !errors.Is(err, errOutdated) {
+		return err
+	}
+	select {
+	case <-n.edgeStarted:
+		return errOutdated
+	default:
+	}
+	ids, _ := backups.ReadIdentities(n.cfg.BackupIdentity) // ReadLedger fails if it needs them
+	records, err := n.backups.location.ReadLedger(n.withPatience(ctx), series, n.restoredAt(), ids)
+	if err != nil {
+		return fmt.Errorf("%w (%v)", errOutdated, err)
+	}
+	pending := backups.Pending{BackupAt: n.restoredAt().UnixMilli(), Records: records}
+	replay, err := backups.PlanReplay(pending.Encode(), n.durable.Store, n.clock.Now())
+	if err != nil {
+		return err
+	}
+	n.backups.recorder.Pause(true)
+	defer n.backups.recorder.Pause(false)
+	return n.applyReplay(ctx, replay)
 }
 
 func (n *Node) replayFault(err error) error {

@@ -47,7 +47,7 @@ func (s *Store) readOptional(name string) ([]byte, error) {
 
 // ClearPending records durably that the node has done what Pending returns.
 func (s *Store) ClearPending() error {
-	if err := s.fs.Remove(s.path(pendingFile)); err != nil {
+	if err := s.fs.Remove(s.path(pendingFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return syncDir(s.fs, s.dir)

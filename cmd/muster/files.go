@@ -203,7 +203,10 @@ func stoppedFilesCommand(cmd *cobra.Command, run func(*cobra.Command, attachment
 
 // checkOwner returns an error if a directory is a restored copy, which must not change the bucket.
 func checkOwner(ctx context.Context, s attachments.Stopped, told bool) error {
-	standing, err := owner.Load(s.Store, told)
+	standing, err := owner.Load(s.Store)
+	if told && standing != owner.Promoted {
+		return owner.ErrCopy
+	}
 	if err != nil || !standing.Isolated() {
 		return err
 	}

@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"io"
+	"net/http"
 
 	"github.com/spf13/cobra"
 
@@ -24,7 +26,8 @@ copy was restored. That check takes up to 30 seconds.`,
 			if err != nil {
 				return err
 			}
-			if err := client.post(cmd.Context(), fmt.Sprintf("%s?force=%t", node.PromotePath, force)); err != nil {
+			path := fmt.Sprintf("%s?force=%t", node.PromotePath, force)
+			if err := client.ask(cmd.Context(), http.MethodPost, path, io.Discard); err != nil {
 				return err
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), "promoted; if attachments are in a bucket, now run `muster files restore`")

@@ -70,8 +70,10 @@ func TestSkippedErasuresStayUndone(t *testing.T) {
 	n.Stop()
 	skip := "--skip-erasures=1h/" + end.Format(backups.TimeFormat)
 	out := b.run("rehearse", b.location, skip)
-	if !strings.Contains(out, ": 1 erasure (") || !strings.Contains(out, "skips 1 erasure") {
-		t.Error(out)
+	for _, want := range []string{": 1 erasure (", "skips 1 erasure"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("want %q in: %s", want, out)
+		}
 	}
 	for _, flags := range [][]string{{skip}, nil} {
 		n = b.serve(b.restore(flags...))
@@ -79,6 +81,17 @@ func TestSkippedErasuresStayUndone(t *testing.T) {
 			t.Errorf("after a restore with %v, want erin, but not ray", flags)
 		}
 		n.Stop()
+	}
+}
+
+func TestTakeoverRepeatsErasuresSinceTheRestore(t *testing.T) {
+	t.Parallel()
+	b, n := newBackedUp(t)
+	data := b.restore()
+	testkit.CallMethod(t, "DELETE", n.APIURL()+"/v1/users/erin", "")
+	n.Stop()
+	if n = b.serve(data); b.hasMember(n, "erin") || !b.hasMember(n, "ann") {
+		t.Error("want ann, but not erin")
 	}
 }
 
@@ -107,6 +120,7 @@ func TestEmptyNodeFindsBackups(t *testing.T) {
 func TestOnlyPromotionEndsACopy(t *testing.T) {
 	t.Parallel()
 	b, n := newBackedUp(t)
+	original, _ := n.Dir()
 	n.Stop()
 	cfg := b.config(b.restore())
 	restart := func(told, want bool) {
@@ -122,6 +136,10 @@ func TestOnlyPromotionEndsACopy(t *testing.T) {
 	restart(false, true)
 	b.run("promote", "--api", n.APIURL())
 	restart(true, false)
+
+	cfg.Data = original
+	restart(true, true)
+	restart(false, false)
 }
 
 func TestDirectoryWithCredentialsIsNoGoodBackup(t *testing.T) {

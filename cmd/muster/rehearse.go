@@ -16,6 +16,8 @@ import (
 
 	"muster/actors/inventory"
 	"muster/actors/link"
+	"muster/actors/row"
+	"muster/clients/wire"
 	"muster/node"
 	"muster/node/attachments"
 	"muster/node/backups"
@@ -103,7 +105,9 @@ func (r *rehearsal) countRows(store *persistence.Store) error {
 	var rooms, entries int
 	for shard := range uint32(link.Shards) {
 		err := store.Scan(shard, nil, nil, func(key, value []byte) bool {
+			at, _ := row.Locate(key)
 			switch kind := inventory.Identify(key, value).Kind; {
+			case !wire.ValidID(at.Owner.App) || !wire.ValidRoom(at.Owner.ID): // such as the action log
 			case kind == inventory.RoomEntry:
 				entries++
 			case kind != nil && kind.Name == "room":
@@ -156,7 +160,8 @@ func (r *rehearsal) checkFiles(store *persistence.Store) error {
 	}
 	r.printf("read %s (%s) in %v", countOf(usable, "attachment"), formatSize(uint64(total)), elapsed(began))
 	if lost > 0 {
-		return fmt.Errorf("the backup lacks %s; with backup-skip-files, pass --no-files", countOf(lost, "attachment"))
+		return fmt.Errorf("the backup lacks %s; if release 0.4 or backup-skip-files has left them out, pass --no-files",
+			countOf(lost, "attachment"))
 	}
 	return nil
 }

@@ -165,7 +165,11 @@ func (r *restorer) readLedger(origin persistence.BackupOrigin) ([]byte, error) {
 		r.ledgerErr = b.explain(err)
 	}
 	pending := backups.Pending{BackupAt: origin.TakenAt, Records: records, Skipped: r.skipped}
-	r.ledgerNote = describeTally(pending.Tally())
+	tally := pending.Tally()
+	r.ledgerNote = describeTally(tally)
+	if len(r.skipped) > 0 && tally.Skipped == 0 {
+		r.ledgerNote += "\nwarning: --skip-erasures matches no erasure after this backup; you may need an earlier --at"
+	}
 	if !complete {
 		r.ledgerNote += fmt.Sprintf("\nwarning: the ledger at %s does not reach back to this backup; the node applies "+
 			"what it has, but repeat all later erasures and revocations yourself", b.location)

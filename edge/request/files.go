@@ -51,7 +51,7 @@ func checkUpload(from Caller, m *wire.Upload) *Fault {
 	}
 	if !from.Files.TakesUploads() {
 		fault := rejectNoStore("upload")
-		fault.Message += ", and a cluster that is not a restored copy"
+		fault.Message += "; if that is set, this cluster is a restored copy, which takes no uploads"
 		return fault
 	}
 	if limit := from.Files.MaxSize(); !from.Backend && m.Size > limit {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"muster/internal/bucket"
 	"muster/persistence"
 )
 
@@ -22,5 +23,8 @@ func (l *Location) Restore(ctx context.Context, chain Chain, ids Identities, dir
 // RecordedSince reports whether the ledger of a series has erasures or revocations from after a time.
 func (l *Location) RecordedSince(ctx context.Context, series string, since time.Time) (bool, error) {
 	keys, err := l.listLedger(ctx, series, since.Before)
+	if bucket.CauseOf(err) == bucket.MissingBucket {
+		return false, nil
+	}
 	return len(keys) > 0, err
 }

@@ -16,25 +16,24 @@ type Standing string
 
 // The values of Standing.
 const (
-	Undecided Standing = ""         // restored, and has yet to watch the heartbeats
-	Copy      Standing = "copy"     // isolated until it is promoted
-	Owner     Standing = "owner"    // never restored, or has taken over
-	Promoted  Standing = "promoted" // an owner, even with the setting copy
+	Undecided Standing = ""          // restored, and has yet to watch the heartbeats
+	Copy      Standing = "copy"      // isolated until it is promoted
+	Owner     Standing = "owner"     // never restored, or has taken over
+	Refilling Standing = "refilling" // has taken over, but has yet to restore the attachments
+	Promoted  Standing = "promoted"  // an owner, even with the setting copy
 )
 
 // Isolated reports whether the cluster must not act outside itself.
-func (s Standing) Isolated() bool { return s != Owner && s != Promoted }
+func (s Standing) Isolated() bool { return s != Owner && s != Refilling && s != Promoted }
 
-// Load returns the standing of a data directory. told is the setting copy.
-func Load(store *persistence.Store, told bool) (Standing, error) {
+// Load returns the standing of a data directory.
+func Load(store *persistence.Store) (Standing, error) {
 	text, err := store.Standing()
 	stored := Standing(text)
 	id := store.Identity()
 	switch {
 	case err != nil:
 		return Undecided, err
-	case told && stored != Promoted:
-		return Copy, nil
 	case stored != Undecided:
 		return stored, nil
 	case !id.Isolated:

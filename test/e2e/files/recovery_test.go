@@ -14,6 +14,7 @@ import (
 	"muster/internal/bucket"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 func wantText(t *testing.T, got string, parts ...string) {
@@ -188,4 +189,38 @@ func loseDisksAndFiles(t *testing.T, s3 *testkit.S3) {
 	emptyBucket(t, s3, files)
 	out := site.run("", "restore", "--room", room, "--at", before, "--identity", site.identity, "--api", s.api)
 	wantText(t, out, "usable files: 1")
+}
+
+// refillAfterAnOutage restores a node while the copies of its attachments cannot be read, and restarts it.
+func refillAfterAnOutage(t *testing.T, s3 *testkit.S3) {
+	site := newSite(t, s3, "late/backups")
+	s := server{t: t}
+	var p *testkit.Process
+	serve := func(data string) {
+		p, s.url, s.api = testkit.Serve(t, append(s3.Flags("late/files"), "--config", site.config,
+			"--backup-interval", "1s", "--data", data)...)
+	}
+	serve(t.TempDir())
+	ann := s.connect("ann")
+	room := in(ann.createRoom("team", ""))
+	offset := ann.send("", room, ann.upload(room, "a picture"))
+	site.awaitBackup(s.api)
+	p.Kill()
+	emptyBucket(t, s3, "late/files")
+
+	data := t.TempDir()
+	site.run("", "restore", "--identity", site.identity, "--data", data)
+	site.intercept.Store(new(func(w http.ResponseWriter, r *http.Request) bool {
+		denied := strings.Contains(r.URL.Path, "/backups/files/")
+		if denied {
+			w.WriteHeader(http.StatusForbidden)
+		}
+		return denied
+	}))
+	serve(data)
+	p.Kill()
+	serve(data)
+	site.intercept.Store(nil)
+	wait.Until(t, "the attachment", func() bool { return len(s3.Keys("late/files/app-default")) == 1 })
+	s.connect("ann").wantContent(room, offset, "a picture")
 }
