@@ -216,7 +216,8 @@ func (b *scheduledBackups) WriteBackup(ctx context.Context, w io.Writer, base *p
 	if err != nil {
 		return err
 	}
-	return b.n.writeCompressed(ctx, w, sources, persistence.BackupPlan{Base: base, NoFiles: b.n.cfg.BackupSkipFiles})
+	plan := persistence.BackupPlan{Base: base, NoFiles: b.n.cfg.BackupSkipFiles, NoHashes: true}
+	return b.n.writeCompressed(ctx, w, sources, plan)
 }
 
 // callWriter calls the node that writes the backups, and returns its name too.

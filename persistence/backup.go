@@ -117,10 +117,11 @@ func RestoreChain(dir string, files []BackupFile, o Options) (Summary, error) {
 	if err != nil {
 		return Summary{}, s.explainOpenError(err)
 	}
-	chain, err := openChain(files)
+	chain, err := openChain(files, dir, s.fs.PathDir(dir))
 	if err != nil {
 		return Summary{}, err
 	}
+	defer chain.close()
 	id, err := restoredIdentity(chain.newest().origin, o.Create)
 	if err != nil {
 		return Summary{}, err

@@ -9,17 +9,36 @@ import (
 // backupChain is a full backup followed by incremental backups, each based on the one before it.
 type backupChain []*backupReader
 
-// openChain reads the header of each file and checks that the files form a chain.
-func openChain(files []BackupFile) (backupChain, error) {
+// openChain reads the header of each file and checks that the files form a chain. It copies the files after the first
+// directFiles to a spool, one at a time, preferably in one of spoolDirs. The caller must close the chain.
+func openChain(files []BackupFile, spoolDirs ...string) (backupChain, error) {
 	if len(files) == 0 {
 		return nil, fail(ErrInvalid, nil, "no backup was given")
 	}
+	var copies *spool
+	if len(files) > directFiles {
+		copies = newSpool(spoolDirs)
+	}
+	chain, err := linkFiles(files, copies)
+	if err != nil {
+		copies.close()
+		return nil, err
+	}
+	chain[0].spool = copies
+	return chain, nil
+}
+
+func linkFiles(files []BackupFile, copies *spool) (backupChain, error) {
 	chain := make(backupChain, len(files))
 	for i, file := range files {
-		var err error
-		if chain[i], err = openBackup(file); err != nil {
+		r, err := openBackup(file)
+		if err == nil && i >= directFiles && copies != nil && r.compressed() {
+			err = copies.add(r)
+		}
+		if err != nil {
 			return nil, err
 		}
+		chain[i] = r
 	}
 	for i, r := range chain {
 		if problem := chain.checkLink(i); problem != "" {
@@ -31,6 +50,8 @@ func openChain(files []BackupFile) (backupChain, error) {
 	}
 	return chain, nil
 }
+
+func (c backupChain) close() { c[0].spool.close() }
 
 // checkLink explains why file i cannot be at its position, or returns "".
 func (c backupChain) checkLink(i int) string {
@@ -105,24 +126,26 @@ func (c backupChain) readWithFiles(
 	}, nil
 }
 
-// Verify reads a full backup and its increments as RestoreChain does, but writes nothing. Its errors are ErrBackup,
+// Verify reads a full backup and its increments as RestoreChain does, but keeps nothing. A file causes ErrBackup,
 // ErrChain or ErrNewer inside a BackupFileError.
 func Verify(files []BackupFile) (Summary, error) {
 	chain, err := openChain(files)
 	if err != nil {
 		return Summary{}, err
 	}
+	defer chain.close()
 	return chain.read(skipRows)
 }
 
 // VerifyAgainst is Verify for one compressed backup, which may be an increment of base. It needs only the manifest of
-// that base, and so checks the rows of new chunks and the hashes of reused ones. It returns the backup's own manifest.
+// that base, and so checks the rows of new chunks and the hashes of reused ones, but cannot apply a patch.
+// It returns the backup's own manifest.
 func VerifyAgainst(file BackupFile, base *Manifest) (*Manifest, error) {
 	return ScanAgainst(file, base, func(_, _ []byte) error { return nil })
 }
 
 // ScanAgainst is VerifyAgainst that also visits each row of a shard that the base lacks, and some that it has.
-func ScanAgainst(file BackupFile, base *Manifest, visit func(key, value []byte) error) (manifest *Manifest, err error) {
+func ScanAgainst(file BackupFile, base *Manifest, visit func(key, value []byte) error) (*Manifest, error) {
 	r, err := openBackup(file)
 	if err != nil {
 		return nil, err
@@ -134,7 +157,7 @@ func ScanAgainst(file BackupFile, base *Manifest, visit func(key, value []byte) 
 	if !r.compressed() || r.origin.Base.ID != baseID {
 		return nil, r.blame(fail(ErrChain, nil, "it is uncompressed, or has another base"))
 	}
-	r.onManifest = func(m *Manifest) { manifest = m }
+	r.manifest = &Manifest{groups: map[uint32][]chunkHash{}}
 	_, err = backupChain{r}.read(func(h groupHead, group rowSource) error {
 		if h.group == 0 {
 			return skipRows(h, group)
@@ -144,7 +167,7 @@ func ScanAgainst(file BackupFile, base *Manifest, visit func(key, value []byte) 
 	if err != nil {
 		return nil, err
 	}
-	return manifest, nil
+	return r.manifest, nil
 }
 
 func skipRows(_ groupHead, group rowSource) error {

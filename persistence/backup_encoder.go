@@ -18,6 +18,7 @@ type backupEncoder struct {
 	base     *Manifest // nil for a full backup
 	manifest Manifest
 	groups   int
+	patches  bool // this is an increment of at least firstPatchFormat
 
 	group     uint32
 	inBase    map[chunkHash]int // the positions of the group's chunks in the base
@@ -27,6 +28,11 @@ type backupEncoder struct {
 	writing      chan error // the result of the block being written, or nil
 }
 
+func newBlockEncoder() (*zstd.Encoder, error) {
+	return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
+		zstd.WithWindowSize(blockBytes), zstd.WithEncoderCRC(false), zstd.WithAllLitEntropyCompression(true))
+}
+
 func newBackupEncoder(w io.Writer, origin BackupOrigin, base *Manifest, files *fileWriter) (*backupEncoder, error) {
 	if base != nil {
 		origin.Base = base.BackupRef
@@ -34,9 +40,9 @@ func newBackupEncoder(w io.Writer, origin BackupOrigin, base *Manifest, files *f
 	e := &backupEncoder{out: streamWriter{w: w}, base: base, inBase: map[chunkHash]int{}}
 	e.manifest.BackupRef = BackupRef{ID: origin.ID, Cluster: origin.Cluster, TakenAt: origin.TakenAt}
 	e.manifest.Positions, e.manifest.groups = map[uint32]LogPosition{}, map[uint32][]chunkHash{}
+	e.patches = base != nil && origin.Format >= firstPatchFormat
 	var err error
-	e.zstd, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
-		zstd.WithWindowSize(blockBytes), zstd.WithEncoderCRC(false), zstd.WithAllLitEntropyCompression(true))
+	e.zstd, err = newBlockEncoder()
 	if err != nil {
 		return nil, err
 	}
@@ -77,10 +83,17 @@ func (e *backupEncoder) add(c chunk) error {
 	if e.reuse(c.hash) {
 		return nil
 	}
-	if len(c.rows) == 0 {
+	switch {
+	case c.patch != nil && !e.patches:
+		return fail(ErrInvalid, nil, "another node already has a higher cluster level; try again")
+	case c.patch != nil:
+		e.block = appendBytes(append(e.block, patchItem), c.patch.encode(uint64(e.nextReuse)))
+		e.nextReuse = int(c.patch.to)
+	case len(c.rows) == 0:
 		return damaged("a chunk of group %d has no rows", e.group)
+	default:
+		e.block = append(binary.AppendUvarint(e.block, uint64(len(c.rows))<<1), c.rows...)
 	}
-	e.block = append(binary.AppendUvarint(e.block, uint64(len(c.rows))<<1), c.rows...)
 	e.manifest.groups[e.group] = append(e.manifest.groups[e.group], c.hash)
 	if len(e.block) < blockBytes {
 		return nil
@@ -126,13 +139,22 @@ func (e *backupEncoder) endGroup() error {
 }
 
 // finish ends the backup with its manifest.
-func (e *backupEncoder) finish() error {
-	if err := e.out.chunk(chunkLast, binary.AppendUvarint(nil, uint64(e.groups))); err != nil {
+func (e *backupEncoder) finish(noHashes bool) error {
+	if noHashes && e.patches {
+		return e.out.writeEnd(e.groups, e.manifest.withoutHashes())
+	}
+	return e.out.writeEnd(e.groups, &e.manifest)
+}
+
+// writeEnd writes all that follows the groups and files of a compressed backup.
+func (s *streamWriter) writeEnd(groups int, manifest *Manifest) error {
+	if err := s.chunk(chunkLast, binary.AppendUvarint(nil, uint64(groups))); err != nil {
 		return err
 	}
-	length, err := e.manifest.WriteTo(e.out.w)
+	length, err := manifest.WriteTo(s.w)
+	s.n += length
 	if err != nil {
 		return err
 	}
-	return e.out.write(binary.BigEndian.AppendUint64(nil, uint64(length)))
+	return s.write(binary.BigEndian.AppendUint64(nil, uint64(length)))
 }

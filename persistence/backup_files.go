@@ -260,6 +260,7 @@ func decodeFileTotals(payload []byte) FileTotals {
 
 // copyContent writes what is left of the current file to w.
 func (r *backupReader) copyContent(w io.Writer) error {
+	defer r.releaseBuffer()
 	for r.files.unread > 0 {
 		kind, data, err := r.in.next()
 		if err == nil && (kind != chunkData || uint64(len(data)) > r.files.unread) {

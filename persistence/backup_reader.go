@@ -2,11 +2,8 @@ package persistence
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"errors"
-	"hash"
 	"io"
-	"maps"
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
@@ -47,25 +44,26 @@ type backupReader struct {
 	origin BackupOrigin
 	base   chunkBase
 
-	onManifest func(*Manifest) // receives the checked manifest; may be nil
+	manifest *Manifest // is filled with what has been read; may be nil
+	spool    *spool    // of the chain that this file starts; may be nil
 
-	seen    map[uint32]bool
-	digests map[uint32]hash.Hash // of each group's chunk hashes, to compare with the manifest
-	done    bool
+	seen   map[uint32]bool
+	digest *chunkDigest // to compare with the manifest
+	done   bool
 
-	head      groupHead // of the current group
-	inGroup   bool      // whether that group has more to read
-	position  uint64    // of its next chunk
-	nextReuse uint64    // the position in the base after the last reused chunk
-	block     []byte
-	items     packed.Reader // the unread part of block
+	head      groupHead     // of the current group
+	inGroup   bool          // whether that group has more to read
+	position  uint64        // of its next chunk
+	nextReuse uint64        // the position in the base after the last reused chunk
+	leftover  []byte        // the rows of that chunk that follow the last patch
+	items     packed.Reader // the unread part of the current block
 
 	files fileReader
 }
 
 func openBackup(file BackupFile) (r *backupReader, err error) {
 	r = &backupReader{
-		name: file.Name, in: &streamReader{r: file.Reader}, seen: map[uint32]bool{}, digests: map[uint32]hash.Hash{},
+		name: file.Name, in: &streamReader{r: file.Reader}, seen: map[uint32]bool{}, digest: newChunkDigest(),
 	}
 	r.origin, err = r.in.origin()
 	return r, r.blame(err)
@@ -117,6 +115,7 @@ func (r *backupReader) beginGroup(payload []byte) error {
 	}
 	r.seen[h.group] = true
 	r.head, r.inGroup, r.position, r.nextReuse = h, true, 0, 0
+	r.leftover = nil
 	return nil
 }
 
@@ -125,18 +124,12 @@ func (r *backupReader) checkEnd(last []byte) error {
 	if m == nil {
 		return err
 	}
-	matches := maps.EqualFunc(m.groups, r.digests, func(hashes []chunkHash, read hash.Hash) bool {
-		listed := sha256.New()
-		for i := range hashes {
-			listed.Write(hashes[i][:])
-		}
-		return bytes.Equal(listed.Sum(nil), read.Sum(nil))
-	})
-	if !matches || m.ID != r.origin.ID {
+	if !bytes.Equal(m.withoutHashes().Digest, r.digest.Sum(nil)) || m.ID != r.origin.ID {
 		return damaged("the rows do not match the manifest")
 	}
-	if r.onManifest != nil {
-		r.onManifest(m)
+	if r.manifest != nil {
+		r.manifest.BackupRef = m.BackupRef
+		r.manifest.Positions = m.Positions
 	}
 	return nil
 }
@@ -150,7 +143,7 @@ func (r *backupReader) drain() error {
 	}
 }
 
-// nextChunk returns the next chunk of the current group of a compressed backup. It is valid until the next call.
+// nextChunk returns the next chunk of the current group of a compressed backup.
 func (r *backupReader) nextChunk() (c chunk, ok bool, err error) {
 	for r.inGroup && len(r.items.Rest) == 0 {
 		if err := r.readBlock(); err != nil {
@@ -160,14 +153,19 @@ func (r *backupReader) nextChunk() (c chunk, ok bool, err error) {
 	if !r.inGroup {
 		return chunk{}, false, nil
 	}
-	if item := r.items.Uvarint(); item&1 == 0 {
-		c = newChunk(r.items.Take(item >> 1))
-		ok = len(c.rows) > 0
-	} else if r.base != nil {
+	switch item, payload := readItem(&r.items); {
+	case item != patchItem && item&1 == 0:
+		c, ok = newChunk(payload), len(payload) > 0
+	case r.base == nil:
+	case item == patchItem:
+		c, ok, err = r.readPatch(payload)
+	default:
+		r.leftover = nil
 		r.nextReuse += item>>1 + 1
-		if c, ok, err = r.base.chunkAt(r.head.group, r.nextReuse-1); err != nil {
-			return chunk{}, false, err
-		}
+		c, ok, err = r.base.chunkAt(r.head.group, r.nextReuse-1)
+	}
+	if err != nil {
+		return chunk{}, false, err
 	}
 	if !ok {
 		return chunk{}, false, r.blame(damaged("a chunk of group %d is missing", r.head.group))
@@ -177,11 +175,25 @@ func (r *backupReader) nextChunk() (c chunk, ok bool, err error) {
 	return c, true, nil
 }
 
-func (r *backupReader) addToDigest(group uint32, hash chunkHash) {
-	if r.digests[group] == nil {
-		r.digests[group] = sha256.New()
+// readItem returns the number that starts a block's next item, and the item's rows or patch.
+func readItem(items *packed.Reader) (item uint64, payload []byte) {
+	item = items.Uvarint()
+	if item == patchItem {
+		payload = items.Bytes()
+	} else if item&1 == 0 {
+		payload = items.Take(item >> 1)
 	}
-	r.digests[group].Write(hash[:])
+	if len(items.Rest) == 0 {
+		items.Rest = nil // releases the block
+	}
+	return item, payload
+}
+
+func (r *backupReader) addToDigest(group uint32, hash chunkHash) {
+	r.digest.add(group, hash)
+	if r.manifest != nil {
+		r.manifest.groups[group] = append(r.manifest.groups[group], hash)
+	}
 }
 
 // readBlock decompresses the next block, or reaches the end of the group.
@@ -196,15 +208,29 @@ func (r *backupReader) readBlock() error {
 	case kind != chunkBlock:
 		return damaged("unexpected chunk %q in the rows of a group", kind)
 	}
+	block, err := decompressBlock(payload)
+	r.items = packed.Reader{Rest: block}
+	r.releaseBuffer()
+	return err
+}
+
+// releaseBuffer frees a large read buffer of an increment, of which a chain can have hundreds.
+func (r *backupReader) releaseBuffer() {
+	if r.base != nil && r.in.buf.Cap() > spoolBlockBytes {
+		r.in.buf = bytes.Buffer{}
+	}
+}
+
+func decompressBlock(compressed []byte) ([]byte, error) {
 	decoder, err := blockDecoder()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if r.block, err = decoder.DecodeAll(payload, r.block[:0]); err != nil {
-		return damaged("a block cannot be decompressed: %v", err)
+	block, err := decoder.DecodeAll(compressed, nil)
+	if err != nil {
+		return nil, damaged("a block cannot be decompressed: %v", err)
 	}
-	r.items = packed.Reader{Rest: r.block}
-	return nil
+	return block, nil
 }
 
 // chunkAt implements chunkBase.
@@ -215,11 +241,11 @@ func (r *backupReader) chunkAt(group uint32, position uint64) (c chunk, ok bool,
 		}
 	}
 	for r.head.group == group && r.position <= position {
-		if c, ok, err = r.nextChunk(); !ok {
-			break
+		if c, ok, err := r.nextChunk(); !ok || r.position > position {
+			return c, ok, err
 		}
 	}
-	return c, ok, err
+	return chunk{}, false, nil
 }
 
 // chunks visits the remaining chunks of the current group.
@@ -262,7 +288,12 @@ func (r *backupReader) rows(put func(key, value []byte) error) error {
 	}}
 	var err error
 	if r.compressed() {
-		err = r.chunks(func(c chunk) error { return d.decode(c.rows) })
+		err = r.chunks(func(c chunk) error {
+			if c.patch != nil { // the other rows are in a base that is not at hand
+				return d.decode(c.patch.rows)
+			}
+			return d.decode(c.rows)
+		})
 	} else {
 		r.inGroup, err = false, r.in.rows(d.put)
 	}

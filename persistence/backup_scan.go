@@ -17,6 +17,7 @@ func ScanBackup(files []BackupFile, v BackupVisitor) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
+	defer chain.close()
 	return chain.readWithFiles(func(h groupHead, group rowSource) error {
 		return group.rows(func(key, value []byte) error {
 			if h.group == 0 {

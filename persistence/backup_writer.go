@@ -20,6 +20,10 @@ type BackupPlan struct {
 	Remote []RemotePart // the groups to copy from other nodes
 
 	NoFiles bool // leave out the local attachments
+
+	// NoHashes leaves the list of chunks, which grows with the store, out of an increment if its format allows that.
+	// The caller gets the next base from VerifyAgainst. With the one from ReadManifest, the next backup reuses nothing.
+	NoHashes bool
 }
 
 // RemotePart is another node's backup of some groups. It is uncompressed, or compressed with the plan's base.
@@ -84,7 +88,7 @@ func (s *Store) WriteBackup(ctx context.Context, w io.Writer, plan BackupPlan) (
 	if err := files.write(ctx, &out.out, &out.manifest); err != nil {
 		return err
 	}
-	return out.finish()
+	return out.finish(plan.NoHashes)
 }
 
 // AppliedIndex returns the last log entry of a group that a backup would now include, or 0 if there is no replica.
@@ -126,7 +130,7 @@ func (l *localSource) close() error {
 }
 
 // writeGroup reads only the chunks that have changed since the last backup from this store, or that the base lacks.
-// The result is the same as if it had read every row.
+// The chunks are the same as if it had read every row.
 func (l *localSource) writeGroup(ctx context.Context, out *backupEncoder, group uint32) error {
 	state, hard, err := readHead(l.it, group)
 	if err != nil {
@@ -138,8 +142,7 @@ func (l *localSource) writeGroup(ctx context.Context, out *backupEncoder, group 
 	previous, index := l.session.takePrevious(group), &chunkIndex{}
 	var start []byte // of the next chunk
 	for i, seek := 0, true; ctx.Err() == nil; {
-		if i < len(previous.hashes) && !previous.dirty[i] && bytes.Equal(previous.end(i-1), start) &&
-			out.reuse(previous.hashes[i]) {
+		if previous.canSkip(i, start) && out.reuse(previous.hashes[i]) {
 			start, seek = previous.end(i), true
 			index.add(start, previous.hashes[i])
 			i++
@@ -150,16 +153,17 @@ func (l *localSource) writeGroup(ctx context.Context, out *backupEncoder, group 
 		}
 		c, end, err := l.readChunk(group)
 		if err == nil && len(c.rows) > 0 {
+			c.patch = out.newPatch(c, previous)
 			err = out.add(c)
 		}
 		if err != nil {
 			return err
 		}
+		index.add(end, c.hash)
 		if end == nil {
 			l.session.install(group, index)
 			return nil
 		}
-		index.add(end, c.hash)
 		start, i, seek = end, previous.find(end), false
 	}
 	return ctx.Err()

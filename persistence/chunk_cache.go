@@ -16,17 +16,28 @@ const maxJournalBytes = 64 << 20
 type chunkHash [16]byte
 
 // chunkIndex lists the chunks that a backup found in a group. Chunk i holds the keys from the end of chunk i-1 up to,
-// but not including, its own end. Rows after the last end are not indexed. Only dirty changes once the index is built.
+// but not including, its own end. The last chunk has no end, and may be empty. Only written changes once the index is
+// built.
 type chunkIndex struct {
-	hashes []chunkHash
-	keys   []byte // the ends, concatenated
-	limits []int  // where each end stops in keys
-	dirty  []bool // whether a key in the chunk's range was written since the backup
+	hashes  []chunkHash
+	keys    []byte      // the ends, concatenated
+	limits  []int       // where each end stops in keys
+	written []keyFilter // the keys in each chunk's range that were written since the backup
 }
 
+// add appends a chunk. end is nil for the last one.
 func (x *chunkIndex) add(end []byte, hash chunkHash) {
-	x.keys = append(x.keys, end...)
-	x.hashes, x.limits, x.dirty = append(x.hashes, hash), append(x.limits, len(x.keys)), append(x.dirty, false)
+	x.hashes = append(x.hashes, hash)
+	x.written = append(x.written, keyFilter{})
+	if end != nil {
+		x.keys = append(x.keys, end...)
+		x.limits = append(x.limits, len(x.keys))
+	}
+}
+
+// canSkip reports whether chunk i is unchanged, starts at start and is not the last.
+func (x *chunkIndex) canSkip(i int, start []byte) bool {
+	return i < len(x.limits) && x.written[i] == keyFilter{} && bytes.Equal(x.end(i-1), start)
 }
 
 // end returns the key at which chunk i ends and chunk i+1 starts. For -1, that is the empty key.
@@ -40,26 +51,31 @@ func (x *chunkIndex) end(i int) []byte {
 	return x.keys[x.limits[i-1]:x.limits[i]]
 }
 
-// find returns the chunk whose range holds key, or the number of chunks if there is none.
+// find returns the chunk whose range holds key.
 func (x *chunkIndex) find(key []byte) int {
-	return sort.Search(len(x.hashes), func(i int) bool { return bytes.Compare(x.end(i), key) > 0 })
+	return sort.Search(len(x.limits), func(i int) bool { return bytes.Compare(x.end(i), key) > 0 })
 }
 
-// markDirty marks the chunk that holds key, and any others that overlap [key, end).
+// markDirty records a write of key or, if end is not empty, of the range [key, end).
 func (x *chunkIndex) markDirty(key, end []byte) {
-	for i := x.find(key); i < len(x.dirty); i++ {
-		x.dirty[i] = true
-		if bytes.Compare(x.end(i), end) >= 0 {
+	if len(end) == 0 {
+		x.written[x.find(key)].add(key)
+		return
+	}
+	from, to := string(key), string(end)
+	for i := x.find(key); ; i++ {
+		x.written[i].addRange(from, to)
+		if i == len(x.limits) || bytes.Compare(x.end(i), end) >= 0 {
 			return
 		}
 	}
 }
 
 // chunkCache lets an incremental backup skip rows that have not changed. It is in memory only, and losing it only
-// makes the next backup slower.
+// makes the next backup slower and larger.
 //
-// Invariant: a chunk that is not dirty has the same rows as the store. Everything that changes rows must therefore
-// call noteWrites with Store.mu held, or run inside beginReplace.
+// Invariant: a chunk has the same rows as the store, except for its written keys. Everything that changes rows must
+// therefore call noteWrites with Store.mu held, or run inside beginReplace.
 type chunkCache struct {
 	mu        sync.Mutex
 	indexes   map[uint32]*chunkIndex
@@ -127,7 +143,7 @@ func (c *chunkCache) openSession(groups []uint32) *chunkSession {
 	for _, group := range groups {
 		if index := c.indexes[group]; index != nil {
 			frozen := *index
-			frozen.dirty = slices.Clone(index.dirty)
+			frozen.written = slices.Clone(index.written)
 			s.previous[group] = &frozen
 		}
 		if !slices.Contains(c.replacing, group) {

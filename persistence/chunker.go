@@ -6,7 +6,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Chunks average 16 KiB. Smaller ones would shrink incremental backups, but grow the manifest and the chunk cache.
+// Chunks average 16 KiB. Smaller ones would grow the manifest and the chunk cache.
 // Changing how rows are cut is safe, but makes the next incremental backup as large as a full one.
 const (
 	minChunkBytes  = 8 << 10
@@ -18,6 +18,8 @@ const (
 type chunk struct {
 	hash chunkHash
 	rows []byte // nil if only the hash is known
+
+	patch *chunkPatch // if set, an increment stores this instead of the rows
 }
 
 func newChunk(rows []byte) chunk {

@@ -39,6 +39,8 @@
 //	backup_writer.go, backup_encoder.go  writing them
 //	backup_reader.go, backup_chain.go    reading and verifying backups of either format
 //	backup_header.go             the start of a backup, which the CLIs of earlier releases must accept
+//	backup_spool.go              the temporary file that bounds the memory for reading a long chain
+//	chunk_patch.go               storing only the changed rows of a chunk
 //	chunk_cache.go               which rows have changed since the last backup
 //	mark.go, copies.go           detecting lost writes and copied directories
 //	space.go, pressure.go        a disk that is full or too slow
@@ -111,7 +113,8 @@
 //
 // A compressed backup cuts each group's rows into chunks, and ends with a manifest of their hashes. An
 // incremental backup holds only the chunks that its base's manifest lacks. It depends on nothing but the
-// rows and that manifest, so any replica can write it. The chunk cache only saves reading. Local
+// rows and that manifest, so any replica can write it. The chunk cache saves reading. It also knows which keys
+// were written since the last backup, so that a changed chunk can be stored as a patch with those rows. Local
 // attachments follow the groups, and the manifest lists them like chunks (backup_files.go).
 //
 // A restored cluster must not be mistaken for the original. It gets new IDs, much higher terms and higher replica IDs,

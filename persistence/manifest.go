@@ -3,9 +3,11 @@ package persistence
 import (
 	"bufio"
 	"cmp"
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
+	"hash"
 	"io"
 	"maps"
 	"slices"
@@ -20,10 +22,12 @@ import (
 //	block    = zstd(item…)
 //	item     = uvarint(2n) rows(n)    a chunk
 //	         | uvarint(2n+1)          skip n chunks of this group in the base, and reuse the next one
+//	         | 0 uvarint(n) patch(n)  a chunk as its difference from the base (chunk_patch.go); since 0.5
 //	manifest = 'm' 'u' 's' 'm' 1 ref hashes… last
 //
 // A full backup has no base. The manifest lists every chunk of the backup, reused or not. It is a stream of its own,
-// followed by its length, so that the next backup can read it without reading the rest of the file.
+// followed by its length, so that the next backup can read it without reading the rest of the file. Since 0.5,
+// an increment can have a digest in place of that list; see BackupPlan.NoHashes.
 const (
 	compressedVersion = 2
 	streamManifest    = 'm'
@@ -51,7 +55,36 @@ type BackupRef struct {
 type Manifest struct {
 	BackupRef
 	Positions map[uint32]LogPosition `json:"positions,omitempty"` // by group
+	Digest    []byte                 `json:"digest,omitempty"`    // a chunkDigest, in place of groups
 	groups    map[uint32][]chunkHash
+}
+
+// chunkDigest is the SHA-256 of the group and hash of every chunk of a backup, in order.
+type chunkDigest struct {
+	hash.Hash
+	entry [4 + hashSize]byte
+}
+
+func newChunkDigest() *chunkDigest { return &chunkDigest{Hash: sha256.New()} }
+
+func (d *chunkDigest) add(group uint32, hash chunkHash) {
+	binary.BigEndian.PutUint32(d.entry[:], group)
+	copy(d.entry[4:], hash[:])
+	d.Write(d.entry[:])
+}
+
+// withoutHashes returns the manifest with a digest in place of its list of chunks.
+func (m *Manifest) withoutHashes() *Manifest {
+	if m.Digest != nil && len(m.groups) == 0 {
+		return m
+	}
+	digest := newChunkDigest()
+	for _, group := range slices.Sorted(maps.Keys(m.groups)) {
+		for _, hash := range m.groups[group] {
+			digest.add(group, hash)
+		}
+	}
+	return &Manifest{BackupRef: m.BackupRef, Positions: m.Positions, Digest: digest.Sum(nil)}
 }
 
 // LogPosition is how far a replica has applied its log. A higher generation is newer, whatever its index.
