@@ -86,6 +86,28 @@ func (d *download) close() {
 	}
 }
 
+// decryption reads the content of a download. It holds a connection and buffers only from its first read to its last.
+type decryption struct {
+	file  *download
+	ids   Identities
+	plain io.Reader
+	err   error
+}
+
+func (d *decryption) Read(p []byte) (n int, err error) {
+	if d.plain == nil && d.err == nil {
+		d.plain, d.err = d.ids.Decrypt(d.file)
+		d.file.err = d.err
+	}
+	if d.err == nil {
+		n, d.err = d.plain.Read(p)
+	}
+	if d.err != nil {
+		d.plain = nil
+	}
+	return n, d.err
+}
+
 // ReadChain passes the decrypted files of a chain to read, which is typically persistence.RestoreChain or Verify. An
 // error that one of the files causes is a persistence.BackupFileError. count is called with the number of bytes of
 // each download, from any goroutine, and may be nil.
@@ -97,17 +119,11 @@ func (l *Location) ReadChain(ctx context.Context, chain Chain, ids Identities, c
 			downloads[i].close()
 		}
 	}()
-	err := forEach(ctx, len(chain), func(i int) (err error) {
-		b := chain[i]
+	for i, b := range chain {
 		downloads[i] = download{ctx: ctx, store: l.storeOf(b), key: b.Key, size: b.Size, count: count}
-		files[i].Name = chain[i].Key
-		files[i].Reader, err = ids.Decrypt(&downloads[i])
-		return blame(chain[i].Key, err)
-	})
-	if err != nil {
-		return err
+		files[i] = persistence.BackupFile{Name: b.Key, Reader: &decryption{file: &downloads[i], ids: ids}}
 	}
-	err = read(files)
+	err := read(files)
 	// Package persistence takes any failed read for a damaged file.
 	if file, ok := errors.AsType[*persistence.BackupFileError](err); ok {
 		for i := range downloads {
