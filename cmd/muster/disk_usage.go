@@ -77,8 +77,9 @@ func printDiskUsage(out io.Writer, report usage.DiskUsage, limit int) {
 	total := report.Total
 	fmt.Fprintf(out, "One replica of %d shards: about %s on disk, %s of history (rooms: %d, messages: %d)\n",
 		len(report.Shards), formatSize(total.DiskBytes), formatSize(total.HistoryBytes), total.Rooms, total.Messages)
+	fmt.Fprintf(out, "Attachments: %s (files: %d)\n", formatSize(total.FileBytes), total.Files)
 
-	var nodes, shards, apps, rooms []table.Row
+	var nodes, shards, apps []table.Row
 	for _, n := range report.Nodes {
 		free := formatOptionalSize(n.FreeBytes)
 		if n.Low {
@@ -92,9 +93,6 @@ func printDiskUsage(out io.Writer, report usage.DiskUsage, limit int) {
 	for _, a := range report.Apps {
 		apps = append(apps, totalsRow(a.App, a.UsageTotals))
 	}
-	for _, r := range report.Rooms {
-		rooms = append(rooms, table.Row{r.Room, r.App, r.Shard, formatSize(r.HistoryBytes), r.Messages})
-	}
 	printUsageTable(out, "Nodes, with all their replicas", table.Row{"node", "used", "free"}, nodes)
 	for _, n := range report.Nodes {
 		if n.Files > 0 {
@@ -104,18 +102,37 @@ func printDiskUsage(out io.Writer, report usage.DiskUsage, limit int) {
 			fmt.Fprintf(out, "%s: %s\n", n.Name, n.Error)
 		}
 	}
-	printUsageTable(out, "Largest shards", table.Row{"shard", "disk", "history", "rooms", "messages"}, shards)
-	printUsageTable(out, fmt.Sprintf("Largest apps (%d of %d)", len(apps), report.AppCount),
-		table.Row{"app", "disk", "history", "rooms", "messages"}, apps)
-	printUsageTable(out, "Largest rooms", table.Row{"room", "app", "shard", "history", "messages"}, rooms)
+	printUsageTable(out, "Largest shards", totalsHeader("shard"), shards)
+	printUsageTable(out, fmt.Sprintf("Largest apps (%d of %d)", len(apps), report.AppCount), totalsHeader("app"), apps)
+	printRoomUsage(out, "Largest rooms", report.Rooms)
+	if len(report.FileRooms) > 0 {
+		printRoomUsage(out, "Largest rooms by file size", report.FileRooms)
+	}
 	fmt.Fprint(out, `
 DISK is an estimate for one replica, after compression. It lags behind recent writes and deletions.
 HISTORY is the logical size of the retained messages, as keep_bytes counts it.
+FILES are the attachments of those messages, local or in a bucket. DISK and HISTORY do not include them.
 `)
 }
 
+func printRoomUsage(out io.Writer, title string, rooms []usage.RoomUsage) {
+	var rows []table.Row
+	for _, r := range rooms {
+		rows = append(rows,
+			table.Row{r.Room, r.App, r.Shard, formatSize(r.HistoryBytes), r.Messages, r.Files, formatSize(r.FileBytes)})
+	}
+	printUsageTable(out, title, table.Row{"room", "app", "shard", "history", "messages", "files", "file size"}, rows)
+}
+
+func totalsHeader(name string) table.Row {
+	return table.Row{name, "disk", "history", "rooms", "messages", "files", "file size"}
+}
+
 func totalsRow(name any, t usage.UsageTotals) table.Row {
-	return table.Row{name, formatSize(t.DiskBytes), formatSize(t.HistoryBytes), t.Rooms, t.Messages}
+	return table.Row{
+		name, formatSize(t.DiskBytes), formatSize(t.HistoryBytes), t.Rooms, t.Messages,
+		t.Files, formatSize(t.FileBytes),
+	}
 }
 
 func printUsageTable(out io.Writer, title string, header table.Row, rows []table.Row) {
@@ -128,7 +145,7 @@ func printUsageTable(out io.Writer, title string, header table.Row, rows []table
 	t.AppendHeader(header)
 	t.AppendRows(rows)
 	var sizes []table.ColumnConfig
-	for _, name := range []string{"used", "free", "disk", "history"} {
+	for _, name := range []string{"used", "free", "disk", "history", "file size"} {
 		sizes = append(sizes, table.ColumnConfig{Name: name, Align: text.AlignRight, AlignHeader: text.AlignRight})
 	}
 	t.SetColumnConfigs(sizes)

@@ -2,8 +2,10 @@
 //
 // It has two measures, both for a single replica. History bytes are the logical size of a room's log, which the room
 // tracks in its head row to enforce keep_bytes. Disk bytes are estimated from the indexes of the store's tables.
-// Neither reads a message, so a report costs one seek per room, however long the histories are. A report writes nothing
-// and needs no leader, so it also works on a full disk and without a quorum.
+// Attachments are counted from their messages, wherever they are stored. A report therefore costs two seeks per room
+// and one per message with files, however long the histories are.
+//
+// A report writes nothing and needs no leader, so it also works on a full disk and without a quorum.
 //
 //	report.go   the response of GET /v1/usage
 //	meter.go    measures the replicas in this node's store

@@ -124,6 +124,7 @@ func Gather(ctx context.Context, cores []Core, query Query) DiskUsage {
 			report.Total.add(found.Total)
 			report.Shards = append(report.Shards, ShardUsage{Shard: shard, Node: node, UsageTotals: found.Total})
 			report.Rooms = largestRooms(append(report.Rooms, found.Rooms...), query.Limit)
+			report.FileRooms = largestFileRooms(append(report.FileRooms, found.FileRooms...), query.Limit)
 			for app, total := range found.Apps {
 				apps.add(app, total)
 			}

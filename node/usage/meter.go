@@ -8,6 +8,8 @@ import (
 
 	"muster/actors/chat"
 	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/row"
@@ -82,6 +84,8 @@ type measurement struct {
 	Total UsageTotals `json:"total"`
 	Apps  appTotals   `json:"apps"`  // all that match the query
 	Rooms []RoomUsage `json:"rooms"` // the largest that match the query
+
+	FileRooms []RoomUsage `json:"file_rooms,omitempty"` // likewise, by their files
 }
 
 func (m *Meter) measure(ctx context.Context, shard uint32, query Query) (measurement, error) {
@@ -133,7 +137,7 @@ func (s *scan) skipScan(all row.Range, visit func(key, value []byte) (skip row.R
 	return errors.Join(err, failure)
 }
 
-// countRooms reads the head of each room, which is its first row.
+// countRooms reads the head of each room, which is its first row, and its messages that have files.
 func (s *scan) countRooms() error {
 	var head schema.Head
 	err := s.skipScan(row.DurableOfKind(chat.RoomKind), func(key, value []byte) (row.Range, error) {
@@ -143,33 +147,79 @@ func (s *scan) countRooms() error {
 		}
 		if row.ParseDurable(room, key).Kind == kernel.OfHead && wire.KindOf(room.ID) != wire.ActionsKind {
 			if err = row.DecodeDurable(value, &head); err == nil {
-				s.addRoom(room.App, room.ID, &head)
+				err = s.addRoom(room, &head)
 			}
 		}
 		return row.DurableOfActor(room), err
 	})
-	s.found.Rooms = largestRooms(s.found.Rooms, s.query.Limit)
+	s.trimRooms()
 	return err
 }
 
-func (s *scan) addRoom(app, id string, head *schema.Head) {
+func (s *scan) addRoom(room core.Actor, head *schema.Head) error {
 	var size UsageTotals // stays zero for a room that has ended, whose app may still have data to compact
 	if head.CreatedAt != 0 && head.EndedAt == 0 {
 		size = UsageTotals{HistoryBytes: head.Bytes, Messages: head.Count - head.Trimmed, Rooms: 1}
+		if err := s.countFiles(room, &size); err != nil {
+			return err
+		}
 	}
 	s.found.Total.add(size)
-	if !s.selects(app) {
-		return
+	if !s.selects(room.App) {
+		return nil
 	}
-	s.found.Apps.add(app, size)
+	s.found.Apps.add(room.App, size)
 	if size.Rooms == 0 {
-		return
+		return nil
 	}
-	s.found.Rooms = append(s.found.Rooms,
-		RoomUsage{App: app, Room: id, Shard: s.shard, HistoryBytes: size.HistoryBytes, Messages: size.Messages})
+	usage := RoomUsage{
+		App: room.App, Room: room.ID, Shard: s.shard, HistoryBytes: size.HistoryBytes, Messages: size.Messages,
+		Files: size.Files, FileBytes: size.FileBytes,
+	}
+	s.found.Rooms = append(s.found.Rooms, usage)
+	if size.Files > 0 {
+		s.found.FileRooms = append(s.found.FileRooms, usage)
+	}
 	if len(s.found.Rooms) > 2*s.query.Limit {
-		s.found.Rooms = largestRooms(s.found.Rooms, s.query.Limit)
+		s.trimRooms()
 	}
+	return nil
+}
+
+func (s *scan) trimRooms() {
+	s.found.Rooms = largestRooms(s.found.Rooms, s.query.Limit)
+	s.found.FileRooms = largestFileRooms(s.found.FileRooms, s.query.Limit)
+}
+
+// countFiles adds the attachments of a room's messages to size. The rows of sent files lead to those messages, but
+// lack the size of a file that counts towards nobody's quota.
+func (s *scan) countFiles(room core.Actor, size *UsageTotals) error {
+	if s.query.skipFiles {
+		return nil
+	}
+	var failure error
+	sent := row.DurableRows(room, files.OfSent)
+	err := s.store.Scan(s.shard, sent.From, sent.To, func(key, _ []byte) bool {
+		failure = s.countMessageFiles(room, row.ParseDurable(room, key).Offset, size)
+		return failure == nil
+	})
+	return errors.Join(err, failure)
+}
+
+func (s *scan) countMessageFiles(room core.Actor, offset uint64, size *UsageTotals) error {
+	value, ok, err := s.store.Get(s.shard, row.DurableKey(room, schema.EntryRow(offset)))
+	if !ok || err != nil { // a message can be removed before its files
+		return err
+	}
+	var entry schema.Entry
+	if err := row.DecodeDurable(value, &entry); err != nil {
+		return err
+	}
+	for _, file := range entry.GetMessage().GetFiles() {
+		size.Files++
+		size.FileBytes += file.Size
+	}
+	return s.interrupted()
 }
 
 // findUserApps adds the apps that have users in the shard. Their outboxes can fill a disk without any room.

@@ -103,7 +103,7 @@ func (c *Collector) measure(ctx context.Context) (metrics []prometheus.Metric, e
 	}
 	apps, largest := appTotals{}, uint64(0)
 	for shard := range inv.Applied {
-		found, err := c.meter.measure(ctx, shard, Query{Limit: 1})
+		found, err := c.meter.measure(ctx, shard, Query{skipFiles: true, Limit: 1})
 		if errors.Is(err, errNoVoter) {
 			continue
 		}

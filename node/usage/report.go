@@ -12,6 +12,8 @@ const MaxLimit = 1000
 type Query struct {
 	App   string `json:"app,omitempty" query:"only_app" pattern:"^[A-Za-z0-9._@+=-]{1,128}$" doc:"List only this app and its rooms. Totals, nodes and shards still cover all apps."`
 	Limit int    `json:"limit" query:"limit" minimum:"1" maximum:"1000" default:"20" doc:"The maximum number of apps and of rooms to list."`
+
+	skipFiles bool // set for the metrics, which have no figures for files
 }
 
 // DiskUsage is the report for a cluster. Its lists are sorted by size, largest first.
@@ -25,6 +27,7 @@ type DiskUsage struct {
 	AppCount      int          `json:"app_count" doc:"The number of apps that match the request, including those beyond the limit."`
 	Apps          []AppUsage   `json:"apps" nullable:"false" doc:"The largest apps, by disk_bytes and then by history_bytes."`
 	Rooms         []RoomUsage  `json:"rooms" nullable:"false" doc:"The largest persistent rooms, by history_bytes."`
+	FileRooms     []RoomUsage  `json:"file_rooms,omitempty" nullable:"false" doc:"The largest rooms that have attachments, by file_bytes."`
 }
 
 // UsageTotals is the size of one replica of a shard, an app or the whole cluster.
@@ -35,6 +38,8 @@ type UsageTotals struct {
 	HistoryBytes uint64 `json:"history_bytes" doc:"The logical size of one replica of the retained room history, as keep_bytes counts it."`
 	Messages     uint64 `json:"messages" doc:"The number of retained messages."`
 	Rooms        uint64 `json:"rooms" doc:"The number of persistent rooms, including lobbies."`
+	Files        uint64 `json:"files,omitempty" doc:"The number of attachments of the retained messages, local or in a bucket."`
+	FileBytes    uint64 `json:"file_bytes,omitempty" doc:"The size of those attachments, which no other size includes."`
 }
 
 // NodeUsage is the state of a core node's disk.
@@ -76,6 +81,8 @@ type RoomUsage struct {
 	Shard        uint32 `json:"shard"`
 	HistoryBytes uint64 `json:"history_bytes" doc:"The logical size of the retained history, as keep_bytes counts it."`
 	Messages     uint64 `json:"messages" doc:"The number of retained messages."`
+	Files        uint64 `json:"files,omitempty" doc:"The number of attachments of the retained messages, local or in a bucket."`
+	FileBytes    uint64 `json:"file_bytes,omitempty" doc:"The size of those attachments, which no other size includes."`
 }
 
 func (t *UsageTotals) add(other UsageTotals) {
@@ -83,6 +90,8 @@ func (t *UsageTotals) add(other UsageTotals) {
 	t.HistoryBytes += other.HistoryBytes
 	t.Messages += other.Messages
 	t.Rooms += other.Rooms
+	t.Files += other.Files
+	t.FileBytes += other.FileBytes
 }
 
 // compareTotals orders the larger totals first.
@@ -116,6 +125,14 @@ func largestRooms(rooms []RoomUsage, limit int) []RoomUsage {
 	slices.SortFunc(rooms, func(a, b RoomUsage) int {
 		return cmp.Or(
 			cmp.Compare(b.HistoryBytes, a.HistoryBytes), cmp.Compare(a.App, b.App), cmp.Compare(a.Room, b.Room))
+	})
+	return rooms[:min(len(rooms), limit)]
+}
+
+// largestFileRooms is largestRooms by the size of the attachments.
+func largestFileRooms(rooms []RoomUsage, limit int) []RoomUsage {
+	slices.SortFunc(rooms, func(a, b RoomUsage) int {
+		return cmp.Or(cmp.Compare(b.FileBytes, a.FileBytes), cmp.Compare(a.App, b.App), cmp.Compare(a.Room, b.Room))
 	})
 	return rooms[:min(len(rooms), limit)]
 }

@@ -339,8 +339,8 @@ var rules = map[string]rule{
 	"node/owner": {module: []string{"internal/bucket", "persistence"}},
 	"node/usage": {
 		module: []string{
-			"actors/chat", "actors/kernel", "actors/link", "actors/row", "clients/wire", "cluster/stream",
-			"persistence",
+			"actors/chat", "actors/core", "actors/files", "actors/kernel", "actors/link", "actors/row", "clients/wire",
+			"cluster/stream", "persistence",
 		},
 		thirdParty: []string{"github.com/prometheus/client_golang"},
 	},

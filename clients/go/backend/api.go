@@ -1475,6 +1475,10 @@ type AppUsage struct {
 	// The estimated size of one replica on disk, after compression. It includes deleted data until compaction, and
 	// omits the newest writes, which are only in the write-ahead log.
 	DiskBytes int64 `json:"disk_bytes"`
+	// The size of those attachments, which no other size includes.
+	FileBytes int64 `json:"file_bytes,omitzero"`
+	// The number of attachments of the retained messages, local or in a bucket.
+	Files int64 `json:"files,omitzero"`
 	// The logical size of one replica of the retained room history, as keep_bytes counts it.
 	HistoryBytes int64 `json:"history_bytes"`
 	// The number of retained messages.
@@ -2080,6 +2084,8 @@ type DiskUsage struct {
 	AppCount int64 `json:"app_count"`
 	// The largest apps, by disk_bytes and then by history_bytes.
 	Apps []AppUsage `json:"apps"`
+	// The largest rooms that have attachments, by file_bytes.
+	FileRooms []RoomUsage `json:"file_rooms,omitzero"`
 	// The shards that no node could measure. Unless this is empty, the totals and lists are incomplete, and the
 	// errors in nodes explain why.
 	MissingShards []int64 `json:"missing_shards"`
@@ -4339,6 +4345,10 @@ type RoomThread struct {
 
 type RoomUsage struct {
 	App string `json:"app"`
+	// The size of those attachments, which no other size includes.
+	FileBytes int64 `json:"file_bytes,omitzero"`
+	// The number of attachments of the retained messages, local or in a bucket.
+	Files int64 `json:"files,omitzero"`
 	// The logical size of the retained history, as keep_bytes counts it.
 	HistoryBytes int64 `json:"history_bytes"`
 	// The number of retained messages.
@@ -4830,6 +4840,10 @@ type ShardUsage struct {
 	// The estimated size of one replica on disk, after compression. It includes deleted data until compaction, and
 	// omits the newest writes, which are only in the write-ahead log.
 	DiskBytes int64 `json:"disk_bytes"`
+	// The size of those attachments, which no other size includes.
+	FileBytes int64 `json:"file_bytes,omitzero"`
+	// The number of attachments of the retained messages, local or in a bucket.
+	Files int64 `json:"files,omitzero"`
 	// The logical size of one replica of the retained room history, as keep_bytes counts it.
 	HistoryBytes int64 `json:"history_bytes"`
 	// The number of retained messages.
@@ -5055,6 +5069,10 @@ type UsageTotals struct {
 	// The estimated size of one replica on disk, after compression. It includes deleted data until compaction, and
 	// omits the newest writes, which are only in the write-ahead log.
 	DiskBytes int64 `json:"disk_bytes"`
+	// The size of those attachments, which no other size includes.
+	FileBytes int64 `json:"file_bytes,omitzero"`
+	// The number of attachments of the retained messages, local or in a bucket.
+	Files int64 `json:"files,omitzero"`
 	// The logical size of one replica of the retained room history, as keep_bytes counts it.
 	HistoryBytes int64 `json:"history_bytes"`
 	// The number of retained messages.

@@ -668,6 +668,10 @@ interface AppUsage {
    * omits the newest writes, which are only in the write-ahead log.
    */
   disk_bytes: number;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of one replica of the retained room history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */
@@ -1320,6 +1324,8 @@ interface DiskUsage {
   app_count: number;
   /** The largest apps, by disk_bytes and then by history_bytes. */
   apps: AppUsage[];
+  /** The largest rooms that have attachments, by file_bytes. */
+  file_rooms?: RoomUsage[];
   /**
    * The shards that no node could measure. Unless this is empty, the totals and lists are incomplete, and the
    * errors in nodes explain why.
@@ -3814,6 +3820,10 @@ interface RoomThread {
 }
 interface RoomUsage {
   app: string;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of the retained history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */
@@ -4385,6 +4395,10 @@ interface ShardUsage {
    * omits the newest writes, which are only in the write-ahead log.
    */
   disk_bytes: number;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of one replica of the retained room history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */
@@ -4625,6 +4639,10 @@ interface UsageTotals {
    * omits the newest writes, which are only in the write-ahead log.
    */
   disk_bytes: number;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of one replica of the retained room history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */

@@ -1041,6 +1041,10 @@ export interface AppUsage {
    * omits the newest writes, which are only in the write-ahead log.
    */
   disk_bytes: number;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of one replica of the retained room history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */
@@ -1734,6 +1738,8 @@ export interface DiskUsage {
   app_count: number;
   /** The largest apps, by disk_bytes and then by history_bytes. */
   apps: AppUsage[];
+  /** The largest rooms that have attachments, by file_bytes. */
+  file_rooms?: RoomUsage[];
   /**
    * The shards that no node could measure. Unless this is empty, the totals and lists are incomplete, and the
    * errors in nodes explain why.
@@ -4378,6 +4384,10 @@ export interface RoomThread {
 
 export interface RoomUsage {
   app: string;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of the retained history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */
@@ -4975,6 +4985,10 @@ export interface ShardUsage {
    * omits the newest writes, which are only in the write-ahead log.
    */
   disk_bytes: number;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of one replica of the retained room history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */
@@ -5233,6 +5247,10 @@ export interface UsageTotals {
    * omits the newest writes, which are only in the write-ahead log.
    */
   disk_bytes: number;
+  /** The size of those attachments, which no other size includes. */
+  file_bytes?: number;
+  /** The number of attachments of the retained messages, local or in a bucket. */
+  files?: number;
   /** The logical size of one replica of the retained room history, as keep_bytes counts it. */
   history_bytes: number;
   /** The number of retained messages. */
