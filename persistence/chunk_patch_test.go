@@ -5,7 +5,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"sync"
 	"testing"
 
 	"muster/internal/release"
@@ -24,10 +23,11 @@ func scheduledBackup(t *testing.T, s *Store, plan BackupPlan, during func()) ([]
 	t.Helper()
 	var file []byte
 	plan.NoHashes = true
-	during = sync.OnceFunc(during)
 	err := s.WriteBackup(t.Context(), writerFunc(func(p []byte) {
+		if file == nil {
+			during()
+		}
 		file = append(file, p...)
-		during()
 	}), plan)
 	if err != nil {
 		t.Fatal(err)
