@@ -107,7 +107,7 @@ func (r *rehearsal) countRows(store *persistence.Store) error {
 		err := store.Scan(shard, nil, nil, func(key, value []byte) bool {
 			at, _ := row.Locate(key)
 			switch kind := inventory.Identify(key, value).Kind; {
-			case !wire.ValidID(at.Owner.App) || !wire.ValidRoom(at.Owner.ID): // such as the action log
+			case wire.KindOf(at.Owner.ID) == wire.ActionsKind:
 			case kind == inventory.RoomEntry:
 				entries++
 			case kind != nil && kind.Name == "room":
