@@ -104,6 +104,7 @@ func newChatSite(b *testing.B, build string, rooms, messages int) *chatSite {
 		s.binary = testkit.ReleaseBinary(b, build)
 	}
 	var err error
+	//lint:ignore SA1019 many versions of age-keygen create only these keys
 	s.identity, err = age.GenerateX25519Identity()
 	s.check(err)
 	s.start()
