@@ -131,7 +131,7 @@ func testFourPlayers(t *testing.T, b *chrome.Browser) {
 	// A new cluster still moves leaders, and a new leader grants the failure grace to a seat that looks connected.
 	shown := func() bool { return bob.Eval("String("+seat("dan", "disconnected")+")") == "true" }
 	wait.Until(t, "dan's absence or a new leader", func() bool { return shown() || leaderOf(t, nodes, room) != leader })
-	if !wait.Within(wait.LongTimeout, shown) {
+	if !wait.Within(2*wait.Timeout, shown) {
 		t.Fatal("dan is not shown as disconnected after the failure grace")
 	}
 	bob.Eventually("a bot plays for dan", seat("dan", "disconnected")+" && "+chrome.Not(skater("dan", "true")))
