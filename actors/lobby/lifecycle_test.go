@@ -39,6 +39,15 @@ func TestGrace(t *testing.T) {
 	}
 }
 
+func TestDropJustBeforeFailoverGetsNoFailureGrace(t *testing.T) {
+	h := newHall(t, ``, "bob")
+	h.around.Grace = time.Minute.Milliseconds()
+	h.around.Dropped = func(user string) bool { return user == "bob" }
+	h.connects(false, "bob")
+	h.failover(second)
+	h.turns(2*second, "open ann* bob~")
+}
+
 func TestSeatOfWhoNeverComes(t *testing.T) {
 	h := newHall(t, `"grace_ms":5000`)
 	h.wait(second)

@@ -10,6 +10,9 @@ import (
 // interrupted counts as connected during its grace period. It requires Config.TracksConnected.
 func (r *Room) IsConnected(user string) bool { return len(r.connected[user]) > 0 }
 
+// HasDropped reports whether a user has places, but none that counts as connected. It requires Config.TracksConnected.
+func (r *Room) HasDropped(user string) bool { return r.Occupies(user) && !r.IsConnected(user) }
+
 // InterruptedSince returns since when Muster has failed all connected sessions of a user, in Unix ms, or 0 if it has
 // not. It requires Config.TracksConnected.
 func (r *Room) InterruptedSince(user string) (since int64) {

@@ -20,6 +20,8 @@ type World struct {
 	// InterruptedSince returns since when a failure of Muster has kept a user who counts as Here from acting, in Unix
 	// ms, or 0. It may be nil.
 	InterruptedSince func(user string) int64
+	// Dropped reports whether a user has lost their connection through no failure of Muster. It may be nil.
+	Dropped func(user string) bool
 }
 
 // volatile is the state that a lobby does not store. A new leader restarts these timers.
@@ -96,6 +98,8 @@ func (s *Step) compensateOutage() {
 			s.markChanged(user, "")
 		}
 		switch seat := s.seats[user]; {
+		case seat.Shown.State == Taken && s.World.Dropped != nil && s.World.Dropped(user):
+			s.markAbsent(user, s.Now)
 		case seat.Shown.State == Taken:
 			s.markAbsent(user, max(s.Now, s.World.Opened+max(s.World.Grace, minPostponement)))
 		case seat.Shown.State == Disconnected:

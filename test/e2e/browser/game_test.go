@@ -121,19 +121,12 @@ func testFourPlayers(t *testing.T, b *chrome.Browser) {
 	all("sees four", everybody+` && page.lobby.state.document.public.seconds === 900`)
 	seats := `page.lobby.seats.map((s) => [s.number, s.user, s.type, s.owner]).join(" ")`
 	room, before := ann.Eval(`page.lobby.id`), ann.Eval(seats)
-	leader := leaderOf(t, nodes, room)
 	for _, tb := range tabs {
 		tb.Activate("#ready")
 	}
 	all("the game runs", phase("in_game")+" && "+skater("dan", "true"))
 
 	ways[3].offline(true)
-	// A new cluster still moves leaders, and a new leader grants the failure grace to a seat that looks connected.
-	shown := func() bool { return bob.Eval("String("+seat("dan", "disconnected")+")") == "true" }
-	wait.Until(t, "dan's absence or a new leader", func() bool { return shown() || leaderOf(t, nodes, room) != leader })
-	if !wait.Within(2*wait.Timeout, shown) {
-		t.Fatal("dan is not shown as disconnected after the failure grace")
-	}
 	bob.Eventually("a bot plays for dan", seat("dan", "disconnected")+" && "+chrome.Not(skater("dan", "true")))
 	bob.TypeInto("#draft", "<b>dan?</b>\r")
 	bob.Eventually("stored", hasMessage("<b>dan?</b>"))
