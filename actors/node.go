@@ -194,7 +194,7 @@ func New(cfg Config) (_ *Node, err error) {
 		conversationshost.Register(s, quotas, cfg.Bots, quotahost.New(s, cfg.UserMessageBytes, rooms), users, occupants)
 		n.notifiers[s.ID] = notifyhost.New(s, notifyConfig, users, profileshost.New(s, users, occupants, chats))
 		matchhost.Register(s, matchConfig, users)
-		archivehost.Register(s, users.Erasures())
+		archivehost.Register(s, users.Erasures(), cfg.Bots)
 		attachments := fileshost.Register(s, filesConfig, rooms, users.Erasures())
 		reportshost.Register(s, reportLimits, users.Erasures(),
 			reportshost.Neighbors{Rooms: rooms, Occupancy: occupants, Files: attachments})

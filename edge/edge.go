@@ -14,6 +14,7 @@ import (
 	"muster/edge/feature/bots"
 	"muster/edge/feature/chat"
 	"muster/edge/feature/lobby"
+	"muster/edge/feature/members"
 	"muster/edge/feature/profiles"
 	"muster/edge/feature/rooms"
 	"muster/edge/feature/watch"
@@ -35,6 +36,7 @@ type Edge struct {
 	sessions *session.Dispatcher
 	passes   *pass.Issuer
 	bots     *bots.Dispatcher
+	rosters  *members.Rosters
 
 	moderation      atomic.Pointer[runner.Moderation]
 	rejectedOrigins *repeats.Filter // log lines about rejected origins
@@ -79,17 +81,19 @@ func New(cfg Config) (*Edge, error) {
 	f.Profiles = profiles.New(e.hubs, session.AllowedRooms)
 	f.Directory = func(up *link.Up) (*link.Down, error) { return e.Call(context.Background(), up) }
 	f.Lists = lobby.NewLists(f.Directory, conns.Done())
+	e.rosters = members.New(f.Directory)
 	e.sessions = session.New(session.Config{
 		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, Level: cfg.Level, ClientRooms: cfg.ClientRooms,
 		Subscription: cfg.Subscription, MaxWatches: cfg.MaxWatches, PingInterval: cfg.PingInterval,
 		IdleAfter: cfg.IdleAfter, AttachTimeout: cfg.AttachTimeout, Files: cfg.Files, Log: cfg.Log, Tracer: cfg.Tracer,
-		TokenProfiles: cfg.TokenProfiles, Check: e.moderation.Load, Ignored: e.ignored,
+		TokenProfiles: cfg.TokenProfiles, Check: e.moderation.Load, Ignored: e.ignored, Members: e.rosters,
 	}, e.hubs, *f)
 
 	e.bots = bots.New(e.hubs.CallNow)
 	for i, h := range e.hubs.Hubs { // announcements list the features in this order
 		h.Attach(e.sessions.Services[i].Feature(), f.Watch[i].Feature(), f.Rooms[i].Feature(), f.Chat[i].Feature(),
-			f.Profiles[i].Feature(), hub.Feature{Receive: e.receiveRelay}, hub.Feature{Receive: e.bots.Receive})
+			e.rosters.Feature(), f.Profiles[i].Feature(),
+			hub.Feature{Receive: e.receiveRelay}, hub.Feature{Receive: e.bots.Receive})
 	}
 	conns.Start(e.sessions, e.hubs)
 	return e, nil
@@ -157,6 +161,9 @@ func (e *Edge) Hubs() hub.PerHub[*hub.Hub] { return e.hubs.Hubs }
 func (e *Edge) Connect(s *conn.Socket, claims *auth.Claims, m *wire.Connect) {
 	e.sessions.Connect(s, &wire.Command{Id: 1, Method: &wire.Command_Connect{Connect: m}}, nil, claims)
 }
+
+// Members returns the node's search for members.
+func (e *Edge) Members() *members.Rosters { return e.rosters }
 
 // UnlessMuted is session.Dispatcher.UnlessMuted.
 func (e *Edge) UnlessMuted(s *conn.Socket, run func()) { e.sessions.UnlessMuted(s, run) }

@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
-	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // The bounds of a task. It ends with the question that exceeds taskBytes.
@@ -27,61 +27,101 @@ func init() {
 	})
 }
 
-// handleClaim leases a bot's task, if it has one that no worker holds.
+// handleClaim leases one of a bot's tasks, if it has one that no worker holds.
 func handleClaim(s *chat.Step, _ *schema.Member, m *wire.BotClaim) kernel.Reply {
 	reply, w := &wire.BotClaimReply{}, stepOf(s)
 	if bot := w.find(m.Bot); bot != nil {
 		w.effects.Tried = m.Bot
-		w.enforceRights(s, bot)
-		w.expireLease(s, bot)
-		if bot.Task == nil && bot.User != "" {
-			w.formTask(s, bot)
-		}
-		if bot.Task != nil && bot.Until == 0 && bot.Task.RetryAt <= s.Now {
-			w.grantLease(s, bot, int64(cmp.Or(m.LeaseMs, wire.DefaultBotLeaseMs)))
-			reply.Leases = append(reply.Leases, w.describeLease(s, bot))
+		if lane := w.chooseLane(s, bot, m.PerQuestion); lane != nil {
+			w.grantLease(s, lane, int64(cmp.Or(m.LeaseMs, wire.DefaultBotLeaseMs)))
+			lease := w.describeLease(s, lane)
+			lease.Context = w.readContext(s, lease, int(m.Context))
+			reply.Leases = append(reply.Leases, lease)
 		}
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_BotClaim{BotClaim: reply}}}
 }
 
-// formTask moves the oldest questions that one answer can cover, and a wake-up that is due, into a task.
-func (w *Step) formTask(s *chat.Step, bot *schema.Bot) {
-	task, last := &schema.BotTask{}, (*wire.RoomMessage)(nil)
-	if bot.Next != 0 {
-		reader, through, size, examined := s.BotReader(bot.User), uint64(0), 0, 0
-		for offset := range questionsAfter(s, bot, bot.Next-1) {
-			m := readQuestion(reader, offset)
-			otherThread := m != nil && last != nil && threadOf(m) != task.Thread
-			if examined == taskQuestions || size > taskBytes || otherThread {
-				break
-			}
-			if m != nil {
-				task.Questions, task.Thread, last = append(task.Questions, offset), threadOf(m), m
-			}
-			s.Write(schema.QuestionRow(bot.Number, offset), nil)
-			through, size, examined = offset, size+proto.Size(m), examined+1
+// chooseLane returns a lane whose task can be leased now, or nil. It prefers another attempt to a new task.
+func (w *Step) chooseLane(s *chat.Step, bot *schema.Bot, single bool) *schema.Bot {
+	for _, lane := range w.list() {
+		w.enforceRights(s, lane)
+		w.expireLease(s, lane)
+	}
+	for _, lane := range w.busyLanes(bot.User) {
+		if lane.Until != 0 || lane.Task.RetryAt > s.Now {
+			continue
 		}
-		skipQuestions(s, bot, through)
+		for _, offset := range slices.Clone(lane.Task.Questions) {
+			if readQuestion(s, bot, offset) == nil {
+				w.withdraw(s, lane, offset)
+			}
+		}
+		if lane.Task != nil {
+			return lane
+		}
+	}
+	if bot.User == "" || !w.hasFreeLane(bot) {
+		return nil
+	}
+	// While other workers answer single questions, no task can have the room to itself.
+	task := w.formTask(s, bot, single || len(w.busyLanes(bot.User)) > 0)
+	if task == nil {
+		return nil
+	}
+	lane := w.addLane(bot)
+	lane.Task = task
+	return lane
+}
+
+// formTask moves questions, and a wake-up that is due, into a task. It returns nil if there are neither.
+func (w *Step) formTask(s *chat.Step, bot *schema.Bot, single bool) *schema.BotTask {
+	task := &schema.BotTask{Single: single}
+	var candidates []*schema.Question
+	if !single {
+		candidates = s.Questions(bot, taskQuestions)
+	} else if q := w.nextQuestion(s, bot); q != nil {
+		candidates = append(candidates, q)
+		task.Line = q
+		bot.LastAsker = q.Asker
+	}
+	var last *wire.RoomMessage
+	size := 0
+	for _, q := range candidates {
+		m := readQuestion(s, bot, q.Offset)
+		otherThread := m != nil && last != nil && threadOf(m) != task.Thread
+		if size > taskBytes || otherThread {
+			break
+		}
+		w.removeQuestion(s, bot, q.Offset)
+		if m != nil {
+			task.Questions = append(task.Questions, q.Offset)
+			task.Thread = threadOf(m)
+			last = m
+			size += proto.Size(m)
+		}
 	}
 	if bot.WakeAt != 0 && bot.WakeAt <= s.Now {
 		task.WakeAt, bot.WakeAt = bot.WakeAt, 0
 	}
 	if last == nil && task.WakeAt == 0 {
-		return
+		return nil
 	}
 	// A restore can give an offset to another message, which then has another time.
 	identity := fmt.Sprint(task.Questions, last.GetAt(), task.WakeAt)
 	task.Key = strings.TrimPrefix(wire.RoomName("", w.app, w.room.ID(), bot.User, identity), ":")
-	bot.Task = task
+	return task
 }
 
-// readQuestion returns a message as a bot sees it, or nil if the bot cannot read it any more.
-func readQuestion(reader history.Reader, offset uint64) *wire.RoomMessage {
-	if e := reader.Message(offset); e != nil && !e.Message.Deleted {
-		return reader.Present(e)
+// readQuestion returns a message as a bot sees it. It returns nil if the bot cannot read it any more, or its author
+// has been erased or banned.
+func readQuestion(s *chat.Step, bot *schema.Bot, offset uint64) *wire.RoomMessage {
+	reader := s.BotReader(bot.User)
+	e := reader.Message(offset)
+	if e == nil || e.Message.Deleted || e.Message.FromErased || s.Member(e.Message.From).BannedUntil > s.Now {
+		return nil
 	}
-	return nil
+	return reader.Present(e)
 }
 
 // threadOf returns the parent of a reply in a room with the setting threads, or 0.
@@ -102,13 +142,14 @@ func (w *Step) grantLease(s *chat.Step, bot *schema.Bot, leaseMs int64) {
 }
 
 func (w *Step) describeLease(s *chat.Step, bot *schema.Bot) *wire.BotLease {
-	task, reader := bot.Task, s.BotReader(bot.User)
+	task := bot.Task
 	lease := &wire.BotLease{
 		Room: w.room.ID(), Bot: bot.User, Term: bot.Term, Key: task.Key, Attempt: task.Failures + 1,
 		LeaseMs: uint32(bot.LeaseMs), Thread: task.Thread, WakeAt: uint64(task.WakeAt),
+		Checkpoints: s.Env.Level >= release.V05,
 	}
 	for _, offset := range task.Questions {
-		if m := readQuestion(reader, offset); m != nil {
+		if m := readQuestion(s, bot, offset); m != nil {
 			lease.Messages, lease.First, lease.Last = append(lease.Messages, m), cmp.Or(lease.First, offset), offset
 		}
 	}

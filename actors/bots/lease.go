@@ -83,6 +83,9 @@ func (w *Step) Authorize(s *chat.Step) kernel.Reply {
 		return kernel.Reject(core.Conflict, "send.open: the lease already has an answer that is open or done")
 	}
 	w.holder = bot
+	if bot.Task.Single && len(bot.Task.Questions) > 0 && s.Env.Quota.Limit != 0 {
+		s.Sponsor = s.MessageAt(bot.Task.Questions[0]).GetFrom()
+	}
 	if r := w.protectAnswers(s); !r.OK() {
 		return r
 	}
@@ -195,14 +198,17 @@ func (w *Step) finishWrite(s *chat.Step, bot *schema.Bot) {
 		}
 	case bot.Task.Answered || !result.Retry && !result.Release:
 		w.endLease(s, bot, reasonDone, wire.OutcomeDone)
-		bot.Task, bot.WakeAt = nil, cmp.Or(wakeAt, bot.WakeAt)
+		w.endTask(s, bot)
+		if first := w.find(bot.User); first != nil && wakeAt != 0 {
+			first.WakeAt = wakeAt
+		}
 	case result.Release:
 		w.endLease(s, bot, reasonReturned, wire.OutcomeAbandoned)
 		bot.Task.RetryAt = wakeAt
 	default:
 		w.endLease(s, bot, reasonReturned, wire.OutcomeFailed)
 		bot.Task.RetryAt = cmp.Or(wakeAt, s.Now+firstPauseMs<<bot.Task.Failures)
-		w.countFailure(bot)
+		w.countFailure(s, bot)
 	}
 }
 
@@ -213,19 +219,20 @@ func (w *Step) expireLease(s *chat.Step, bot *schema.Bot) {
 	}
 	w.endLease(s, bot, reasonExpired, wire.OutcomeAbandoned)
 	if bot.Task.Answered {
-		bot.Task = nil
+		w.endTask(s, bot)
 	} else {
-		w.countFailure(bot)
+		w.countFailure(s, bot)
 	}
 }
 
 // countFailure gives up a task after its last attempt.
-func (w *Step) countFailure(bot *schema.Bot) {
+func (w *Step) countFailure(s *chat.Step, bot *schema.Bot) {
 	task := bot.Task
 	task.Failures++
 	if task.Failures >= maxAttempts {
 		gaveUp := GaveUp{Bot: bot.User, Room: w.room.ID(), Key: task.Key, Offsets: task.Questions, WakeAt: task.WakeAt}
-		bot.Task, w.effects.GaveUp = nil, append(w.effects.GaveUp, gaveUp)
+		w.effects.GaveUp = append(w.effects.GaveUp, gaveUp)
+		w.endTask(s, bot)
 	}
 }
 

@@ -1,13 +1,10 @@
 package bots
 
 import (
-	"iter"
-	"math"
 	"slices"
 
 	"muster/actors/chat"
 	"muster/actors/chat/schema"
-	"muster/actors/core"
 	"muster/clients/wire"
 )
 
@@ -20,12 +17,17 @@ func (w *Step) MessagePosted(s *chat.Step, m *wire.RoomMessage) {
 	if w.holder != nil || w.IsBot(m.From) || m.Only != nil {
 		return
 	}
+	wakesAll := w.room.Head().Members == 2 || w.room.Settings().GetWake() == "all"
+	isFollowUp := m.ReplyTo != 0 && w.room.Settings().GetWakeOnReply()
 	candidates := m.Mentions
-	if w.room.Head().Members == 2 || w.room.Settings().GetWake() == "all" {
+	if wakesAll || isFollowUp {
 		candidates = w.users
 	}
 	for _, user := range candidates {
 		if !w.IsBot(user) || !s.Member(user).IsMember() || s.IsSeparatedFrom(user) {
+			continue
+		}
+		if !wakesAll && !slices.Contains(m.Mentions, user) && !s.RepliesTo(m, user) {
 			continue
 		}
 		if _, canSend := s.MemberCanSend(user); !canSend {
@@ -38,7 +40,7 @@ func (w *Step) MessagePosted(s *chat.Step, m *wire.RoomMessage) {
 		if m.Open {
 			bot.Streaming = append(bot.Streaming, m.Offset)
 		} else {
-			addQuestion(s, bot, m.Offset)
+			w.addQuestion(s, bot, m)
 		}
 	}
 }
@@ -48,7 +50,7 @@ func (w *Step) queueEndedStreams(s *chat.Step, bot *schema.Bot) {
 	bot.Streaming = slices.DeleteFunc(bot.Streaming, func(offset uint64) bool {
 		ended := w.openStream(offset) == nil
 		if ended {
-			addQuestion(s, bot, offset)
+			w.addQuestion(s, bot, s.MessageAt(offset))
 		}
 		return ended
 	})
@@ -64,65 +66,96 @@ func (w *Step) openStream(offset uint64) *schema.Stream {
 	return nil
 }
 
-// addQuestion must follow the step's calls of skipQuestions, which cannot see the new row.
-func addQuestion(s *chat.Step, bot *schema.Bot, offset uint64) {
-	s.Write(schema.QuestionRow(bot.Number, offset), &schema.Question{Offset: offset})
-	if bot.Next == 0 || offset < bot.Next {
-		bot.Next = offset
+func (w *Step) addQuestion(s *chat.Step, bot *schema.Bot, m *wire.RoomMessage) {
+	q := &schema.Question{Offset: m.Offset, Asker: hashAsker(m.From), Thread: threadOf(m)}
+	s.Write(schema.QuestionRow(bot.Number, m.Offset), q)
+	if bot.Next == 0 || m.Offset < bot.Next {
+		bot.Next = m.Offset
 	}
+	w.turnsChanged = w.turnsChanged || bot.NextAsker == 0
+	notifyAsker(s, m)
 	s.WriteHead()
 }
 
-// questionsAfter yields the offsets of a bot's stored questions after an offset, without those that the step has
-// deleted singly.
-func questionsAfter(s *chat.Step, bot *schema.Bot, after uint64) iter.Seq[uint64] {
-	return func(yield func(uint64) bool) {
-		from, to := schema.QuestionRow(bot.Number, after+1), schema.QuestionRow(bot.Number, math.MaxUint64)
-		for at, q := range core.Scan[schema.Question](s.Rows, from, to) {
-			if s.ReadRow(at, &schema.Question{}) && !yield(q.Offset) {
-				return
-			}
-		}
+// removeQuestion deletes the row of a waiting question.
+func (w *Step) removeQuestion(s *chat.Step, bot *schema.Bot, offset uint64) {
+	s.Write(schema.QuestionRow(bot.Number, offset), nil)
+	if offset == bot.Next {
+		skipQuestions(s, bot, offset)
 	}
+	w.turnsChanged = true
+	s.WriteHead()
 }
 
 // skipQuestions moves Bot.Next past an offset. The caller deletes the rows up to there.
 func skipQuestions(s *chat.Step, bot *schema.Bot, through uint64) {
+	bot.Next = through + 1
+	rest := s.Questions(bot, 1)
 	bot.Next = 0
-	for offset := range questionsAfter(s, bot, through) {
-		bot.Next = offset
-		break
+	if len(rest) > 0 {
+		bot.Next = rest[0].Offset
 	}
 	s.WriteHead()
 }
 
-// MessageRemoved implements chat.Bots. A task stops when it loses its last question or, unless its worker has deleted
-// that, its open answer.
-func (w *Step) MessageRemoved(s *chat.Step, e *schema.Entry) {
-	offset := e.Message.Offset
-	for _, bot := range w.list() {
-		switch at := schema.QuestionRow(bot.Number, offset); {
-		case offset == bot.Answer && bot == w.holder:
-			bot.Answer = 0
-		case offset == bot.Answer:
-			w.stopTask(s, bot, reasonStopped)
-		case slices.Contains(bot.Task.GetQuestions(), offset):
-			bot.Task.Questions = without(bot.Task.Questions, offset)
-			if len(bot.Task.Questions) == 0 && bot.Task.WakeAt == 0 {
-				w.stopTask(s, bot, reasonStopped)
-			}
-		case slices.Contains(bot.Streaming, offset):
-			bot.Streaming = without(bot.Streaming, offset)
-		case bot.Next != 0 && offset >= bot.Next && s.ReadRow(at, &schema.Question{}):
-			s.Write(at, nil)
-			if offset == bot.Next {
-				skipQuestions(s, bot, offset)
-			}
-		default:
-			continue
-		}
-		s.WriteHead()
+// QuestionsOf implements chat.Bots.
+func (w *Step) QuestionsOf(s *chat.Step, user string) (offsets []uint64) {
+	if user == "" {
+		return nil
 	}
+	asker := hashAsker(user)
+	for _, bot := range w.list() {
+		for _, offset := range bot.Task.GetQuestions() {
+			if s.MessageAt(offset).GetFrom() == user {
+				offsets = append(offsets, offset)
+			}
+		}
+		for _, q := range s.Questions(bot, lookAhead) {
+			if q.Asker == asker {
+				offsets = append(offsets, q.Offset)
+			}
+		}
+	}
+	slices.Sort(offsets)
+	return slices.Compact(offsets)
+}
+
+// notifyAsker reports a change of QuestionsOf to the author of a message, which may be nil.
+func notifyAsker(s *chat.Step, m *wire.RoomMessage) {
+	if m.GetFrom() != "" {
+		s.PublishStale("room.get", m.From)
+	}
+}
+
+// MessageRemoved implements chat.Bots.
+func (w *Step) MessageRemoved(s *chat.Step, e *schema.Entry) {
+	for _, bot := range w.list() {
+		w.withdraw(s, bot, e.Message.Offset)
+	}
+}
+
+// withdraw takes a question or an open answer from a lane, if it has that. A task stops when it loses its last
+// question or, unless its worker has deleted that, its answer.
+func (w *Step) withdraw(s *chat.Step, bot *schema.Bot, offset uint64) {
+	switch {
+	case offset == bot.Answer && bot == w.holder:
+		bot.Answer = 0
+	case offset == bot.Answer:
+		w.stopTask(s, bot, reasonStopped)
+	case slices.Contains(bot.Task.GetQuestions(), offset):
+		bot.Task.Questions = without(bot.Task.Questions, offset)
+		if len(bot.Task.Questions) == 0 && bot.Task.WakeAt == 0 {
+			w.stopTask(s, bot, reasonStopped)
+		}
+	case slices.Contains(bot.Streaming, offset):
+		bot.Streaming = without(bot.Streaming, offset)
+	case bot.Next != 0 && offset >= bot.Next && s.ReadRow(schema.QuestionRow(bot.Number, offset), &schema.Question{}):
+		w.removeQuestion(s, bot, offset)
+	default:
+		return
+	}
+	notifyAsker(s, s.MessageAt(offset))
+	s.WriteHead()
 }
 
 func without(offsets []uint64, offset uint64) []uint64 {

@@ -16,17 +16,24 @@ type Step struct {
 	room   *chat.Room
 	before summary
 
-	holder  *schema.Bot // the bot under whose current lease the command runs, or nil
-	effects Effects
+	holder       *schema.Bot // the lane under whose current lease the command runs, or nil
+	turnsChanged bool        // Bot.NextAsker may be outdated
+	effects      Effects
 }
 
 // Effects is what the shard must do for a step.
 type Effects struct {
-	Ready  []string // the bots for which a claim would now succeed
+	Ready  []Work   // the bots for which a claim would now succeed
 	Index  *bool    // to commit with the writes: whether there are any, if that has changed
 	Tried  string   // the bot of a claim; if it is still ready, edge nodes must hear that again
 	Ended  []Ending // to announce after the commit
 	GaveUp []GaveUp // to commit with the writes, as events
+}
+
+// Work is a bot whose work in a room can be claimed.
+type Work struct {
+	Bot   string
+	Asker uint64 // a hash of the user whose turn it is, or 0
 }
 
 // Ending is a lease that has ended.
@@ -79,7 +86,7 @@ func (w *Step) Finish() *Effects {
 	}
 	for _, bot := range w.list() {
 		if bot.ReadyAt != 0 {
-			e.Ready = append(e.Ready, bot.User)
+			e.Ready = append(e.Ready, Work{bot.User, bot.NextAsker})
 		}
 	}
 	if ready := len(e.Ready) > 0; ready != w.before.ready {
@@ -112,7 +119,7 @@ func stepOf(s *chat.Step) *Step {
 
 func (w *Step) list() []*schema.Bot { return w.room.Head().Bots.GetList() }
 
-// find returns the state of a bot, or nil if no message has woken it.
+// find returns the state of a bot, which is also its first lane, or nil if no message has woken it.
 func (w *Step) find(user string) *schema.Bot {
 	for _, bot := range w.list() {
 		if bot.User == user && user != "" {
@@ -139,7 +146,11 @@ func (w *Step) Settle(s *chat.Step) {
 		w.expireLease(s, bot)
 		w.queueEndedStreams(s, bot)
 		w.keepAnswerOpen(s, bot)
-		due = core.Earlier(due, schedule(s, bot))
+	}
+	for _, bot := range state.List {
+		if !bot.Extra {
+			due = core.Earlier(due, w.schedule(s, bot))
+		}
 	}
 	if due != state.DueAt {
 		state.DueAt = due
@@ -148,28 +159,4 @@ func (w *Step) Settle(s *chat.Step) {
 	if !slices.Equal(state.Working(), w.before.working) {
 		s.PublishStale("room.get", "")
 	}
-}
-
-// schedule updates whether a bot's work can be claimed. It returns when time alone next changes that, or 0.
-func schedule(s *chat.Step, bot *schema.Bot) (due int64) {
-	ready := false
-	switch {
-	case bot.Until != 0:
-		due = bot.Until
-	case bot.Task != nil:
-		due, ready = bot.Task.RetryAt, bot.Task.RetryAt <= s.Now
-	default:
-		due, ready = bot.WakeAt, bot.Next != 0 || bot.WakeAt != 0 && bot.WakeAt <= s.Now
-	}
-	if ready != (bot.ReadyAt != 0) {
-		bot.ReadyAt = 0
-		s.WriteHead()
-	}
-	if !ready {
-		return due
-	}
-	if bot.ReadyAt == 0 {
-		bot.ReadyAt = s.Now
-	}
-	return 0
 }

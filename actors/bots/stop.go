@@ -6,6 +6,7 @@ import (
 
 	"muster/actors/chat"
 	"muster/actors/chat/schema"
+	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -20,14 +21,65 @@ func init() {
 }
 
 // handleStop drops the bots' work. A time at which a bot has asked to be woken stays.
-func handleStop(s *chat.Step, _ *schema.Member, m *wire.RoomStop) kernel.Reply {
+func handleStop(s *chat.Step, me *schema.Member, m *wire.RoomStop) kernel.Reply {
 	w := stepOf(s)
-	for _, bot := range w.list() {
-		if m.Bot == "" || m.Bot == bot.User {
-			w.dropWork(s, bot, min(cmp.Or(m.Offset, lastOffset), lastOffset), reasonStopped)
+	lanes := slices.DeleteFunc(slices.Clone(w.list()), func(bot *schema.Bot) bool {
+		return m.Bot != "" && m.Bot != bot.User
+	})
+	moderates := s.HasRole(me, schema.Moderator)
+	if m.Question != 0 {
+		return w.stopQuestion(s, lanes, m.Question, moderates)
+	}
+	through := min(cmp.Or(m.Offset, lastOffset), lastOffset)
+	for _, bot := range lanes {
+		if moderates || len(s.Env.BlockedBy) == 0 {
+			w.dropWork(s, bot, through, reasonStopped)
+		} else {
+			w.dropReachable(s, bot, through)
 		}
 	}
 	return kernel.Reply{}
+}
+
+// stopQuestion withdraws the question at an offset, or the caller's questions whose open answer is there.
+func (w *Step) stopQuestion(s *chat.Step, lanes []*schema.Bot, offset uint64, moderates bool) kernel.Reply {
+	targets := []uint64{offset}
+	if i := slices.IndexFunc(lanes, func(bot *schema.Bot) bool { return bot.Answer == offset }); i >= 0 && !moderates {
+		lanes = lanes[i : i+1]
+		targets = slices.Clone(lanes[0].Task.Questions)
+	} else if m := s.MessageAt(offset); i < 0 && (m == nil || m.Outcome != "" && w.IsBot(m.From)) {
+		return kernel.Reply{} // it has just expired or ended
+	}
+	targets = slices.DeleteFunc(targets, func(at uint64) bool {
+		return !moderates && s.MessageAt(at).GetFrom() != s.In.User
+	})
+	if len(targets) == 0 {
+		return kernel.Reject(core.Denied, "room.stop.question: only its author or a moderator can stop a question")
+	}
+	for _, bot := range lanes {
+		for _, at := range targets {
+			w.withdraw(s, bot, at)
+		}
+	}
+	return kernel.Reply{}
+}
+
+// dropReachable is dropWork, but spares the questions of users who have blocked the caller.
+func (w *Step) dropReachable(s *chat.Step, bot *schema.Bot, through uint64) {
+	isSpared := func(offset uint64) bool { return !s.Reaches(s.MessageAt(offset).GetFrom()) }
+	offsets := slices.Concat(bot.Task.GetQuestions(), bot.Streaming)
+	for _, q := range s.Questions(bot, lookAhead) {
+		offsets = append(offsets, q.Offset)
+	}
+	if !slices.ContainsFunc(offsets, isSpared) {
+		w.dropWork(s, bot, through, reasonStopped)
+		return
+	}
+	for _, offset := range slices.Backward(offsets) {
+		if offset <= through && !isSpared(offset) {
+			w.withdraw(s, bot, offset)
+		}
+	}
 }
 
 // enforceRights drops the work of a bot that is removed or muted, or whose room is closed to it. A bot that is no
@@ -61,6 +113,8 @@ func (w *Step) dropWork(s *chat.Step, bot *schema.Bot, through uint64, reason st
 	if bot.Next != 0 && covered(bot.Next) {
 		s.DeleteQuestions(bot, through)
 		skipQuestions(s, bot, through)
+		w.turnsChanged = true
+		s.PublishStale("room.get", "")
 	}
 	if slices.ContainsFunc(bot.Streaming, covered) {
 		bot.Streaming = slices.DeleteFunc(bot.Streaming, covered)
@@ -72,6 +126,15 @@ func (w *Step) stopTask(s *chat.Step, bot *schema.Bot, reason string) {
 	if bot.Until != 0 {
 		w.endLease(s, bot, reason, wire.OutcomeStopped)
 	}
+	w.endTask(s, bot)
+}
+
+// endTask is the only way in which a task ends.
+func (w *Step) endTask(s *chat.Step, bot *schema.Bot) {
+	for _, offset := range bot.Task.Questions {
+		notifyAsker(s, s.MessageAt(offset))
+	}
 	bot.Task = nil
+	w.turnsChanged = true
 	s.WriteHead()
 }

@@ -75,7 +75,7 @@ func NotEphemeral(s *Step, _ *schema.Member) kernel.Reply {
 	return kernel.Reply{}
 }
 
-// CanSend is the Rule that the room is open, the setting `send` admits the caller, and the caller is not muted.
+// CanSend is the Rule that the room is open, and the setting `send` admits the caller.
 func CanSend(s *Step, me *schema.Member) kernel.Reply {
 	switch settings := s.room.settings; {
 	case settings.GetClosed():
@@ -86,10 +86,10 @@ func CanSend(s *Step, me *schema.Member) kernel.Reply {
 	case !me.InAudience(settings.Send, s.Now):
 		return kernel.Reject(core.Denied, "only members can send to this room")
 	}
-	return NotMuted(s, me)
+	return kernel.Reply{}
 }
 
-// CanWrite is the Rule for content other than messages that a user shows to others, such as the document or an invite:
+// CanWrite is the Rule for a command that reaches only VIEWERS, once it is known to change what they see:
 // the room is open and the caller is not muted. The backend always passes.
 func CanWrite(s *Step, me *schema.Member) kernel.Reply {
 	if r := NotClosed(s, me); !r.OK() {

@@ -26,7 +26,7 @@ var privateWireFields = map[protoreflect.Name]string{
 	"Reaction":     "mine",  // depends on the reader
 	"Recipients":   "type",  // occurs only in lobbies
 	"RoomMessage": "client_id open " + // meaningful only to the sender's client
-		"thread_only last_reply_at participants " + // derived
+		"thread_only last_reply_at participants deleted_replies " + // derived
 		"members edits room_change ended asks reacted lobby erased pins_changed reload move game", // not in messages
 }
 
@@ -102,7 +102,7 @@ func sampleRoom(t *testing.T) *world {
 	w := newWorld(t)
 	w.do("ann", `"room.create":{"members":["bob","cat","gone"],"settings":{"join":"ask","send":"members",`+
 		`"enter":"members","history":"since_join","slow_ms":1,"keep_ms":600000,"keep_bytes":2000000,"max_members":9,`+
-		`"threads":true,"wake":"all"}}`)
+		`"threads":true,"wake":"all","wake_on_reply":true,"private_messages":true}}`)
 	for _, message := range [][2]string{
 		{"ann", `"body":"first","preview":"First","mentions":["bob"]`}, // offset 2
 		{"bob", `"body":"reply","reply_to":2,"in_room":true`},

@@ -6,6 +6,7 @@ import (
 
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
+	"muster/actors/chat/threads"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -22,6 +23,8 @@ type Bots interface {
 	MessagePosted(*Step, *wire.RoomMessage)
 	// MessageRemoved is one of the messageCleanups.
 	MessageRemoved(*Step, *schema.Entry)
+	// QuestionsOf returns the offsets of a user's unanswered messages.
+	QuestionsOf(s *Step, user string) []uint64
 	// Settle follows each input that the room has accepted, unless the room has ended.
 	Settle(*Step)
 }
@@ -56,7 +59,7 @@ func (s *Step) ActAsMember() {
 	s.In, s.Leased = &in, true
 }
 
-// MemberCanSend reports whether a user is a member whom CanSend admits. Unlike Member, it is safe after an erasure.
+// MemberCanSend reports whether a user is a member, and can send now. Unlike Member, it is safe after an erasure.
 func (s *Step) MemberCanSend(user string) (isMember, canSend bool) {
 	m := s.room.members[user]
 	if m == nil {
@@ -65,7 +68,7 @@ func (s *Step) MemberCanSend(user string) (isMember, canSend bool) {
 	}
 	in := s.In
 	s.In = &kernel.Input{}
-	canSend = m.IsMember() && CanSend(s, m).OK()
+	canSend = m.IsMember() && CanSend(s, m).OK() && NotMuted(s, m).OK()
 	s.In = in
 	return m.IsMember(), canSend
 }
@@ -75,7 +78,7 @@ func (s *Step) IsSeparatedFrom(user string) bool {
 	if s.room.isDirect() && s.In.User != "" {
 		return s.Member(user).Blocks || s.Member(s.In.User).Blocks
 	}
-	return s.isBlockedBy(user)
+	return !s.Reaches(user)
 }
 
 // AddBot adds the state for a member to Head.Bots.
@@ -93,6 +96,46 @@ func (s *Step) AddBot(user string) *schema.Bot {
 func (s *Step) BotReader(user string) history.Reader {
 	m := s.Member(user)
 	return s.readerFor(user, m, m.Role)
+}
+
+// FirstReadableByAll returns the first offset that all members may read, and so may the authors of some messages.
+func (s *Step) FirstReadableByAll(messages []*wire.RoomMessage) (first uint64) {
+	if s.room.settings.History == "since_join" {
+		first = s.head.LastJoin
+	}
+	for _, m := range messages {
+		switch author := s.Member(m.From); {
+		case m.From == "":
+		case author.IsMember() || author.InAudience(s.room.settings.Enter, s.Now):
+			first = max(first, s.room.firstReadable(author))
+		default:
+			return s.head.Offset + 1
+		}
+	}
+	return first
+}
+
+// MessageAt returns a stored message with the changes of this step, or nil. It checks no access.
+func (s *Step) MessageAt(offset uint64) *wire.RoomMessage {
+	return core.Read[schema.Entry]((*currentRows)(s), schema.EntryRow(offset)).Message
+}
+
+// RepliesTo reports whether a new reply is to a member's message, or in a thread that they follow.
+func (s *Step) RepliesTo(m *wire.RoomMessage, user string) bool {
+	member := s.Member(user)
+	if f := threads.ReadFollower((*currentRows)(s), m.ReplyTo, member.Number); f.AppliesTo(member) {
+		return !f.Unfollowed
+	}
+	return s.MessageAt(m.ReplyTo).GetFrom() == user
+}
+
+// Questions returns a bot's first n Question rows, including the changes of this step.
+func (s *Step) Questions(bot *schema.Bot, n int) []*schema.Question {
+	if bot.Next == 0 {
+		return nil
+	}
+	from, to := schema.QuestionRow(bot.Number, bot.Next), schema.QuestionRow(bot.Number, math.MaxUint64)
+	return scanCurrent[schema.Question](s, from, to, n)
 }
 
 // DeleteQuestions deletes a bot's Question rows up to an offset.

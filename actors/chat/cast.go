@@ -21,6 +21,7 @@ func (s *Step) handleCast(me *schema.Member, m *wire.Cast) kernel.Reply {
 	push := &wire.Push{Cast: []*wire.CastPush{cast}}
 	if m.Only != nil {
 		users, r := s.selectRecipients(m.Only)
+		users, _ = s.splitRecipients(m.Only, users)
 		if len(users) > 0 {
 			s.publish(push, users...)
 		}
@@ -28,7 +29,7 @@ func (s *Step) handleCast(me *schema.Member, m *wire.Cast) kernel.Reply {
 	}
 	blocked, known := s.isBlocked(me)
 	s.Out.Wait = !known
-	if known && (!blocked || m.To == s.In.User) {
+	if known && s.Reaches(m.To) && (!blocked || m.To == s.In.User) {
 		s.publish(push)
 	}
 	return kernel.Reply{}

@@ -95,10 +95,22 @@ func (s *Step) payer() string {
 
 // checkStored rejects a command if its caller stores too much. A command that has waited was checked before.
 func (s *Step) checkStored(c *wire.Command) kernel.Reply {
-	if user := s.payer(); user != "" && !s.In.Resumed {
+	switch user := s.payer(); {
+	case user == "" || s.In.Resumed:
+		return kernel.Reply{}
+	case s.Sponsor != "" && (c.GetSend() != nil || c.GetAppend() != nil): // a question that just fitted is answered
+		return s.Env.Quota.Check(s.Sponsor, quota.AtTwoTimes)
+	default:
 		return s.Env.Quota.Check(user, thresholdOf(c))
 	}
-	return kernel.Reply{}
+}
+
+// payerOf returns the user whose quota counts an entry, or "".
+func (s *Step) payerOf(e *schema.Entry) string {
+	if e.Payer == 0 {
+		return e.Message.From
+	}
+	return core.Read[schema.Reactor]((*currentRows)(s), schema.ReactorRow(e.Payer)).User
 }
 
 // charge adds bytes to what a user stores, or refunds them. A positive charge needs a user whom the room names.
@@ -141,7 +153,7 @@ func (s *Step) chargeEntry(e *schema.Entry) {
 	if !raises {
 		size = min(size, e.Charged)
 	}
-	s.charge(author, int64(size)-int64(e.Charged))
+	s.charge(s.payerOf(e), int64(size)-int64(e.Charged))
 	e.Charged = size
 }
 

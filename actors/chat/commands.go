@@ -129,6 +129,9 @@ func (s *Step) Execute() kernel.Reply {
 	if r := s.Authorize(me, s.command.access, s.command.rules...); !r.OK() {
 		return r
 	}
+	if r := mayAddress(s, me); !r.OK() {
+		return r
+	}
 	if s.refersToLostEntry() {
 		return kernel.Reject(core.NotFound, "epoch: the message was lost with part of the room's history")
 	}

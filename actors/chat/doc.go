@@ -18,13 +18,14 @@
 //	Step.CheckAdmission  decides whether users can become members; Step.SetRole accepts no others
 //	Step.removeMessage   removes a message that is deleted, erased or expired
 //
-// Closing and mutes apply through the rules CanSend, for messages, and CanWrite, for all other content.
+// Closing applies through the rules CanSend and CanWrite. Mutes and blocks follow each command's declared reach.
 //
 // # Reading order
 //
 //	schema/                     the rows and messages
 //	room.go, step.go            a room, and one input to it
 //	commands.go, access.go      the command registry; who may do what
+//	reach.go                    whether one user may address another
 //	limits.go, quotas.go        the limits of a room; the quotas of a user
 //	charges.go                  what counts towards a user's quota of stored bytes
 //	dedupe.go                   client IDs
@@ -50,6 +51,7 @@
 //	thread.go, threads/         the commands for threads, and what a member sees of them
 //	indexes.go                  the indexes of threads and deletions
 //	threadindex.go              replies, and the index that the setting threads adds
+//	threadsummary.go            what a thread shows after deletions, and once its parent has expired
 //	followers.go                who follows a thread, and their unread replies
 //	threadrounds.go             updating many followers, and reporting to their notifiers
 //	push.go                     push rounds

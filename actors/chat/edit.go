@@ -41,6 +41,7 @@ func (s *Step) handleEdit(me *schema.Member, m *wire.Edit) kernel.Reply {
 		s.Out.Wait = true
 		return kernel.Reply{}
 	}
+	s.withholdFromBlockers(target)
 	return s.editMessage(me, target, m, blocked && target.OnlyFor == "")
 }
 
@@ -150,7 +151,7 @@ func (s *Step) planEdit(m *wire.RoomMessage) {
 	case m.Only != nil:
 	case m.ThreadOnly && s.Env.Push:
 		s.queueThread(m.ReplyTo, m.Offset, false)
-	case s.causesPush(m.Mentions):
+	case s.causesPush(m):
 		unread.PlanEdit(s.head, s.Now, m.Offset)
 	}
 }
@@ -171,8 +172,9 @@ func (s *Step) removeMessage(e *schema.Entry, expired bool) {
 	} else {
 		s.indexDeletion(e)
 		s.uncountReply(e)
+		s.noteDeletedReply(e)
 	}
-	if (!expired || s.mayAwaitPush(e)) && e.Counts() && s.causesPush(e.Message.Mentions) {
+	if (!expired || s.mayAwaitPush(e)) && e.Counts() && s.causesPush(e.Message) {
 		unread.PlanDeletion(s.head, s.Now, e.Message.Offset)
 	}
 }

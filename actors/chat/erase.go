@@ -28,6 +28,9 @@ func (s *Step) eraseUser(user string, bodies bool) {
 	if s.isListedOnlyFor(user) {
 		s.withdrawFromRoom(user, nil)
 	}
+	if bodies && m.IsMember() && m.Peer != user && s.isBot(m.Peer) {
+		m.EraseAnswers = s.Member(m.Peer).LastEntry
+	}
 	s.removeAnonymously(user, m, bodies)
 	if s.extended() {
 		s.ext.EraseUser(user)
@@ -51,6 +54,14 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		s.Invalidate(m.LastNamed)
 		searchFrom(previous)
 		return previous
+	})
+	walkChain((*currentRows)(s), &m.EraseAnswers, &budget, func(e *schema.Entry) uint64 {
+		if e.IsMessage() && !e.Message.Deleted { // a bot's answers repeat what the user has told it
+			s.dropPrivateContent(e)
+			s.replaceContent(e, &wire.RoomMessage{Deleted: true, EditedAt: e.Message.EditedAt})
+			s.Invalidate(m.EraseAnswers)
+		}
+		return e.Previous
 	})
 	walkChain((*currentRows)(s), &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
 		s.Invalidate(m.LastEntry)
@@ -77,12 +88,12 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		s.searchLog(&m.EraseFrom, budget, func(e *schema.Entry) bool {
 			reacted := removePrivateReactions(e, m.Number) // nobody else has seen those of a blocked user
 			reacted = bodies && s.removeReactions(e, m.Number) || reacted
-			addressed := removeRecipient(e.Message, user)
+			addressed := e.RemoveAddressee(user)
 			return removeMention(e.Message, user) || addressed || reacted
 		})
 	}
 	s.WriteHead()
-	if m.LastEntry != 0 || m.LastNamed != 0 || m.EraseFrom != 0 {
+	if m.LastEntry != 0 || m.LastNamed != 0 || m.EraseFrom != 0 || m.EraseAnswers != 0 {
 		s.Out.Redeliver, s.Out.Unfinished = true, true
 		s.Write(schema.MemberRow(user), m)
 	} else {

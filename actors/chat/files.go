@@ -26,7 +26,7 @@ func (r *Room) AuthorizeUpload(now time.Time, in *kernel.Input, rows core.Rows) 
 	case r.head.Members < 2 && (in.Command.GetUpload().User != "" || me.Peer != ""): // the message will open the room
 		return kernel.Reply{}
 	}
-	return s.Authorize(me, Participants, CanSend)
+	return s.Authorize(me, Participants, CanSend, mayAddress)
 }
 
 // findUploads returns the uploads that a message attaches.

@@ -12,6 +12,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/notify"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // Package threads describes the rows. Step.refreshFollower is the only function that adds to a member's unread replies.
@@ -23,7 +24,7 @@ func (s *Step) tracksFollowers() bool { return s.head.Threads != nil && !s.head.
 
 // mentionedByName returns the users whom a message makes follow its thread.
 func mentionedByName(e *schema.Entry) []string {
-	if e.OnlyFor != "" || e.IsPrivate() {
+	if e.HasAudience() {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(e.Message.Mentions), func(user string) bool {
@@ -104,18 +105,24 @@ func (s *Step) updateFollowers(e, parent *schema.Entry) {
 		if author := parent.Message.From; s.Member(author).IsMember() && thread >= s.Member(author).Since {
 			s.followEarlier(author, thread, thread, 0)
 		}
+		s.followAsPeer(e)
 		if s.Member(m.From).IsMember() {
-			s.follow(m.From, thread).Read = m.Offset
+			if f := s.follow(m.From, thread); e.Scheduled {
+				f.Silenced = unread.AppendRecent(f.Silenced, m.Offset)
+			} else {
+				f.Read = m.Offset
+			}
 			first = append(first, m.From)
 		}
 	}
 	for _, user := range mentionedByName(e) {
-		if s.isBlockedBy(user) {
+		if !s.Reaches(user) {
 			continue
 		}
-		s.follow(user, thread)
+		f := s.follow(user, thread)
 		if member := s.Member(user); m.ThreadOnly {
 			member.ReplyMentions = unread.AppendRecent(member.ReplyMentions, m.Offset)
+			s.keepReply(f, &schema.KeptReply{Offset: m.Offset, Author: s.Member(m.From).Number, Mention: true})
 		}
 		first = append(first, user)
 	}
@@ -129,17 +136,40 @@ func (s *Step) updateFollowers(e, parent *schema.Entry) {
 	}
 }
 
+// followAsPeer makes the members of a direct room follow the thread of a new reply, unless they have chosen otherwise.
+// There is nobody else whom it could be for.
+func (s *Step) followAsPeer(reply *schema.Entry) {
+	if !s.room.isDirect() || reply.HasAudience() {
+		return
+	}
+	for _, user := range s.directMembers() {
+		if f := s.followerOf(user, reply.Message.ReplyTo); f.Unfollowed && !f.Chosen {
+			s.follow(user, reply.Message.ReplyTo)
+		}
+	}
+}
+
+// keepReply calls threads.Keep. A leader of release 0.4 would not update what follows from it.
+func (s *Step) keepReply(f *schema.Follower, reply *schema.KeptReply) {
+	if s.Env.Level >= release.V05 {
+		threads.Keep(f, reply)
+	}
+}
+
 // countReply makes a new thread-only reply unread for the followers who have not blocked its author.
 func (s *Step) countReply(m *wire.RoomMessage) {
 	if !m.ThreadOnly {
 		return
 	}
 	recent := s.readRecent(m.ReplyTo)
-	threads.AddRecent(recent, m.Offset)
+	dropped := threads.AddRecent(recent, m.Offset)
 	s.rewrite(schema.RecentRow(m.ReplyTo), recent)
 	for _, user := range s.Env.BlockedBy {
 		blocker := s.room.peekMember(user, s.Rows)
 		if f := threads.ReadFollower((*currentRows)(s), m.ReplyTo, blocker.Number); f.Follows(blocker) {
+			if dropped > f.Read && !slices.Contains(f.Silenced, dropped) {
+				s.keepReply(f, &schema.KeptReply{Offset: dropped})
+			}
 			f.Silenced = unread.AppendRecent(f.Silenced, m.Offset)
 			s.storeFollower(m.ReplyTo, f)
 		}
@@ -153,8 +183,8 @@ func (s *Step) uncountReply(e *schema.Entry) {
 		return
 	}
 	recent := s.readRecent(m.ReplyTo)
-	if i := slices.Index(recent.Offsets, m.Offset); i >= 0 {
-		recent.Offsets = slices.Delete(recent.Offsets, i, i+1)
+	if m.Offset <= recent.Dropped || slices.Contains(recent.Offsets, m.Offset) {
+		threads.RemoveRecent((*currentRows)(s), recent, m.Offset)
 		s.rewrite(schema.RecentRow(m.ReplyTo), recent)
 		s.touchThread(m.ReplyTo, repliesRemoved)
 	}
@@ -182,16 +212,14 @@ func (s *Step) readFollowed(me *schema.Member, parent, to uint64) bool {
 // loadedThread is what the unread replies of a thread's followers depend on.
 type loadedThread struct {
 	offset uint64
-	parent *schema.Entry // nil if it has expired
+	parent *schema.Entry // or its remnant; nil if the thread has ended
 	recent *schema.RecentReplies
 }
 
 func (s *Step) loadThread(offset uint64) loadedThread {
-	t := loadedThread{offset: offset, parent: &schema.Entry{}, recent: &schema.RecentReplies{}}
+	t := loadedThread{offset: offset, parent: &schema.Entry{}, recent: s.readRecent(offset)}
 	if offset < s.head.First || !s.ReadRow(schema.EntryRow(offset), t.parent) || t.parent.Gap != nil {
-		t.parent = nil
-	} else {
-		t.recent = s.readRecent(offset)
+		t.parent = t.recent.Remnant
 	}
 	return t
 }
@@ -204,10 +232,17 @@ func (s *Step) refreshFollower(user string, f *schema.Follower, t loadedThread, 
 	if f.LastReply != 0 && m.UnreadReplies > 0 {
 		s.ReadRow(schema.UnreadRow(f.Member, f.LastReply), old)
 	}
-	ended := t.parent == nil || t.offset < s.head.PrivateLogOf(f.Member).GetFirst()
-	if offsets := threads.Unread(t.recent, f, m); len(offsets) > 0 && !ended {
+	if threads.DropDeleted((*currentRows)(s), t.recent, f) {
+		s.storeFollower(t.offset, f)
+	}
+	if offsets := threads.Unread(s.head, t.recent, f, m); len(offsets) > 0 && t.parent != nil {
 		last := max(t.parent.LastReply, t.parent.ViewOf(f.Member).GetLastReply())
 		next = &schema.UnreadThread{Parent: t.offset, Offsets: offsets, LastReply: last}
+		for _, at := range offsets {
+			if threads.Mentions(f, at) {
+				next.Mentions = append(next.Mentions, at)
+			}
+		}
 	}
 	report := &notify.Unread{Edited: slices.DeleteFunc(slices.Clone(edited), notIn(next.Offsets))}
 	changed := !proto.Equal(old, next)
@@ -217,7 +252,7 @@ func (s *Step) refreshFollower(user string, f *schema.Follower, t loadedThread, 
 			switch {
 			case f.Unfollowed || at <= max(f.Read, threads.ReadUpTo(m)):
 				report.Seen = append(report.Seen, at)
-			case ended || at > t.recent.Dropped:
+			case t.parent == nil || at > t.recent.Dropped || in(old.Mentions)(at):
 				report.Deleted = append(report.Deleted, at)
 			}
 		}
@@ -249,10 +284,11 @@ func (s *Step) replaceUnread(user string, f *schema.Follower, parent uint64, old
 	f.LastReply = next.LastReply
 	s.storeFollower(parent, f)
 	s.PublishStale("threads.unread", user)
-	if slices.Equal(old.Offsets, next.Offsets) {
+	if slices.Equal(old.Offsets, next.Offsets) && len(old.Mentions) == len(next.Mentions) {
 		return
 	}
 	m.UnreadReplies += uint64(len(next.Offsets)) - uint64(len(old.Offsets))
+	m.UnreadMentions += uint64(len(next.Mentions)) - uint64(len(old.Mentions))
 	m.RepliesUnreported = s.Env.Push && (m.RepliesUnreported || slices.ContainsFunc(next.Offsets, notIn(old.Offsets)))
 	s.rewrite(schema.MemberRow(user), m)
 	if !slices.Contains(s.recounted, user) {
@@ -273,6 +309,7 @@ func (s *Step) deleteUnreadThreads(user string, m *schema.Member) {
 		s.PublishStale("threads.unread", user)
 	}
 	m.UnreadReplies, m.ReplyMentions = 0, nil
+	m.UnreadMentions = 0
 }
 
 // readRepliesWithRoom lets the command read clear unread replies once the setting threads is off, because the room then
@@ -296,6 +333,7 @@ func (s *Step) recountReplies(user string, m *schema.Member) {
 			break
 		}
 		u.Offsets = slices.DeleteFunc(u.Offsets, func(at uint64) bool { return at <= read })
+		u.Mentions = slices.DeleteFunc(u.Mentions, notIn(u.Offsets))
 		kept = append(kept, u)
 	}
 	s.deleteUnreadThreads(user, m)
@@ -303,6 +341,7 @@ func (s *Step) recountReplies(user string, m *schema.Member) {
 		if len(u.Offsets) > 0 {
 			s.Write(schema.UnreadRow(m.Number, u.LastReply), u)
 			m.UnreadReplies += uint64(len(u.Offsets))
+			m.UnreadMentions += uint64(len(u.Mentions))
 			m.ReplyMentions = append(m.ReplyMentions, slices.DeleteFunc(slices.Clone(mentions), notIn(u.Offsets))...)
 		}
 	}

@@ -19,8 +19,11 @@ import (
 // one for each shared entry.
 const gapBytes = 100
 
-// sharedBytes returns the size of the log without what blocks have hidden.
-func (s *Step) sharedBytes() uint64 { return s.head.Bytes - min(s.head.Bytes, s.head.HiddenBytes) }
+// sharedBytes returns the size of the log without what only some users can see.
+func (s *Step) sharedBytes() uint64 {
+	unshared := s.head.HiddenBytes + min(s.head.PrivateBytes, privateShares*s.room.keepBytes())
+	return s.head.Bytes - min(s.head.Bytes, unshared)
+}
 
 // exceedsKeepBytes reports whether a member who has been blocked sees more than the room retains. Passed is not
 // corrected when the peer changes those entries, so it is only an estimate.
@@ -92,7 +95,10 @@ func (s *Step) trimPrivateLog(p *schema.PrivateLog, n uint64) (more bool) {
 // removeView deletes what only one member sees of a shared entry, and takes its pin from them.
 func (s *Step) removeView(e *schema.Entry, member uint32) {
 	s.unpinFor(e.Message.Offset, member)
-	s.touchThread(e.Message.Offset, repliesRemoved) // it ends for this member
+	s.touchThread(e.Message.Offset, repliesRemoved)
+	if e.Message.ThreadOnly {
+		s.touchThread(e.Message.ReplyTo, repliesRemoved)
+	}
 	v := e.ViewOf(member)
 	if v == nil {
 		return

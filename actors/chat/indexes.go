@@ -133,17 +133,24 @@ func (s *Step) unindexExpired(e *schema.Entry) {
 	s.unindexThreads(e)
 }
 
-// unindexThreads deletes the rows of the threads that an entry starts or ends.
+// unindexThreads deletes the rows of the threads that end with an entry.
 func (s *Step) unindexThreads(e *schema.Entry) {
-	offset := e.Message.Offset
 	s.unindexMessage(e)
-	if e.Message.ReplyTo != 0 { // it may have been sent in the step in which its parent expired
-		s.Write(schema.ThreadRow(offset), nil)
+	if e.Message.ReplyTo != 0 { // its parent has expired before it
+		s.Write(schema.ThreadRow(e.Message.Offset), nil)
+		s.shortenRemnant(e)
 	}
-	if lastReplies := threads.LastReplies(e); len(lastReplies) > 0 {
-		for _, last := range lastReplies {
-			s.Write(schema.ThreadRow(last), nil)
-		}
+	if !s.keepRemnant(e) {
+		s.deleteThreadRows(e)
+	}
+}
+
+func (s *Step) deleteThreadRows(parent *schema.Entry) {
+	lastReplies := threads.LastReplies(parent)
+	for _, last := range lastReplies {
+		s.Write(schema.ThreadRow(last), nil)
+	}
+	if offset := parent.Message.Offset; len(lastReplies) > 0 {
 		s.deleteRows(schema.PositionRow(offset, 0), schema.PositionRow(offset, math.MaxUint32))
 	}
 }

@@ -3,6 +3,7 @@ package chat
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"muster/actors/chat/schema"
@@ -174,7 +175,12 @@ func (s *Step) handleMembers(me *schema.Member, m *wire.RoomMembers) kernel.Repl
 		return kernel.Reject(core.Denied, "only moderators can list bans and join requests")
 	}
 	page, limit, scanned, last := &wire.RoomMembersReply{}, int(cmp.Or(m.Limit, limits.MemberPage)), 0, ""
-	for at, row := range schema.ScanMembers(s.Rows, m.After+"\x00") {
+	rows := schema.ScanMembers(s.Rows, m.After+"\x00")
+	if len(m.Users) > 0 {
+		rows = s.lookUpMembers(m.Users, m.After)
+		page.Version = fmt.Sprintf("%x.%x", s.room.Epoch(), max(s.head.LastJoin, s.head.Imported.GetOffset()))
+	}
+	for at, row := range rows {
 		if len(page.Members) == limit || scanned == limits.MemberScan {
 			page.Next = last
 			break
@@ -189,4 +195,15 @@ func (s *Step) handleMembers(me *schema.Member, m *wire.RoomMembers) kernel.Repl
 		}
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomMembers{RoomMembers: page}}}
+}
+
+// lookUpMembers yields the rows of those of some users whose IDs follow another, in order.
+func (s *Step) lookUpMembers(users []string, after string) iter.Seq2[core.Row, *schema.Member] {
+	return func(yield func(core.Row, *schema.Member) bool) {
+		for _, user := range SortedSet(slices.Clone(users)) {
+			if user > after && !yield(schema.MemberRow(user), s.room.peekMember(user, s.Rows)) {
+				return
+			}
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // A private message is one that was sent with `only`. It lists its recipients, who are fixed when it is sent. For all
@@ -47,6 +48,8 @@ func (s *Step) addressMessage(me *schema.Member, m *wire.Send) (*wire.Recipients
 	switch {
 	case !r.OK():
 		return nil, r
+	case !s.In.Backend && s.room.settings.PrivateMessages != nil && !*s.room.settings.PrivateMessages:
+		return nil, kernel.Reject(core.Denied, "send.only: the room does not allow private messages")
 	case m.Only.Owner && s.head.Owner == "":
 		return nil, kernel.Reject(core.NotMember, "send.only.owner: the room has no owner")
 	case len(users) > wire.MaxRecipients:
@@ -124,11 +127,58 @@ func (s *Step) redactPrivate() {
 	}
 }
 
-// removeRecipient reports whether a message was addressed to the user. It stays private without any recipient.
-func removeRecipient(m *wire.RoomMessage, user string) bool {
-	i := slices.Index(m.Only.GetUsers(), user)
-	if i >= 0 {
-		m.Only.Users = slices.Delete(m.Only.Users, i, i+1)
+// Moderators cannot see private messages, so those must not push out the history that all share. Each author has
+// keep_bytes of their own for them, and loses their oldest beyond that. Only what exceeds privateShares times
+// keep_bytes in the whole room counts as shared.
+const privateShares = 2
+
+// measurePrivate counts the current size of a private message for its author.
+func (s *Step) measurePrivate(e *schema.Entry) {
+	if e.PrivateBytes > 0 || e.Message.From != "" && s.Env.Level >= release.V05 {
+		s.countPrivate(e, e.PrivateSize())
 	}
-	return i >= 0
+}
+
+func (s *Step) countPrivate(e *schema.Entry, bytes uint32) {
+	change := uint64(bytes) - uint64(e.PrivateBytes)
+	if change == 0 {
+		return
+	}
+	e.PrivateBytes = bytes
+	s.head.PrivateBytes += change
+	if user := e.Message.From; user != "" {
+		author := s.Member(user)
+		if author.PrivateBytes == 0 {
+			author.PrivateFrom = e.Message.Offset
+		}
+		author.PrivateBytes += change
+		s.Write(schema.MemberRow(user), author)
+	}
+}
+
+// trimPrivate deletes the caller's oldest private messages if they exceed keep_bytes. It frees an eighth at a time,
+// because clients must fetch them again.
+func (s *Step) trimPrivate() {
+	user, keep := s.In.User, s.room.keepBytes()
+	if s.head.PrivateBytes <= keep || len(s.Effects.Entries) == 0 || s.Member(user).PrivateBytes <= keep {
+		return
+	}
+	me := s.Member(user)
+	from := max(me.PrivateFrom, s.head.First)
+	end := min(from+searchesPerStep, s.lastOffset+1)
+	for at, n := from, 0; at < end && n < trimsPerTimer && me.PrivateBytes > keep-keep/8; at++ {
+		me.PrivateFrom = at + 1
+		e := schema.ReadEntry((*currentRows)(s), at)
+		if e.PrivateBytes == 0 || e.Message.From != user {
+			continue
+		}
+		n++
+		s.replaceContent(e, &wire.RoomMessage{Deleted: true, EditedAt: uint64(s.Now)})
+		e.Message.Only = &wire.Recipients{}
+		e.Message.Mentions = nil
+		e.Unreached = nil
+		s.countPrivate(e, 0)
+		s.Invalidate(at)
+	}
+	s.Write(schema.MemberRow(user), me)
 }

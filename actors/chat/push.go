@@ -10,15 +10,16 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/notify"
+	"muster/clients/wire"
 	"muster/internal/release"
 )
 
 // membersPerRoundStep is the number of members that a push round examines in one step.
 const membersPerRoundStep = 200
 
-// causesPush reports whether a message with the given mentions can cause a push notification.
-func (s *Step) causesPush(mentions []string) bool {
-	return s.Env.Push && !s.head.Ephemeral && (!s.room.Large() || len(mentions) > 0)
+// causesPush reports whether a message, or any if m is nil, can cause a push notification.
+func (s *Step) causesPush(m *wire.RoomMessage) bool {
+	return s.Env.Push && !s.head.Ephemeral && (!s.room.Large() || len(m.GetMentions()) > 0 || m.GetInRoom())
 }
 
 // mayAwaitPush reports whether a notifier may still hold the preview of a message that expires. A notifier holds only
@@ -87,6 +88,7 @@ func (s *Step) runPushRound() {
 func (s *Step) examineMember(scanner *unread.Scanner, round *schema.Round, user string, m *schema.Member) {
 	wasImplied := unread.ResolveNotified(s.head, user, m)
 	delivered := s.room.receiptOf(user, s.Rows).GetDelivered()
+	follows := scanner.NoteFollowedReply(round, user, m)
 	reports := m.IsMember() && scanner.NeedsReport(round, user, m, delivered)
 	if reports {
 		upTo := s.head.LastInRoom().Offset
@@ -98,7 +100,7 @@ func (s *Step) examineMember(scanner *unread.Scanner, round *schema.Round, user 
 	absent := wasImplied || reports && delivered < m.Notified && s.Env.Level >= release.V05
 	m.FollowsRounds = absent && m.Notified != 0 && m.Notified == round.Through
 	stillImplied := wasImplied && m.FollowsRounds
-	if (reports || wasImplied) && !stillImplied {
+	if changed := (reports || wasImplied) && !stillImplied; changed || follows {
 		s.Write(schema.MemberRow(user), m)
 	}
 }

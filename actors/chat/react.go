@@ -35,7 +35,7 @@ func (s *Step) handleReact(me *schema.Member, m *wire.React) kernel.Reply {
 	switch {
 	case target == nil || target.Message.Deleted:
 		return rejectNoMessage("react.offset")
-	case s.room.settings.GetClosed() || !NotMuted(s, me).OK():
+	case s.room.settings.GetClosed():
 		return CanSend(s, me)
 	}
 	counts, keys := reader.Reactions(target)

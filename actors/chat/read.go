@@ -91,18 +91,23 @@ func (s *Step) publishReadPosition(me *schema.Member) {
 	s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, s.In.User)
 }
 
-// recordMentions adds the last message to the mentions of the given members. See unread.Mentions.
-func (s *Step) recordMentions(me *schema.Member, users []string) {
+// recordMentions adds the last message to the mentions of the given members. See unread.Mentions. It returns the
+// mention of everyone that the head has dropped for it, or 0.
+func (s *Step) recordMentions(me *schema.Member, users []string) (displaced uint64) {
 	h := s.head
 	if slices.Contains(users, schema.MentionAll) {
+		if len(h.Mentions) == unread.MaxRecent {
+			displaced = h.Mentions[0]
+		}
 		h.Mentions, me.Mentions = unread.AppendRecent(h.Mentions, h.Offset), unread.AppendRecent(me.Mentions, h.Offset)
-		return
+		return displaced
 	}
 	for _, user := range users {
-		if user != s.In.User && !s.isBlockedBy(user) {
+		if user != s.In.User && s.Reaches(user) {
 			m := s.Member(user)
 			m.Mentions = unread.AppendRecent(m.Mentions, h.Offset)
 			s.Write(schema.MemberRow(user), m)
 		}
 	}
+	return 0
 }

@@ -31,7 +31,11 @@ func (s *Step) handleReceipts(me *schema.Member, m *wire.Receipts) kernel.Reply 
 		return kernel.Reject(core.Limit, "receipts are not available in rooms with more than %d members",
 			limits.Receipts)
 	}
-	list := receipts.List(s.Rows, s.In.User, me, m.Offset)
+	thread := uint64(0)
+	if target := s.reader(me).Message(m.Offset).GetMessage(); target.GetThreadOnly() && s.room.hasThreads() {
+		thread = target.ReplyTo
+	}
+	list := receipts.List(s.Rows, s.In.User, me, m.Offset, thread)
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Receipts{Receipts: list}}}
 }
 
@@ -56,11 +60,11 @@ func (r *Room) ticks(user string, rows core.Rows) *wire.Ticks {
 
 // recordReceipt updates the caller's receipt with the offsets that they have reported as delivered or read. The room's
 // first receipt creates one for every member. In a direct room, a blocker's receipt stays as it is, because hiding it
-// would reveal the block.
-func (s *Step) recordReceipt(me *schema.Member, delivered, read uint64) {
+// would reveal the block. It reports whether the receipt could advance.
+func (s *Step) recordReceipt(me *schema.Member, delivered, read uint64) bool {
 	viewers, tracker := s.Env.Viewers, &s.room.receipts
 	if viewers == nil || viewers.Invisible || me.Blocks || !s.room.offersReceipts() {
-		return
+		return false
 	}
 	if !s.head.HasReceipts {
 		tracker.Enable()
@@ -79,6 +83,7 @@ func (s *Step) recordReceipt(me *schema.Member, delivered, read uint64) {
 		tracker.Of(s.In.User).Confirm(delivered, read)
 	}
 	tracker.ScheduleFlush(s.Now)
+	return true
 }
 
 // hasEarlierMessages reports whether a member who has read nothing since joining can read messages from before that.

@@ -63,6 +63,10 @@ func (s *Step) trimShared(n uint64) (next int64) {
 				p.Passed = 0
 			}
 		}
+		if len(s.Effects.Entries) > 0 { // the step may have linked a reply to it
+			e.Reset()
+			s.ReadRow(at, e)
+		}
 		s.Write(at, nil)
 		s.uncountEntry(e)
 		s.removeMessage(e, true)
@@ -79,9 +83,10 @@ func (s *Step) uncountEntry(e *schema.Entry) {
 	for _, v := range e.Views {
 		s.countView(v, 0, 0)
 	}
+	s.countPrivate(e, 0)
 	s.dropPrivateContent(e)
 	s.head.Bytes -= min(s.head.Bytes, e.Size())
-	s.charge(e.Message.From, -int64(e.Charged))
+	s.charge(s.payerOf(e), -int64(e.Charged))
 }
 
 // privateStarts returns PrivateLog.First by member.
@@ -131,7 +136,7 @@ func (s *Step) countBytes() {
 	if len(s.Out.Writes) == 0 || !s.room.Exists() {
 		return
 	}
-	h, before, soon := s.head, [2]uint64{s.head.Bytes, s.head.HiddenBytes}, s.Now+trimDelay
+	h, before, soon := s.head, [3]uint64{s.head.Bytes, s.head.HiddenBytes, s.head.PrivateBytes}, s.Now+trimDelay
 	var done map[uint64]bool // the last write of an entry counts; most steps have one, and need no map
 	last := uint64(0)
 	for _, p := range slices.Backward(s.Out.Writes) {
@@ -153,6 +158,7 @@ func (s *Step) countBytes() {
 			e.ExtraBytes = e.MeasureExtra()
 			h.Bytes += uint64(e.ExtraBytes)
 			s.measureHidden(e)
+			s.measurePrivate(e)
 			s.chargeEntry(e)
 		}
 	}
@@ -160,7 +166,7 @@ func (s *Step) countBytes() {
 	if overfull {
 		h.MaintenanceAt = soon
 	}
-	if overfull || before != [2]uint64{h.Bytes, h.HiddenBytes} {
+	if overfull || before != [3]uint64{h.Bytes, h.HiddenBytes, h.PrivateBytes} {
 		s.WriteHead()
 	}
 }

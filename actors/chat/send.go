@@ -37,13 +37,16 @@ func (s *Step) handleSend(me *schema.Member, m *wire.Send) kernel.Reply {
 // sendScheduled posts a scheduled message as its author, or returns it to their list with the reason for the rejection.
 // An actor message arrives exactly once, so no deduplication is needed.
 func (s *Step) sendScheduled(m *schema.Scheduled, blockedBy []string) {
-	user, r := s.In.From, s.room.rejectUnknown()
+	user := s.In.From
 	s.In = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}
 	s.Env.BlockedBy = blockedBy
-	if me := s.Member(user); Participants(s, me) {
-		if r = s.checkStored(&wire.Command{Method: &wire.Command_Send{}}); r.OK() {
-			r = s.postMessage(me, m.Message.Send)
-		}
+	me := s.Member(user)
+	r := s.Authorize(me, Participants, NotMuted)
+	if r.OK() {
+		r = s.checkStored(&wire.Command{Method: &wire.Command_Send{}})
+	}
+	if r.OK() {
+		r = s.postMessage(me, m.Message.Send)
 	}
 	s.Out.Redeliver, s.Out.Wait = s.Out.Wait, false
 	if !r.OK() {
@@ -100,10 +103,10 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		s.openStream()
 	}
 	if !blocked && !message.ThreadOnly && only == nil {
-		s.recordMentions(me, mentions)
-		s.silenceForBlockers(me, mentions)
-		if s.causesPush(mentions) && !unread.AwaitsEnd(message) {
-			unread.PlanMessage(h, s.Now)
+		displaced := s.recordMentions(me, mentions)
+		s.silenceForBlockers(me, mentions, displaced)
+		if s.causesPush(message) && !unread.AwaitsEnd(message) {
+			unread.PlanMessage(h, s.Now, message)
 		}
 	}
 	if readMoved {
@@ -160,8 +163,14 @@ func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, onlyFor str
 	e := s.appendFor(onlyFor, m, me)
 	if parent := s.parentOf(me, threadOf(m)); e.IsMessage() {
 		e.Writer = hashWriter(s.In.Command.GetSend().GetWriter())
+		e.Scheduled = s.In.Command == nil
+		if s.Sponsor != "" {
+			s.indexReactor(s.Sponsor)
+			e.Payer = s.memberNumber(s.Sponsor)
+		}
 		s.linkMessage(e, parent)
 		s.updateFollowers(e, parent)
+		s.measurePrivate(e) // before trimOnSend
 	}
 	if id := &s.In.ClientID; !id.IsZero() {
 		s.recordClientID(&kernel.DedupeRecord{Offset: m.Offset, At: s.Now, Digest: s.In.Digest})

@@ -76,6 +76,8 @@ type Step struct {
 	GameServer bool
 	// Leased means that the command's term is that of a bot's lease, and not that of a lobby's owner.
 	Leased bool
+	// Sponsor is the user whose quota counts a bot's new messages instead of its own, or "".
+	Sponsor string
 	// EndedStreams lists the streams whose ending the step has stored so far.
 	EndedStreams []EndedStream
 
@@ -97,6 +99,7 @@ type Step struct {
 	reload        *wire.Reload        // see Invalidate
 	stale         map[string][]string // see PublishStale
 	touched       []touchedThread     // see touchThread
+	thinned       []thinnedThread     // see thinThread
 	recounted     []string            // members whose unread replies have changed
 	firstPublish  [1]kernel.Publish   // saves an allocation in most steps
 }
@@ -127,7 +130,9 @@ func (s *Step) Run() {
 	if s.hasEndings && (s.In.Command != nil || s.In.Timer) {
 		s.logEndings()
 	}
+	s.trimPrivate()
 	s.logNotice()
+	s.updateSummaries()
 	if s.reload != nil && s.room.Exists() {
 		s.logReload()
 	}
@@ -387,6 +392,11 @@ func (s *Step) appendEntry(m *wire.RoomMessage, author *schema.Member) *schema.E
 	}
 	s.WriteHead()
 	s.Effects.Entries = append(s.Effects.Entries, m)
+	if s.withholdFromBlockers(e) {
+		published := proto.CloneOf(m)
+		published.Only = e.Addressees()
+		s.publishInstead(published)
+	}
 	s.restrictLastEntry(e)
 	return e
 }

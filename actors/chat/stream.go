@@ -48,7 +48,7 @@ func (s *Step) handleAppend(me *schema.Member, m *wire.Append) kernel.Reply {
 		return s.answerEnded(me, m, own, chunk == "" && r.OK())
 	}
 	if r.OK() {
-		r = CanSend(s, me)
+		r = s.Authorize(me, Anyone, CanSend, NotMuted)
 	}
 	if !r.OK() {
 		return r
@@ -56,6 +56,10 @@ func (s *Step) handleAppend(me *schema.Member, m *wire.Append) kernel.Reply {
 	check := s.Env.TextCheck
 	if check != nil && check.Approved != nil && *check.Approved != uint64(at+len(chunk)) {
 		return kernel.Reject(core.Conflict, "append.at: the text has changed while the moderation hook checked it")
+	}
+	if s.withholdFromBlockers(target) {
+		s.Write(schema.EntryRow(m.Offset), target)
+		s.Invalidate(m.Offset) // they would never see it end
 	}
 	if target.Writer == 0 && m.Writer != "" {
 		target.Writer = hashWriter(m.Writer)
@@ -79,9 +83,27 @@ func (s *Step) handleAppend(me *schema.Member, m *wire.Append) kernel.Reply {
 		return replyToAppend(at+len(chunk), shared.Outcome)
 	}
 	tail.At = s.Now
+	push := &wire.AppendPush{Room: s.room.id, Offset: m.Offset, At: uint64(at), Text: chunk}
+	if tail.NewBody || m.Body != "" {
+		push.Body = own.Body
+		tail.NewBody = chunk == ""
+	}
 	s.storeTail(target, tail)
-	s.publishChunk(target, &wire.AppendPush{Room: s.room.id, Offset: m.Offset, At: uint64(at), Text: chunk}, onlyFor)
+	s.storeCheckpoint(target, shared.Body)
+	s.publishChunk(target, push, onlyFor)
 	return replyToAppend(at+len(chunk), "")
+}
+
+// storeCheckpoint stores the body of an open message, if it has changed.
+func (s *Step) storeCheckpoint(e *schema.Entry, body string) {
+	if body == e.Message.Body {
+		return
+	}
+	s.head.Bytes -= e.Size()
+	e.Message.Body = body
+	s.head.Bytes += e.Size()
+	s.Write(schema.EntryRow(e.Message.Offset), e)
+	s.WriteHead()
 }
 
 // OutcomeOf returns the outcome that the last append asks for. The default follows from how it ends a bot's lease.

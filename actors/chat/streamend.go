@@ -143,10 +143,10 @@ func (s *Step) recordEnding(e *schema.Entry, content *wire.RoomMessage) {
 	s.closeStream(m.Offset)
 	s.EndedStreams = append(s.EndedStreams, EndedStream{m.Offset, content.Outcome})
 	switch {
-	case !unread.AwaitsEnd(m) || content.Deleted || e.OnlyFor != "" || e.IsPrivate():
+	case !unread.AwaitsEnd(m) || content.Deleted || e.HasAudience():
 	case m.ThreadOnly && s.Env.Push:
 		s.queueFinishedReply(m)
-	case s.causesPush(m.Mentions):
+	case s.causesPush(m):
 		unread.PlanFinished(s.head, s.Now, m.Offset)
 	}
 }

@@ -55,7 +55,7 @@ func (r *Room) positionOf(user string, m *schema.Member, rows core.Rows) positio
 	p := position{
 		peer: m.Peer, number: uint64(m.Number), first: max(h.First, r.firstReadable(m)), read: m.Read,
 		unread: unread.Count(h, m), visible: unread.Visible(h, m, rows), mentions: unread.Mentions(h, m),
-		replies: m.UnreadReplies, replyMentions: uint64(len(m.ReplyMentions)),
+		replies: m.UnreadReplies, replyMentions: max(m.UnreadMentions, uint64(len(m.ReplyMentions))),
 	}
 	// If the receipt lags behind the read position, acked stays 0, so the client sends an ack that updates it.
 	receipt := r.receiptOf(user, rows)

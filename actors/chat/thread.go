@@ -48,6 +48,10 @@ func (s *Step) handleThreadRead(me *schema.Member, m *wire.ThreadRead) kernel.Re
 	}
 	if t.Read > reader.Position(m.ReplyTo) {
 		position := &schema.ThreadPosition{CreatedAt: s.head.CreatedAt, Read: t.Read}
+		position.Receipt = core.Read[schema.ThreadPosition](s.Rows, schema.PositionRow(m.ReplyTo, me.Number)).Receipt
+		if s.head.Threads != nil && s.recordReceipt(me, 0, 0) { // it updates who may see them
+			position.Receipt = max(position.Receipt, min(m.Offset, t.Read))
+		}
 		s.writeIndex(schema.PositionRow(m.ReplyTo, s.memberNumber(s.In.User)), position)
 		if s.readFollowed(me, m.ReplyTo, t.Read) {
 			t = s.currentThread(s.In.User, me, m.ReplyTo)

@@ -90,7 +90,9 @@ func (s *Step) linkMessage(e, parent *schema.Entry) {
 		return
 	}
 	if parent != nil {
-		parent.NoteLastReply(e)
+		for _, summary := range parent.Summaries(e) {
+			summary.AddLast(e.Message)
+		}
 	}
 	s.addWaypoint(e)
 	if offset := e.Message.Offset; e.IsTopLevel() {
@@ -129,7 +131,7 @@ func (s *Step) rewrite(at core.Row, v proto.Message) {
 	s.Write(at, v)
 }
 
-// unindexMessage removes an entry that is no longer retained from the rows of the setting threads. Its thread ends.
+// unindexMessage removes an entry that is no longer retained from the rows of the setting threads.
 func (s *Step) unindexMessage(e *schema.Entry) {
 	if m := e.Message; s.head.Threads != nil && e.Gap == nil {
 		s.changeTopLevel(m.Offset, 0, topLevelBit(m.Offset))
@@ -138,18 +140,6 @@ func (s *Step) unindexMessage(e *schema.Entry) {
 		}
 		s.touchThread(m.Offset, repliesRemoved)
 	}
-}
-
-// removeParticipant removes an erased user from the summary of a thread. It returns the cost, as for walkChain.
-func (s *Step) removeParticipant(offset uint64, user string) (cost int) {
-	parent := &schema.Entry{}
-	if offset == 0 || s.head.Threads == nil || !s.ReadRow(schema.EntryRow(offset), parent) ||
-		!parent.RemoveParticipant(user) {
-		return 0
-	}
-	s.Write(schema.EntryRow(offset), parent)
-	s.Invalidate(offset)
-	return 1 + history.Weight(parent.Message)/512
 }
 
 // buildThreadIndex continues to index the log. Once it is done, clients fetch the summaries that they have missed.
@@ -225,13 +215,15 @@ func (b *threadBatch) add(e *schema.Entry) {
 	if e.IsReply() {
 		thread = m.ReplyTo
 		parent := b.parent(thread)
+		if parent == nil || parent.IsReply() {
+			b.keepInRoom(m.Offset)
+		}
 		if parent == nil {
 			return
 		}
-		if parent.IsReply() {
-			b.keepInRoom(m.Offset)
+		for _, summary := range parent.Summaries(e) {
+			summary.AddEarlier(m)
 		}
-		parent.NoteEarlierReply(e)
 		b.addWaypoint(e)
 		b.follow(m.From, thread, m.Offset, m.Offset)
 	}
@@ -240,7 +232,7 @@ func (b *threadBatch) add(e *schema.Entry) {
 	}
 }
 
-// keepInRoom sets in_room for a reply to a reply. It is in no thread that the room shows, so nobody would find it.
+// keepInRoom sets in_room for a reply to a reply or to an expired message. No thread that the room shows has it.
 func (b *threadBatch) keepInRoom(offset uint64) {
 	b.parent(offset).Message.InRoom = true
 	b.blocks[offset-offset%schema.TopLevelBlockSize] |= topLevelBit(offset)

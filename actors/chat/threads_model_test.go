@@ -12,6 +12,7 @@ import (
 type threadModel struct {
 	on, ever, sinceJoin bool
 	first               uint64
+	firstIndexed        uint64 // first, when the setting was first switched on
 	log                 map[uint64]*modelMessage
 	head                uint64
 	members             map[string]*modelMember
@@ -23,7 +24,6 @@ type modelMessage struct {
 	mentions, blockers          []string
 	inRoom, threadOnly, deleted bool
 	replies                     []*modelMessage
-	participants                []string
 }
 
 type modelMember struct {
@@ -55,7 +55,7 @@ func (m *threadModel) erase(user string) {
 		if e.from == user {
 			e.from = ""
 		}
-		e.mentions, e.participants = slices.DeleteFunc(e.mentions, isUser), slices.DeleteFunc(e.participants, isUser)
+		e.mentions = slices.DeleteFunc(e.mentions, isUser)
 	}
 }
 
@@ -75,6 +75,14 @@ func (m *threadModel) message(offset uint64) *modelMessage {
 	return m.log[offset]
 }
 
+// thread returns the parent of a thread, which lasts as long as its replies once the room has had the setting.
+func (m *threadModel) thread(parent uint64) *modelMessage {
+	if e := m.log[parent]; e != nil && m.ever && parent >= m.firstIndexed && e.lastReply() >= m.first {
+		return e
+	}
+	return m.message(parent)
+}
+
 func (m *threadModel) send(from string, send *wire.Send, blockers []string, offset, at uint64) {
 	e := &modelMessage{offset: offset, at: at, from: from, blockers: blockers}
 	for _, user := range send.Mentions {
@@ -91,9 +99,6 @@ func (m *threadModel) send(from string, send *wire.Send, blockers []string, offs
 	if parent != nil {
 		e.parent, e.inRoom, e.threadOnly = parent.offset, m.on && send.InRoom, m.on && !send.InRoom
 		parent.replies = append(parent.replies, e)
-		if from != "" && len(parent.participants) < 5 && !slices.Contains(parent.participants, from) {
-			parent.participants = append(parent.participants, from)
-		}
 	}
 	if !m.ever {
 		e.blockers = nil // the room will not know of them when it indexes the message
@@ -122,7 +127,7 @@ func (m *threadModel) following(user string, parent uint64) bool {
 
 // knows reports whether a member can see a thread, which need not have replies.
 func (m *threadModel) knows(user string, parent uint64) bool {
-	e := m.message(parent)
+	e := m.thread(parent)
 	return e != nil && max(parent, e.lastReply()) >= m.floor(user)
 }
 
@@ -136,10 +141,10 @@ func (e *modelMessage) lastReply() uint64 {
 // unreadIn returns a member's unread replies in a thread, and how many of them mention the member.
 func (m *threadModel) unreadIn(user string, parent uint64) (unread, mentions uint64) {
 	me := m.members[user]
-	if m.message(parent) == nil || !m.following(user, parent) {
+	if m.thread(parent) == nil || !m.following(user, parent) {
 		return 0, 0
 	}
-	read := max(me.positions[parent], me.since, me.cleared, me.repliesRead)
+	read := max(me.positions[parent], me.since, me.cleared, me.repliesRead, m.first-1)
 	for _, e := range m.log[parent].replies {
 		if e.threadOnly && !e.deleted && e.offset > read && !slices.Contains(e.blockers, user) {
 			if unread++; slices.Contains(e.mentions, user) {
@@ -191,14 +196,14 @@ func (m *threadModel) page(user string, thread uint64) (lines []string) {
 		switch {
 		case e == nil:
 		case thread == 0 && m.on && e.parent != 0 && !e.inRoom:
-		case thread != 0 && (m.message(thread) == nil || offset != thread && e.parent != thread):
+		case thread != 0 && (m.thread(thread) == nil && !m.on || offset != thread && e.parent != thread):
 		default:
 			shown := &wire.RoomMessage{
 				Offset: offset, From: e.from, Replies: uint64(len(e.replies)), InRoom: e.inRoom,
 				ThreadOnly: e.threadOnly,
 			}
-			if m.on && len(e.replies) > 0 {
-				shown.Participants, shown.LastReplyAt = e.participants, e.replies[len(e.replies)-1].at
+			if m.on {
+				e.summarize(shown)
 			}
 			lines = append(lines, describeInThread(shown))
 		}
@@ -206,7 +211,20 @@ func (m *threadModel) page(user string, thread uint64) (lines []string) {
 	return lines
 }
 
+func (e *modelMessage) summarize(shown *wire.RoomMessage) {
+	for _, reply := range e.replies {
+		if reply.deleted {
+			shown.DeletedReplies++
+			continue
+		}
+		shown.LastReplyAt = reply.at
+		if reply.from != "" && len(shown.Participants) < 5 && !slices.Contains(shown.Participants, reply.from) {
+			shown.Participants = append(shown.Participants, reply.from)
+		}
+	}
+}
+
 func describeInThread(m *wire.RoomMessage) string {
-	return fmt.Sprintf("%d by %q, in room %v, thread only %v, %d replies by %v until %d", m.Offset, m.From, m.InRoom,
-		m.ThreadOnly, m.Replies, m.Participants, m.LastReplyAt)
+	return fmt.Sprintf("%d by %q, in room %v, thread only %v, %d replies less %d by %v until %d", m.Offset, m.From,
+		m.InRoom, m.ThreadOnly, m.Replies, m.DeletedReplies, m.Participants, m.LastReplyAt)
 }

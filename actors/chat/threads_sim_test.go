@@ -15,6 +15,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/notify"
 	"muster/clients/wire"
+	"muster/internal/release"
 	"muster/test/testkit/simtest"
 )
 
@@ -41,7 +42,7 @@ func (s *threadSim) step(in *kernel.Input, blockers []string) kernel.Output {
 	if s.rng.IntN(4) == 0 {
 		s.room = Restore("team:a", s.rows, 1)
 	}
-	in.Env = &Env{Push: true, BlockedBy: blockers}
+	in.Env = &Env{Push: true, BlockedBy: blockers, Level: release.Current}
 	out := s.room.Step(s.now, in, s.rows)
 	if s.bug.out != nil {
 		s.bug.out(in, &out)
@@ -110,6 +111,9 @@ func (s *threadSim) someUsers(n int) (users []string) {
 // target returns a recent offset, and often that of a thread.
 func (s *threadSim) target() uint64 {
 	at := s.model.head - min(s.model.head-1, s.rng.Uint64N(12))
+	if s.rng.IntN(8) == 0 { // its parent may have expired
+		at = min(s.model.first+s.rng.Uint64N(6), s.model.head)
+	}
 	if e := s.model.log[at]; e != nil && e.parent != 0 && s.rng.IntN(3) > 0 {
 		return e.parent
 	}
@@ -174,7 +178,9 @@ func (s *threadSim) act() {
 	case n == 38 || !m.on:
 		m.on = !m.on
 		for offset := m.first; offset <= m.head && !m.ever; offset++ {
-			if e := m.message(offset); e != nil && m.message(e.parent) != nil && m.message(e.parent).parent != 0 {
+			m.firstIndexed = m.first
+			e := m.message(offset)
+			if e != nil && e.parent != 0 && (e.parent < m.first || m.log[e.parent].parent != 0) {
 				e.inRoom = true
 			}
 		}

@@ -22,3 +22,6 @@ func ShardOf(app, kind, id string) uint32 {
 	}
 	return uint32(xxhash.Sum64(b) % Shards)
 }
+
+// MaxBotAskers is the number of a bot's waiting askers that an edge node knows of in each shard.
+const MaxBotAskers = 8

@@ -2140,7 +2140,7 @@ type Act struct {
 	Resender         *Resender         `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
 	Sessionless      bool              `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
 	Cancel           bool              `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied
-	BlockedBy        []string          `protobuf:"bytes,232,rep,name=blocked_by,json=blockedBy,proto3" json:"blocked_by,omitempty"`                      // with the command send: see Standing
+	BlockedBy        []string          `protobuf:"bytes,232,rep,name=blocked_by,json=blockedBy,proto3" json:"blocked_by,omitempty"`                      // see Standing and request.NeedsBlockers
 	Enter            *RoomCommand      `protobuf:"bytes,210,opt,name=enter,proto3" json:"enter,omitempty"`                                               // with room: an enter to apply with the reply, if the command seats user in a lobby
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -2810,11 +2810,12 @@ func (x *Veto) GetMessage() string {
 	return ""
 }
 
-// BotRooms asks for rooms in which a bot's work can be claimed, longest wait first. Answer.more means there are others.
+// BotRooms asks for rooms in which a bot's work can be claimed. Askers take turns. Answer.more means there are others.
 type BotRooms struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Bot           string                 `protobuf:"bytes,1,opt,name=bot,proto3" json:"bot,omitempty"`
 	Limit         uint32                 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	Asker         uint64                 `protobuf:"fixed64,3,opt,name=asker,proto3" json:"asker,omitempty"` // whose turn it is; see BotNews
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2863,13 +2864,21 @@ func (x *BotRooms) GetLimit() uint32 {
 	return 0
 }
 
+func (x *BotRooms) GetAsker() uint64 {
+	if x != nil {
+		return x.Asker
+	}
+	return 0
+}
+
 // BotNews goes to all edge nodes, so shards keep no subscriptions for workers.
 type BotNews struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	Ready         string                 `protobuf:"bytes,2,opt,name=ready,proto3" json:"ready,omitempty"` // a bot for which the shard has work to claim; repeated after each announcement
 	Room          string                 `protobuf:"bytes,3,opt,name=room,proto3" json:"room,omitempty"`
-	Ended         uint64                 `protobuf:"varint,4,opt,name=ended,proto3" json:"ended,omitempty"` // the term of a lease in room that has ended
+	Ended         uint64                 `protobuf:"varint,4,opt,name=ended,proto3" json:"ended,omitempty"`  // the term of a lease in room that has ended
+	Asker         uint64                 `protobuf:"fixed64,5,opt,name=asker,proto3" json:"asker,omitempty"` // with ready: a hash of the user who waits, or 0
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2928,6 +2937,13 @@ func (x *BotNews) GetRoom() string {
 func (x *BotNews) GetEnded() uint64 {
 	if x != nil {
 		return x.Ended
+	}
+	return 0
+}
+
+func (x *BotNews) GetAsker() uint64 {
+	if x != nil {
+		return x.Asker
 	}
 	return 0
 }
@@ -11717,8 +11733,9 @@ type Answer struct {
 	Work               uint32                 `protobuf:"varint,41,opt,name=work,proto3" json:"work,omitempty"`                                           // what the query has cost the shard; see work.go
 	RoomsExhausted     bool                   `protobuf:"varint,42,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"` // consent: see Act
 	LobbiesExhausted   bool                   `protobuf:"varint,43,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"`
-	Rooms              []*wire.RoomSummary    `protobuf:"bytes,175,rep,name=rooms,proto3" json:"rooms,omitempty"`                       // see RoomQuery
-	BotRooms           []string               `protobuf:"bytes,390,rep,name=bot_rooms,json=botRooms,proto3" json:"bot_rooms,omitempty"` // see BotRooms
+	Rooms              []*wire.RoomSummary    `protobuf:"bytes,175,rep,name=rooms,proto3" json:"rooms,omitempty"`                                   // see RoomQuery
+	BotRooms           []string               `protobuf:"bytes,390,rep,name=bot_rooms,json=botRooms,proto3" json:"bot_rooms,omitempty"`             // see BotRooms
+	BotAskers          []uint64               `protobuf:"fixed64,391,rep,packed,name=bot_askers,json=botAskers,proto3" json:"bot_askers,omitempty"` // some of those who wait in the other rooms
 	Evidence           *Evidence              `protobuf:"bytes,176,opt,name=evidence,proto3" json:"evidence,omitempty"`
 	Party              []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
 	Channels           []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
@@ -11965,6 +11982,13 @@ func (x *Answer) GetRooms() []*wire.RoomSummary {
 func (x *Answer) GetBotRooms() []string {
 	if x != nil {
 		return x.BotRooms
+	}
+	return nil
+}
+
+func (x *Answer) GetBotAskers() []uint64 {
+	if x != nil {
+		return x.BotAskers
 	}
 	return nil
 }
@@ -12316,15 +12340,17 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04Veto\x12,\n" +
 	"\acommand\x18\x01 \x01(\v2\x12.muster.v1.CommandR\acommand\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"2\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"H\n" +
 	"\bBotRooms\x12\x10\n" +
 	"\x03bot\x18\x01 \x01(\tR\x03bot\x12\x14\n" +
-	"\x05limit\x18\x02 \x01(\rR\x05limit\"[\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x14\n" +
+	"\x05asker\x18\x03 \x01(\x06R\x05asker\"q\n" +
 	"\aBotNews\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x14\n" +
 	"\x05ready\x18\x02 \x01(\tR\x05ready\x12\x12\n" +
 	"\x04room\x18\x03 \x01(\tR\x04room\x12\x14\n" +
-	"\x05ended\x18\x04 \x01(\x04R\x05ended\"q\n" +
+	"\x05ended\x18\x04 \x01(\x04R\x05ended\x12\x14\n" +
+	"\x05asker\x18\x05 \x01(\x06R\x05asker\"q\n" +
 	"\tTextCheck\x12\x1a\n" +
 	"\brequired\x18\x01 \x01(\bR\brequired\x12\x1f\n" +
 	"\bapproved\x18\x02 \x01(\x04H\x00R\bapproved\x88\x01\x01\x12\x1a\n" +
@@ -13037,8 +13063,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xf4\n" +
-	"\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x94\v\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -13073,7 +13098,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x0frooms_exhausted\x18* \x01(\bR\x0eroomsExhausted\x12+\n" +
 	"\x11lobbies_exhausted\x18+ \x01(\bR\x10lobbiesExhausted\x12-\n" +
 	"\x05rooms\x18\xaf\x01 \x03(\v2\x16.muster.v1.RoomSummaryR\x05rooms\x12\x1c\n" +
-	"\tbot_rooms\x18\x86\x03 \x03(\tR\bbotRooms\x122\n" +
+	"\tbot_rooms\x18\x86\x03 \x03(\tR\bbotRooms\x12\x1e\n" +
+	"\n" +
+	"bot_askers\x18\x87\x03 \x03(\x06R\tbotAskers\x122\n" +
 	"\bevidence\x18\xb0\x01 \x01(\v2\x15.muster.link.EvidenceR\bevidence\x12,\n" +
 	"\x05party\x18< \x03(\v2\x16.muster.link.CompanionR\x05party\x120\n" +
 	"\bchannels\x18Z \x03(\v2\x14.muster.link.ChannelR\bchannels\x12)\n" +

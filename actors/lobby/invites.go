@@ -20,7 +20,7 @@ const defaultInviteMs = 600_000
 func init() {
 	register((*wire.Command).GetLobbyReserve, (*step).handleReserve,
 		chat.RequireRole(schema.Moderator, "only moderators can reserve seats"), unlessWithdrawing(chat.NotClosed))
-	register((*wire.Command).GetLobbyInvite, (*step).handleInvite, unlessWithdrawing(chat.CanWrite))
+	register((*wire.Command).GetLobbyInvite, (*step).handleInvite, unlessWithdrawing(chat.NotClosed))
 }
 
 // handleReserve reserves seats, or ends reservations.

@@ -67,12 +67,13 @@ func (r *Reach) decide(now int64, about string, settings *wire.ConversationSetti
 	}
 	grace, interval := t.delays()
 	followed, rings := isThreads(about), t.LobbyEvent == wire.LobbyRinging // all devices ring, whichever is in use
+	personal := t.Mention || t.Followed || followed
 	switch {
 	case r.Blocks != nil && r.Blocks(t.From): // the room did not know of the block when it was sent
 		return verdict{what: dropped, why: "blocked"}
 	case settings.GetMutedUntil() > uint64(now) && !t.Mention:
 		return verdict{what: dropped, why: "muted"}
-	case settings != nil && !passesLevel(settings.Level, own.GetLevel(), isDirect(about), t.Mention || followed):
+	case settings != nil && !passesLevel(settings.Level, own.GetLevel(), isDirect(about), personal):
 		return verdict{what: dropped, why: "level"}
 	case isQuiet(own.GetQuietHours(), zone, now) && t.Class != "critical":
 		return verdict{what: dropped, why: "quiet"}
@@ -135,7 +136,8 @@ func (n *Note) pending() *Teaser {
 	if finished.GetMention() && n.Unread.Urgent.GetOffset() <= max(n.Decided, finished.Offset) {
 		return finished
 	}
-	for _, t := range []*Teaser{n.Unread.GetUrgent(), n.Unread.GetOffer(), n.Unread.GetLast()} {
+	u := n.Unread
+	for _, t := range []*Teaser{u.GetUrgent(), u.GetOffer(), u.GetFollowed(), u.GetLast()} {
 		if t.GetOffset() > n.Decided {
 			return t
 		}
@@ -178,6 +180,7 @@ func (r *Reach) withoutErased(t *Teaser) *Teaser {
 func (n *Note) clearPending() {
 	n.Decided, n.Since, n.Why = max(n.Decided, n.Unread.Last.GetOffset()), 0, ""
 	n.Unread.Last, n.Unread.Urgent, n.Unread.Offer, n.Unread.Finished, n.Unread.Title = nil, nil, nil, nil, ""
+	n.Unread.Followed = nil
 }
 
 // obsoleteReason returns why a message must no longer be shown, or "" if it is still unread.

@@ -146,6 +146,7 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 	}
 	n.Unread.Last, n.Unread.Urgent = s.reach.withoutErased(n.Unread.Last), s.reach.withoutErased(n.Unread.Urgent)
 	n.Unread.Offer, n.Unread.Finished = s.reach.withoutErased(n.Unread.Offer), s.reach.withoutErased(n.Unread.Finished)
+	n.Unread.Followed = s.reach.withoutErased(n.Unread.Followed)
 	var settings *wire.ConversationSettings
 	if isConversation(about) && n.pending() != nil {
 		if settings = s.settingsOf(about); settings == nil { // the room closed, or the user has left it since

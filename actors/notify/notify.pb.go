@@ -186,6 +186,7 @@ type Unread struct {
 	Hidden        uint64                 `protobuf:"varint,226,opt,name=hidden,proto3" json:"hidden,omitempty"` // how many messages in count are deleted, expired or from a blocked user
 	Edited        []uint64               `protobuf:"varint,227,rep,packed,name=edited,proto3" json:"edited,omitempty"`
 	Seen          []uint64               `protobuf:"varint,250,rep,packed,name=seen,proto3" json:"seen,omitempty"` // replies that have just been read; threads have no common read position
+	Followed      *Teaser                `protobuf:"bytes,251,opt,name=followed,proto3" json:"followed,omitempty"` // the last reply that is shown in the room, and is in a thread that the user follows
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -304,6 +305,13 @@ func (x *Unread) GetSeen() []uint64 {
 	return nil
 }
 
+func (x *Unread) GetFollowed() *Teaser {
+	if x != nil {
+		return x.Followed
+	}
+	return nil
+}
+
 // Teaser is what a push shows of a message.
 type Teaser struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -315,6 +323,7 @@ type Teaser struct {
 	Files         uint32                 `protobuf:"varint,76,opt,name=files,proto3" json:"files,omitempty"`                      // the number of attachments
 	FileKind      string                 `protobuf:"bytes,77,opt,name=file_kind,json=fileKind,proto3" json:"file_kind,omitempty"` // see wire.PushEvent.FileKind
 	ReplyTo       uint64                 `protobuf:"varint,250,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`  // for a reply in a followed thread: its parent
+	Followed      bool                   `protobuf:"varint,251,opt,name=followed,proto3" json:"followed,omitempty"`               // see Unread.followed
 	Class         string                 `protobuf:"bytes,5,opt,name=class,proto3" json:"class,omitempty"`                        // this field and the following ones are only for outbox entries
 	ClientId      string                 `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	Expires       int64                  `protobuf:"varint,7,opt,name=expires,proto3" json:"expires,omitempty"`
@@ -408,6 +417,13 @@ func (x *Teaser) GetReplyTo() uint64 {
 		return x.ReplyTo
 	}
 	return 0
+}
+
+func (x *Teaser) GetFollowed() bool {
+	if x != nil {
+		return x.Followed
+	}
+	return false
 }
 
 func (x *Teaser) GetClass() string {
@@ -851,7 +867,7 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	" \x01(\bH\x00R\x06outbox\x12\x16\n" +
 	"\x05holds\x18\v \x01(\x03H\x00R\x05holds\x12\x1f\n" +
 	"\tuninvited\x18\xe1\x01 \x01(\bH\x00R\tuninvitedB\x06\n" +
-	"\x04what\"\xfc\x02\n" +
+	"\x04what\"\xb0\x03\n" +
 	"\x06Unread\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x12\n" +
 	"\x04read\x18\x02 \x01(\x04R\x04read\x12\x14\n" +
@@ -864,7 +880,8 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\x05offer\x18\xe1\x01 \x01(\v2\x15.muster.notify.TeaserR\x05offer\x12\x17\n" +
 	"\x06hidden\x18\xe2\x01 \x01(\x04R\x06hidden\x12\x17\n" +
 	"\x06edited\x18\xe3\x01 \x03(\x04R\x06edited\x12\x13\n" +
-	"\x04seen\x18\xfa\x01 \x03(\x04R\x04seen\"\xcd\x02\n" +
+	"\x04seen\x18\xfa\x01 \x03(\x04R\x04seen\x122\n" +
+	"\bfollowed\x18\xfb\x01 \x01(\v2\x15.muster.notify.TeaserR\bfollowed\"\xea\x02\n" +
 	"\x06Teaser\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x18\n" +
@@ -873,7 +890,8 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\x02at\x18K \x01(\x03R\x02at\x12\x14\n" +
 	"\x05files\x18L \x01(\rR\x05files\x12\x1b\n" +
 	"\tfile_kind\x18M \x01(\tR\bfileKind\x12\x1a\n" +
-	"\breply_to\x18\xfa\x01 \x01(\x04R\areplyTo\x12\x14\n" +
+	"\breply_to\x18\xfa\x01 \x01(\x04R\areplyTo\x12\x1b\n" +
+	"\bfollowed\x18\xfb\x01 \x01(\bR\bfollowed\x12\x14\n" +
 	"\x05class\x18\x05 \x01(\tR\x05class\x12\x1b\n" +
 	"\tclient_id\x18\x06 \x01(\tR\bclientId\x12\x18\n" +
 	"\aexpires\x18\a \x01(\x03R\aexpires\x12\x15\n" +
@@ -937,20 +955,21 @@ var file_actors_notify_notify_proto_goTypes = []any{
 	(*Holder)(nil),   // 7: muster.notify.Holder
 }
 var file_actors_notify_notify_proto_depIdxs = []int32{
-	1, // 0: muster.notify.Message.unread:type_name -> muster.notify.Unread
-	1, // 1: muster.notify.Message.replies:type_name -> muster.notify.Unread
-	1, // 2: muster.notify.Message.ring:type_name -> muster.notify.Unread
-	2, // 3: muster.notify.Unread.last:type_name -> muster.notify.Teaser
-	2, // 4: muster.notify.Unread.urgent:type_name -> muster.notify.Teaser
-	2, // 5: muster.notify.Unread.finished:type_name -> muster.notify.Teaser
-	2, // 6: muster.notify.Unread.offer:type_name -> muster.notify.Teaser
-	1, // 7: muster.notify.Note.unread:type_name -> muster.notify.Unread
-	4, // 8: muster.notify.Note.earlier:type_name -> muster.notify.Earlier
-	9, // [9:9] is the sub-list for method output_type
-	9, // [9:9] is the sub-list for method input_type
-	9, // [9:9] is the sub-list for extension type_name
-	9, // [9:9] is the sub-list for extension extendee
-	0, // [0:9] is the sub-list for field type_name
+	1,  // 0: muster.notify.Message.unread:type_name -> muster.notify.Unread
+	1,  // 1: muster.notify.Message.replies:type_name -> muster.notify.Unread
+	1,  // 2: muster.notify.Message.ring:type_name -> muster.notify.Unread
+	2,  // 3: muster.notify.Unread.last:type_name -> muster.notify.Teaser
+	2,  // 4: muster.notify.Unread.urgent:type_name -> muster.notify.Teaser
+	2,  // 5: muster.notify.Unread.finished:type_name -> muster.notify.Teaser
+	2,  // 6: muster.notify.Unread.offer:type_name -> muster.notify.Teaser
+	2,  // 7: muster.notify.Unread.followed:type_name -> muster.notify.Teaser
+	1,  // 8: muster.notify.Note.unread:type_name -> muster.notify.Unread
+	4,  // 9: muster.notify.Note.earlier:type_name -> muster.notify.Earlier
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_actors_notify_notify_proto_init() }

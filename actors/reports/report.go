@@ -78,12 +78,13 @@ func (s *step) attachCopy(r *wire.OpenReport, m *wire.Report) kernel.Reply {
 	return kernel.Reply{}
 }
 
-// checkMessage rejects a report unless the reporter sees a message at the offset.
+// checkMessage rejects a report unless the reporter sees a message or a move at the offset.
 func (s *step) checkMessage(offset uint64) kernel.Reply {
 	switch m := s.env.Reported; {
-	case m.GetOffset() != offset || !(&schema.Entry{Message: m}).IsMessage():
+	case m.GetOffset() != offset, m.Move == nil && !(&schema.Entry{Message: m}).IsMessage():
 		return kernel.Reject(core.NotFound, "report.offset: the message does not exist")
-	case m.Deleted || s.env.Tombstone(m.From).CoversMessage(int64(m.At)): // the room may not have the erasure yet
+	case m.Deleted, m.Move.GetDeleted(),
+		s.env.Tombstone(m.From).CoversMessage(int64(m.At)): // the room may not have the erasure yet
 		return kernel.Reject(core.Ended, "the message was deleted; report its author instead")
 	}
 	return kernel.Reply{}
@@ -98,6 +99,9 @@ func (s *step) attachMessage(r *wire.OpenReport, offset uint64) kernel.Reply {
 	}
 	r.User, r.Message = m.From, proto.CloneOf(m)
 	r.Message.ClientId, r.Message.Mentions, r.Message.Reactions = "", nil, nil
+	r.Message.Game = nil // the entry of a move can also describe the other players
+	r.Message.Lobby = nil
+	r.Message.Members = nil
 	if m.Only != nil { // an erasure would not find the recipients here
 		r.Message.Only.Users = nil
 	}

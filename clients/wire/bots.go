@@ -2,7 +2,8 @@ package wire
 
 // The limits and defaults of bot.claim and bot.renew.
 const (
-	MaxBotLeases = 100 // in one reply
+	MaxBotLeases  = 100 // in one reply
+	MaxBotContext = 100 // earlier messages in a lease
 
 	DefaultBotWaitMs = 10_000 // also the longest wait of bot.renew
 	MaxBotWaitMs     = 60_000

@@ -3144,6 +3144,7 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"closed_final":`, x.ClosedFinal)
 	b = putBool(b, start, `"existed":`, x.Existed)
 	b = putStrings(b, start, `"working":`, x.Working)
+	b = putNumbers(b, start, `"questions":`, x.Questions)
 	return append(b, '}')
 }
 
@@ -3206,6 +3207,8 @@ func (x *RoomState) decodeJSON(d *decoder) error {
 			f.boolean(18, "existed", &x.Existed)
 		case "working":
 			f.strings(19, "working", &x.Working)
+		case "questions":
+			f.numbers(20, "questions", &x.Questions)
 		default:
 			f.unknown()
 		}
@@ -3316,6 +3319,8 @@ func (x *RoomSettings) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	b = putChoice(b, start, `"threads":`, x.Threads)
 	b = putString(b, start, `"wake":`, x.Wake)
+	b = putChoice(b, start, `"wake_on_reply":`, x.WakeOnReply)
+	b = putChoice(b, start, `"private_messages":`, x.PrivateMessages)
 	return append(b, '}')
 }
 
@@ -3350,6 +3355,10 @@ func (x *RoomSettings) decodeJSON(d *decoder) error {
 			f.choice(10, "threads", &x.Threads)
 		case "wake":
 			f.str(11, "wake", &x.Wake)
+		case "wake_on_reply":
+			f.choice(12, "wake_on_reply", &x.WakeOnReply)
+		case "private_messages":
+			f.choice(13, "private_messages", &x.PrivateMessages)
 		default:
 			f.unknown()
 		}
@@ -5897,6 +5906,8 @@ func (x *RoomMembers) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"limit":`, x.Limit)
 	b = putBool(b, start, `"banned":`, x.Banned)
 	b = putBool(b, start, `"asking":`, x.Asking)
+	b = putString(b, start, `"query":`, x.Query)
+	b = putStrings(b, start, `"users":`, x.Users)
 	return append(b, '}')
 }
 
@@ -5914,6 +5925,10 @@ func (x *RoomMembers) decodeJSON(d *decoder) error {
 			f.boolean(3, "banned", &x.Banned)
 		case "asking":
 			f.boolean(4, "asking", &x.Asking)
+		case "query":
+			f.str(5, "query", &x.Query)
+		case "users":
+			f.strings(6, "users", &x.Users)
 		default:
 			f.unknown()
 		}
@@ -5930,6 +5945,7 @@ func (x *RoomMembersReply) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putMessages(b, start, `"members":`, x.Members)
 	b = putString(b, start, `"next":`, x.Next)
+	b = putString(b, start, `"version":`, x.Version)
 	return append(b, '}')
 }
 
@@ -5941,6 +5957,8 @@ func (x *RoomMembersReply) decodeJSON(d *decoder) error {
 			messages(&f, 0, "members", &x.Members)
 		case "next":
 			f.str(1, "next", &x.Next)
+		case "version":
+			f.str(2, "version", &x.Version)
 		default:
 			f.unknown()
 		}
@@ -7296,6 +7314,7 @@ func (x *RoomThread) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"unread":`, x.Unread)
 	b = putBool(b, start, `"following":`, x.Following)
 	b = putNumber(b, start, `"mentions":`, x.Mentions)
+	b = putNumber(b, start, `"deleted_replies":`, x.DeletedReplies)
 	return append(b, '}')
 }
 
@@ -7327,6 +7346,8 @@ func (x *RoomThread) decodeJSON(d *decoder) error {
 			f.boolean(7, "following", &x.Following)
 		case "mentions":
 			number(&f, 8, "mentions", &x.Mentions)
+		case "deleted_replies":
+			number(&f, 9, "deleted_replies", &x.DeletedReplies)
 		default:
 			f.unknown()
 		}
@@ -7564,6 +7585,7 @@ func (x *Append) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putNumber(b, start, `"term":`, x.Term)
 	b = putMessage(b, start, `"done":`, x.Done)
+	b = putBool(b, start, `"checkpoint":`, x.Checkpoint)
 	return append(b, '}')
 }
 
@@ -7600,6 +7622,8 @@ func (x *Append) decodeJSON(d *decoder) error {
 				x.Done = v
 				f.message("done", v)
 			}
+		case "checkpoint":
+			f.boolean(13, "checkpoint", &x.Checkpoint)
 		default:
 			f.unknown()
 		}
@@ -7647,6 +7671,8 @@ func (x *BotClaim) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"lease_ms":`, x.LeaseMs)
 	b = putString(b, start, `"room":`, x.Room)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putBool(b, start, `"per_question":`, x.PerQuestion)
+	b = putNumber(b, start, `"context":`, x.Context)
 	return append(b, '}')
 }
 
@@ -7666,6 +7692,10 @@ func (x *BotClaim) decodeJSON(d *decoder) error {
 			f.str(4, "room", &x.Room)
 		case "client_id":
 			f.str(5, "client_id", &x.ClientId)
+		case "per_question":
+			f.boolean(6, "per_question", &x.PerQuestion)
+		case "context":
+			number(&f, 7, "context", &x.Context)
 		default:
 			f.unknown()
 		}
@@ -7715,6 +7745,8 @@ func (x *BotLease) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"last":`, x.Last)
 	b = putNumber(b, start, `"thread":`, x.Thread)
 	b = putNumber(b, start, `"wake_at":`, x.WakeAt)
+	b = putMessages(b, start, `"context":`, x.Context)
+	b = putBool(b, start, `"checkpoints":`, x.Checkpoints)
 	return append(b, '}')
 }
 
@@ -7744,6 +7776,10 @@ func (x *BotLease) decodeJSON(d *decoder) error {
 			number(&f, 9, "thread", &x.Thread)
 		case "wake_at":
 			number(&f, 10, "wake_at", &x.WakeAt)
+		case "context":
+			messages(&f, 11, "context", &x.Context)
+		case "checkpoints":
+			f.boolean(12, "checkpoints", &x.Checkpoints)
 		default:
 			f.unknown()
 		}
@@ -7889,6 +7925,7 @@ func (x *RoomStop) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"bot":`, x.Bot)
 	b = putNumber(b, start, `"offset":`, x.Offset)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putNumber(b, start, `"question":`, x.Question)
 	return append(b, '}')
 }
 
@@ -7906,6 +7943,8 @@ func (x *RoomStop) decodeJSON(d *decoder) error {
 			number(&f, 3, "offset", &x.Offset)
 		case "client_id":
 			f.str(4, "client_id", &x.ClientId)
+		case "question":
+			number(&f, 5, "question", &x.Question)
 		default:
 			f.unknown()
 		}
@@ -7924,6 +7963,7 @@ func (x *AppendPush) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"offset":`, x.Offset)
 	b = putNumber(b, start, `"at":`, x.At)
 	b = putString(b, start, `"text":`, x.Text)
+	b = putRaw(b, start, `"body":`, x.Body)
 	return append(b, '}')
 }
 
@@ -7939,6 +7979,8 @@ func (x *AppendPush) decodeJSON(d *decoder) error {
 			number(&f, 2, "at", &x.At)
 		case "text":
 			f.str(3, "text", &x.Text)
+		case "body":
+			f.raw(4, "body", &x.Body)
 		default:
 			f.unknown()
 		}
@@ -8894,6 +8936,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"ended":`, x.Ended)
 	b = putBool(b, start, `"asks":`, x.Asks)
 	b = putNumber(b, start, `"replies":`, x.Replies)
+	b = putNumber(b, start, `"deleted_replies":`, x.DeletedReplies)
 	b = putNumber(b, start, `"reply_number":`, x.ReplyNumber)
 	b = putBool(b, start, `"in_room":`, x.InRoom)
 	b = putBool(b, start, `"thread_only":`, x.ThreadOnly)
@@ -8965,47 +9008,49 @@ func (x *RoomMessage) decodeJSON(d *decoder) error {
 			f.boolean(19, "asks", &x.Asks)
 		case "replies":
 			number(&f, 20, "replies", &x.Replies)
+		case "deleted_replies":
+			number(&f, 21, "deleted_replies", &x.DeletedReplies)
 		case "reply_number":
-			number(&f, 21, "reply_number", &x.ReplyNumber)
+			number(&f, 22, "reply_number", &x.ReplyNumber)
 		case "in_room":
-			f.boolean(22, "in_room", &x.InRoom)
+			f.boolean(23, "in_room", &x.InRoom)
 		case "thread_only":
-			f.boolean(23, "thread_only", &x.ThreadOnly)
+			f.boolean(24, "thread_only", &x.ThreadOnly)
 		case "last_reply_at":
-			number(&f, 24, "last_reply_at", &x.LastReplyAt)
+			number(&f, 25, "last_reply_at", &x.LastReplyAt)
 		case "participants":
-			f.strings(25, "participants", &x.Participants)
+			f.strings(26, "participants", &x.Participants)
 		case "reactions":
-			messages(&f, 26, "reactions", &x.Reactions)
+			messages(&f, 27, "reactions", &x.Reactions)
 		case "reacted":
-			messages(&f, 27, "reacted", &x.Reacted)
+			messages(&f, 28, "reacted", &x.Reacted)
 		case "text":
-			f.str(28, "text", &x.Text)
+			f.str(29, "text", &x.Text)
 		case "open":
-			f.boolean(29, "open", &x.Open)
+			f.boolean(30, "open", &x.Open)
 		case "outcome":
-			f.str(30, "outcome", &x.Outcome)
+			f.str(31, "outcome", &x.Outcome)
 		case "lobby":
-			if v := new(Lobby); f.once(31, "lobby") {
+			if v := new(Lobby); f.once(32, "lobby") {
 				x.Lobby = v
 				f.message("lobby", v)
 			}
 		case "move":
-			if v := new(GameMove); f.once(32, "move") {
+			if v := new(GameMove); f.once(33, "move") {
 				x.Move = v
 				f.message("move", v)
 			}
 		case "game":
-			if v := new(Game); f.once(33, "game") {
+			if v := new(Game); f.once(34, "game") {
 				x.Game = v
 				f.message("game", v)
 			}
 		case "erased":
-			f.boolean(34, "erased", &x.Erased)
+			f.boolean(35, "erased", &x.Erased)
 		case "pins_changed":
-			f.boolean(35, "pins_changed", &x.PinsChanged)
+			f.boolean(36, "pins_changed", &x.PinsChanged)
 		case "reload":
-			if v := new(Reload); f.once(36, "reload") {
+			if v := new(Reload); f.once(37, "reload") {
 				x.Reload = v
 				f.message("reload", v)
 			}

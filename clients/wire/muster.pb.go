@@ -636,6 +636,62 @@ func (CommandSpec_Exposure) EnumDescriptor() ([]byte, []int) {
 	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 4}
 }
 
+// Reach is whether a command addresses, alerts or interrupts other users. Mutes and blocks follow it.
+type CommandSpec_Reach int32
+
+const (
+	CommandSpec_REACH_UNSPECIFIED CommandSpec_Reach = 0
+	CommandSpec_NOBODY            CommandSpec_Reach = 1 // it concerns the caller, moderates, or plays a game, which a mute must not decide
+	CommandSpec_VIEWERS           CommandSpec_Reach = 2 // only through its fields with the option `shown`
+	CommandSpec_MEMBERS           CommandSpec_Reach = 3 // it is directed at the users of a room
+	CommandSpec_INVITEES          CommandSpec_Reach = 4 // it asks or adds users who may be strangers. A mute in one room does not stop it.
+)
+
+// Enum value maps for CommandSpec_Reach.
+var (
+	CommandSpec_Reach_name = map[int32]string{
+		0: "REACH_UNSPECIFIED",
+		1: "NOBODY",
+		2: "VIEWERS",
+		3: "MEMBERS",
+		4: "INVITEES",
+	}
+	CommandSpec_Reach_value = map[string]int32{
+		"REACH_UNSPECIFIED": 0,
+		"NOBODY":            1,
+		"VIEWERS":           2,
+		"MEMBERS":           3,
+		"INVITEES":          4,
+	}
+)
+
+func (x CommandSpec_Reach) Enum() *CommandSpec_Reach {
+	p := new(CommandSpec_Reach)
+	*p = x
+	return p
+}
+
+func (x CommandSpec_Reach) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (CommandSpec_Reach) Descriptor() protoreflect.EnumDescriptor {
+	return file_clients_wire_muster_proto_enumTypes[10].Descriptor()
+}
+
+func (CommandSpec_Reach) Type() protoreflect.EnumType {
+	return &file_clients_wire_muster_proto_enumTypes[10]
+}
+
+func (x CommandSpec_Reach) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use CommandSpec_Reach.Descriptor instead.
+func (CommandSpec_Reach) EnumDescriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 5}
+}
+
 // Order says which earlier writes must have a final result before a write is sent. Every write waits for USER writes.
 type QueueRules_Order int32
 
@@ -679,11 +735,11 @@ func (x QueueRules_Order) String() string {
 }
 
 func (QueueRules_Order) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[10].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[11].Descriptor()
 }
 
 func (QueueRules_Order) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[10]
+	return &file_clients_wire_muster_proto_enumTypes[11]
 }
 
 func (x QueueRules_Order) Number() protoreflect.EnumNumber {
@@ -735,11 +791,11 @@ func (x QueueRules_Expiry) String() string {
 }
 
 func (QueueRules_Expiry) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[11].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[12].Descriptor()
 }
 
 func (QueueRules_Expiry) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[11]
+	return &file_clients_wire_muster_proto_enumTypes[12]
 }
 
 func (x QueueRules_Expiry) Number() protoreflect.EnumNumber {
@@ -785,11 +841,11 @@ func (x QueueRules_Undo_Guard) String() string {
 }
 
 func (QueueRules_Undo_Guard) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[12].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[13].Descriptor()
 }
 
 func (QueueRules_Undo_Guard) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[12]
+	return &file_clients_wire_muster_proto_enumTypes[13]
 }
 
 func (x QueueRules_Undo_Guard) Number() protoreflect.EnumNumber {
@@ -835,11 +891,11 @@ func (x Route_Body) String() string {
 }
 
 func (Route_Body) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[13].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[14].Descriptor()
 }
 
 func (Route_Body) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[13]
+	return &file_clients_wire_muster_proto_enumTypes[14]
 }
 
 func (x Route_Body) Number() protoreflect.EnumNumber {
@@ -889,8 +945,8 @@ func (*Content) Descriptor() ([]byte, []int) {
 }
 
 // CommandSpec declares how Muster authorizes, routes and retries a command. It is never sent. Every command must set
-// owner, permission and writes. A command that writes must also set queue and pushes, and have the field `client_id`,
-// or `make proto` fails.
+// owner, permission and writes. A command that writes must also set queue, pushes and reaches, and have the field
+// `client_id`, or `make proto` fails.
 type CommandSpec struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Owner      CommandSpec_Owner      `protobuf:"varint,1,opt,name=owner,proto3,enum=muster.v1.CommandSpec_Owner" json:"owner,omitempty"`
@@ -915,7 +971,8 @@ type CommandSpec struct {
 	Pushes   string               `protobuf:"bytes,11,opt,name=pushes,proto3" json:"pushes,omitempty"`
 	Exposure CommandSpec_Exposure `protobuf:"varint,12,opt,name=exposure,proto3,enum=muster.v1.CommandSpec_Exposure" json:"exposure,omitempty"`
 	// Set if the command can replace its predecessor. Of several that wait, the SDKs then send only the newest.
-	Replaces      *Replacement `protobuf:"bytes,13,opt,name=replaces,proto3" json:"replaces,omitempty"`
+	Replaces      *Replacement      `protobuf:"bytes,13,opt,name=replaces,proto3" json:"replaces,omitempty"`
+	Reaches       CommandSpec_Reach `protobuf:"varint,20,opt,name=reaches,proto3,enum=muster.v1.CommandSpec_Reach" json:"reaches,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1039,6 +1096,13 @@ func (x *CommandSpec) GetReplaces() *Replacement {
 		return x.Replaces
 	}
 	return nil
+}
+
+func (x *CommandSpec) GetReaches() CommandSpec_Reach {
+	if x != nil {
+		return x.Reaches
+	}
+	return CommandSpec_REACH_UNSPECIFIED
 }
 
 // Replacement declares when a command makes an earlier one with the same method unnecessary. It is never sent. The later
@@ -7625,7 +7689,9 @@ type RoomState struct {
 	Existed bool `protobuf:"varint,22,opt,name=existed,proto3" json:"existed,omitempty"`
 	// The bots that are answering, or have yet to answer a message. `room.stop` stops them. A `stale` push for `room.get`
 	// reports each change.
-	Working       []string `protobuf:"bytes,390,rep,name=working,proto3" json:"working,omitempty"`
+	Working []string `protobuf:"bytes,390,rep,name=working,proto3" json:"working,omitempty"`
+	// The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes.
+	Questions     []uint64 `protobuf:"varint,391,rep,packed,name=questions,proto3" json:"questions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7796,6 +7862,13 @@ func (x *RoomState) GetExisted() bool {
 func (x *RoomState) GetWorking() []string {
 	if x != nil {
 		return x.Working
+	}
+	return nil
+}
+
+func (x *RoomState) GetQuestions() []uint64 {
+	if x != nil {
+		return x.Questions
 	}
 	return nil
 }
@@ -8023,9 +8096,13 @@ type RoomSettings struct {
 	Threads *bool `protobuf:"varint,12,opt,name=threads,proto3,oneof" json:"threads,omitempty"`
 	// Which messages wake the bots among the members: `mentions` (the default) or `all`. In a room of two members, all
 	// messages do.
-	Wake          string `protobuf:"bytes,390,opt,name=wake,proto3" json:"wake,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Wake string `protobuf:"bytes,390,opt,name=wake,proto3" json:"wake,omitempty"`
+	// If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows.
+	WakeOnReply *bool `protobuf:"varint,420,opt,name=wake_on_reply,json=wakeOnReply,proto3,oneof" json:"wake_on_reply,omitempty"`
+	// If false, only your backend and the game server can send messages with `only`. Defaults to true.
+	PrivateMessages *bool `protobuf:"varint,421,opt,name=private_messages,json=privateMessages,proto3,oneof" json:"private_messages,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *RoomSettings) Reset() {
@@ -8140,6 +8217,20 @@ func (x *RoomSettings) GetWake() string {
 		return x.Wake
 	}
 	return ""
+}
+
+func (x *RoomSettings) GetWakeOnReply() bool {
+	if x != nil && x.WakeOnReply != nil {
+		return *x.WakeOnReply
+	}
+	return false
+}
+
+func (x *RoomSettings) GetPrivateMessages() bool {
+	if x != nil && x.PrivateMessages != nil {
+		return *x.PrivateMessages
+	}
+	return false
 }
 
 // LobbySettings holds the rules of a lobby. An omitted setting keeps its current or default value.
@@ -14066,7 +14157,12 @@ type RoomMembers struct {
 	// If true, list banned users instead. Only moderators can see them.
 	Banned bool `protobuf:"varint,4,opt,name=banned,proto3" json:"banned,omitempty"`
 	// If true, list the users who have asked to join instead. Only moderators can see them.
-	Asking        bool `protobuf:"varint,5,opt,name=asking,proto3" json:"asking,omitempty"`
+	Asking bool `protobuf:"varint,5,opt,name=asking,proto3" json:"asking,omitempty"`
+	// Search for members: each word must be part of their name or start their ID, whatever its case and accents.
+	// At most 256 bytes. Cannot be combined with `banned`, `asking` or `users`.
+	Query string `protobuf:"bytes,6,opt,name=query,proto3" json:"query,omitempty"`
+	// List only these users. At most 1,000.
+	Users         []string `protobuf:"bytes,7,rep,name=users,proto3" json:"users,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14136,13 +14232,29 @@ func (x *RoomMembers) GetAsking() bool {
 	return false
 }
 
+func (x *RoomMembers) GetQuery() string {
+	if x != nil {
+		return x.Query
+	}
+	return ""
+}
+
+func (x *RoomMembers) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
 // RoomMembersReply is one page of a room's members.
 type RoomMembersReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The members on this page, sorted by user ID.
 	Members []*RoomMember `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
 	// The cursor to pass as `after` for the next page. Absent if there are no more members.
-	Next          string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
+	Next string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
+	// With `users`: an opaque value that changes whenever somebody joins the room.
+	Version       string `protobuf:"bytes,3,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14187,6 +14299,13 @@ func (x *RoomMembersReply) GetMembers() []*RoomMember {
 func (x *RoomMembersReply) GetNext() string {
 	if x != nil {
 		return x.Next
+	}
+	return ""
+}
+
+func (x *RoomMembersReply) GetVersion() string {
+	if x != nil {
+		return x.Version
 	}
 	return ""
 }
@@ -15515,7 +15634,7 @@ type Report struct {
 	// The room of the message. In a report of a user, optionally the room in which the abuse happened. Without `offset`
 	// and `user`, the room itself is reported, with its document.
 	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
-	// The offset of the message to report. Omit it to report `user` or `room`.
+	// The offset of the message or move to report. Omit it to report `user` or `room`.
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
 	// The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`.
 	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
@@ -17154,7 +17273,7 @@ type RoomThread struct {
 	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	// The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
-	// The message that started the thread. Absent if `history` hides it from the user.
+	// The message that started the thread. Absent if it has expired, or `history` hides it from the user.
 	Message *RoomMessage `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
 	// The number of replies, including deleted ones.
 	Replies uint64 `protobuf:"varint,4,opt,name=replies,proto3" json:"replies,omitempty"`
@@ -17163,14 +17282,16 @@ type RoomThread struct {
 	// The offset up to which the user has read the thread. Replying to a thread also reads it.
 	Read uint64 `protobuf:"varint,6,opt,name=read,proto3" json:"read,omitempty"`
 	// The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with
-	// the setting `threads`, only those with `thread_only` count, and only for a follower.
+	// the setting `threads`, earlier mentions count too, but only replies with `thread_only`, and only for a follower.
 	Unread uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
 	// True if the user follows the thread. Set only in a room with the setting `threads`.
 	Following bool `protobuf:"varint,8,opt,name=following,proto3" json:"following,omitempty"`
 	// For a follower, how many of the unread replies mention them.
-	Mentions      uint64 `protobuf:"varint,9,opt,name=mentions,proto3" json:"mentions,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Mentions uint64 `protobuf:"varint,9,opt,name=mentions,proto3" json:"mentions,omitempty"`
+	// In a room with the setting `threads`, how many of the replies are deleted or have expired.
+	DeletedReplies uint64 `protobuf:"varint,10,opt,name=deleted_replies,json=deletedReplies,proto3" json:"deleted_replies,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *RoomThread) Reset() {
@@ -17262,6 +17383,13 @@ func (x *RoomThread) GetFollowing() bool {
 func (x *RoomThread) GetMentions() uint64 {
 	if x != nil {
 		return x.Mentions
+	}
+	return 0
+}
+
+func (x *RoomThread) GetDeletedReplies() uint64 {
+	if x != nil {
+		return x.DeletedReplies
 	}
 	return 0
 }
@@ -17737,7 +17865,7 @@ type Append struct {
 	// With `end`: how the stream ended. The default is `done`. If it has already ended in another way, the request fails
 	// with `EXPIRED`.
 	Outcome string `protobuf:"bytes,370,opt,name=outcome,proto3" json:"outcome,omitempty"`
-	// With `end`: the message's final content, any JSON value of at most 16 KiB. By default it keeps its body.
+	// With `end` or `checkpoint`: the message's new content, any JSON value of at most 16 KiB. By default it keeps its body.
 	Body string `protobuf:"bytes,371,opt,name=body,proto3" json:"body,omitempty"`
 	// With `end`: the message's final preview, at most 256 characters. By default it keeps its preview.
 	Preview string `protobuf:"bytes,372,opt,name=preview,proto3" json:"preview,omitempty"`
@@ -17752,7 +17880,9 @@ type Append struct {
 	// `EXPIRED` once the lease has ended.
 	Term uint64 `protobuf:"varint,390,opt,name=term,proto3" json:"term,omitempty"`
 	// With `term` and `end`: also end the lease in the same write, as `bot.done` does.
-	Done          *BotResult `protobuf:"bytes,391,opt,name=done,proto3" json:"done,omitempty"`
+	Done *BotResult `protobuf:"bytes,391,opt,name=done,proto3" json:"done,omitempty"`
+	// Store `body` although the stream goes on, so that the message keeps it if it is stopped.
+	Checkpoint    bool `protobuf:"varint,420,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -17878,6 +18008,13 @@ func (x *Append) GetDone() *BotResult {
 	return nil
 }
 
+func (x *Append) GetCheckpoint() bool {
+	if x != nil {
+		return x.Checkpoint
+	}
+	return false
+}
+
 // AppendReply confirms that a chunk of a streamed message is stored.
 type AppendReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -17933,8 +18070,8 @@ func (x *AppendReply) GetOutcome() string {
 	return ""
 }
 
-// BotClaim leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. A room has at
-// most one lease for each bot at a time.
+// BotClaim leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. Without
+// `per_question`, a room has at most one lease for each bot at a time.
 type BotClaim struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The bot's user ID, as in the setting `--bots`.
@@ -17949,7 +18086,12 @@ type BotClaim struct {
 	// Lease only this room, without waiting, for example in a function that a webhook has started.
 	Room string `protobuf:"bytes,5,opt,name=room,proto3" json:"room,omitempty"`
 	// An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases expire.
-	ClientId      string `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// Lease each question by itself. A room's threads are then answered side by side, and so are the questions of
+	// different users outside threads.
+	PerQuestion bool `protobuf:"varint,7,opt,name=per_question,json=perQuestion,proto3" json:"per_question,omitempty"`
+	// How many earlier messages each lease has in its `context`. At most 100. By default there is no context.
+	Context       uint32 `protobuf:"varint,8,opt,name=context,proto3" json:"context,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -18026,6 +18168,20 @@ func (x *BotClaim) GetClientId() string {
 	return ""
 }
 
+func (x *BotClaim) GetPerQuestion() bool {
+	if x != nil {
+		return x.PerQuestion
+	}
+	return false
+}
+
+func (x *BotClaim) GetContext() uint32 {
+	if x != nil {
+		return x.Context
+	}
+	return 0
+}
+
 // BotClaimReply is the reply to `bot.claim`.
 type BotClaimReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -18088,7 +18244,7 @@ type BotLease struct {
 	// How long the lease lasts unless it is renewed, in milliseconds.
 	LeaseMs uint32 `protobuf:"varint,6,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
 	// The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages
-	// that did not wake the bot are left out, so read `history` for the context. Absent if only `wake_at` is due.
+	// that did not wake the bot are left out; see `context`. Absent if only `wake_at` is due.
 	Messages []*RoomMessage `protobuf:"bytes,7,rep,name=messages,proto3" json:"messages,omitempty"`
 	// The offset of the first of those messages.
 	First uint64 `protobuf:"varint,8,opt,name=first,proto3" json:"first,omitempty"`
@@ -18097,7 +18253,13 @@ type BotLease struct {
 	// In a room with the setting `threads`: the parent of their thread, if they are replies. Pass it as `reply_to`.
 	Thread uint64 `protobuf:"varint,10,opt,name=thread,proto3" json:"thread,omitempty"`
 	// The time at which the bot asked to be woken, if that has come, in Unix milliseconds.
-	WakeAt        uint64 `protobuf:"varint,11,opt,name=wake_at,json=wakeAt,proto3" json:"wake_at,omitempty"`
+	WakeAt uint64 `protobuf:"varint,11,opt,name=wake_at,json=wakeAt,proto3" json:"wake_at,omitempty"`
+	// If the claim has asked for it, the conversation for your model: the parent of the thread, the messages that
+	// precede the questions in their thread or room, the bot's answers to those, and finally `messages`. It has only
+	// what all readers of the answer may read.
+	Context []*RoomMessage `protobuf:"bytes,12,rep,name=context,proto3" json:"context,omitempty"`
+	// True if the cluster supports `checkpoint` in `append`.
+	Checkpoints   bool `protobuf:"varint,13,opt,name=checkpoints,proto3" json:"checkpoints,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -18207,6 +18369,20 @@ func (x *BotLease) GetWakeAt() uint64 {
 		return x.WakeAt
 	}
 	return 0
+}
+
+func (x *BotLease) GetContext() []*RoomMessage {
+	if x != nil {
+		return x.Context
+	}
+	return nil
+}
+
+func (x *BotLease) GetCheckpoints() bool {
+	if x != nil {
+		return x.Checkpoints
+	}
+	return false
 }
 
 // BotRenew extends a lease by its `lease_ms`, and then waits. It fails with `EXPIRED` as soon as the lease ends. As for
@@ -18506,7 +18682,10 @@ type RoomStop struct {
 	Offset uint64 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
 	// copy of it arrives late.
-	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// Stop only the question at this offset, or the one whose open answer has it. Only its author, a moderator or your
+	// backend can do that.
+	Question      uint64 `protobuf:"varint,6,opt,name=question,proto3" json:"question,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -18576,6 +18755,13 @@ func (x *RoomStop) GetClientId() string {
 	return ""
 }
 
+func (x *RoomStop) GetQuestion() uint64 {
+	if x != nil {
+		return x.Question
+	}
+	return 0
+}
+
 // AppendPush delivers a chunk of a streamed message in a room that the session has entered. If you miss a chunk,
 // `history` returns the text so far.
 type AppendPush struct {
@@ -18587,7 +18773,9 @@ type AppendPush struct {
 	// The position of the chunk in the text, in UTF-8 bytes.
 	At uint64 `protobuf:"varint,3,opt,name=at,proto3" json:"at,omitempty"`
 	// The appended text.
-	Text          string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	Text string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	// The message's new body, if its writer has stored a checkpoint since the last chunk.
+	Body          string `protobuf:"bytes,5,opt,name=body,proto3" json:"body,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -18646,6 +18834,13 @@ func (x *AppendPush) GetAt() uint64 {
 func (x *AppendPush) GetText() string {
 	if x != nil {
 		return x.Text
+	}
+	return ""
+}
+
+func (x *AppendPush) GetBody() string {
+	if x != nil {
+		return x.Body
 	}
 	return ""
 }
@@ -20744,8 +20939,10 @@ type RoomMessage struct {
 	Ended bool `protobuf:"varint,16,opt,name=ended,proto3" json:"ended,omitempty"`
 	// True on a join request event: the user in `from` asks to join the room.
 	Asks bool `protobuf:"varint,17,opt,name=asks,proto3" json:"asks,omitempty"`
-	// The number of replies that the message has received.
+	// The number of replies that the message has received, including deleted ones.
 	Replies uint64 `protobuf:"varint,18,opt,name=replies,proto3" json:"replies,omitempty"`
+	// In a room with the setting `threads`, how many of those are deleted. Subtract it from `replies` for display.
+	DeletedReplies uint64 `protobuf:"varint,420,opt,name=deleted_replies,json=deletedReplies,proto3" json:"deleted_replies,omitempty"`
 	// For a reply, the number of replies to the parent message up to and including this one.
 	ReplyNumber uint64 `protobuf:"varint,19,opt,name=reply_number,json=replyNumber,proto3" json:"reply_number,omitempty"`
 	// True if this reply is also shown in the room.
@@ -20755,7 +20952,7 @@ type RoomMessage struct {
 	ThreadOnly bool `protobuf:"varint,28,opt,name=thread_only,json=threadOnly,proto3" json:"thread_only,omitempty"`
 	// In a room with the setting `threads`, when the latest reply to this message was sent, in Unix milliseconds.
 	LastReplyAt uint64 `protobuf:"varint,29,opt,name=last_reply_at,json=lastReplyAt,proto3" json:"last_reply_at,omitempty"`
-	// In a room with the setting `threads`, the first five users who replied to this message.
+	// In a room with the setting `threads`, the first five users with a reply to this message that is not deleted.
 	Participants []string `protobuf:"bytes,30,rep,name=participants,proto3" json:"participants,omitempty"`
 	// The message's reactions, one for each key.
 	Reactions []*Reaction `protobuf:"bytes,20,rep,name=reactions,proto3" json:"reactions,omitempty"`
@@ -20965,6 +21162,13 @@ func (x *RoomMessage) GetAsks() bool {
 func (x *RoomMessage) GetReplies() uint64 {
 	if x != nil {
 		return x.Replies
+	}
+	return 0
+}
+
+func (x *RoomMessage) GetDeletedReplies() uint64 {
+	if x != nil {
+		return x.DeletedReplies
 	}
 	return 0
 }
@@ -23913,7 +24117,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04CAST\x10\n" +
 	"\x12\v\n" +
 	"\aPUBLISH\x10\v\x12\b\n" +
-	"\x04MOVE\x10\f\"\xad\b\n" +
+	"\x04MOVE\x10\f\"\xb9\t\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
@@ -23930,7 +24134,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	" \x01(\v2\x15.muster.v1.QueueRulesR\x05queue\x12\x16\n" +
 	"\x06pushes\x18\v \x01(\tR\x06pushes\x12;\n" +
 	"\bexposure\x18\f \x01(\x0e2\x1f.muster.v1.CommandSpec.ExposureR\bexposure\x122\n" +
-	"\breplaces\x18\r \x01(\v2\x16.muster.v1.ReplacementR\breplaces\"\x97\x01\n" +
+	"\breplaces\x18\r \x01(\v2\x16.muster.v1.ReplacementR\breplaces\x126\n" +
+	"\areaches\x18\x14 \x01(\x0e2\x1c.muster.v1.CommandSpec.ReachR\areaches\"\x97\x01\n" +
 	"\x05Owner\x12\x15\n" +
 	"\x11OWNER_UNSPECIFIED\x10\x00\x12\b\n" +
 	"\x04EDGE\x10\x01\x12\b\n" +
@@ -23969,7 +24174,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06UNSEEN\x10\x00\x12\n" +
 	"\n" +
 	"\x06ACTION\x10\x01\x12\v\n" +
-	"\aCONTENT\x10\x02B\t\n" +
+	"\aCONTENT\x10\x02\"R\n" +
+	"\x05Reach\x12\x15\n" +
+	"\x11REACH_UNSPECIFIED\x10\x00\x12\n" +
+	"\n" +
+	"\x06NOBODY\x10\x01\x12\v\n" +
+	"\aVIEWERS\x10\x02\x12\v\n" +
+	"\aMEMBERS\x10\x03\x12\f\n" +
+	"\bINVITEES\x10\x04B\t\n" +
 	"\a_writes\"!\n" +
 	"\vReplacement\x12\x12\n" +
 	"\x04same\x18\x01 \x03(\tR\x04same\"\x9a\x06\n" +
@@ -24038,15 +24250,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\x94\xb1\x01\n" +
+	"\x04NONE\x10\x02\"ɲ\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
 	"\x05epoch\x18\x8d\x01 \x01(\tR\x05epoch\x12\x1d\n" +
 	"\x06strict\x18\x8e\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strict\x12#\n" +
-	"\asecrecy\x18\x8f\x01 \x01(\tB\b\xf0\xb6\x18\x05\xc0\xb7\x18\x01R\asecrecy\x12>\n" +
-	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x01\x18\x00@\x03`\x01H\x00R\aconnect\x12>\n" +
+	"\asecrecy\x18\x8f\x01 \x01(\tB\b\xf0\xb6\x18\x05\xc0\xb7\x18\x01R\asecrecy\x12A\n" +
+	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\x11\x9a\xb5\x18\r\b\x01\x10\x01\x18\x00@\x03`\x01\xa0\x01\x02H\x00R\aconnect\x12>\n" +
 	"\arefresh\x18\x03 \x01(\v2\x12.muster.v1.RefreshB\x0e\x9a\xb5\x18\n" +
 	"\b\x01\x10\x01\x18\x008\x01@\x03H\x00R\arefresh\x122\n" +
 	"\x03bye\x18\x04 \x01(\v2\x0e.muster.v1.ByeB\x0e\x9a\xb5\x18\n" +
@@ -24054,80 +24265,79 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04ping\x18\x05 \x01(\v2\x0f.muster.v1.PingB\x10\x9a\xb5\x18\f\b\x01\x10\x01\x18\x000\x018\x01@\x03H\x00R\x04ping\x126\n" +
 	"\x05watch\x18\x06 \x01(\v2\x10.muster.v1.WatchB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00H\x01H\x00R\x05watch\x12\xc7\x02\n" +
 	"\x05query\x18\a \x01(\v2\x10.muster.v1.QueryB\x9c\x02\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\x8b\x02\n" +
-	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesJ\bpresenceH\x00R\x05query\x12\xaf\x02\n" +
-	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\x81\x02\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02\xa2\xb5\x18\xd5\x01\n" +
+	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesJ\bpresenceH\x00R\x05query\x12\xb2\x02\n" +
+	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\x84\x02\x9a\xb5\x18&\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02\xa0\x01\x02\xa2\xb5\x18\xd5\x01\n" +
 	"\n" +
-	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"xReplaces the claim with the source manual. An explicit state other than invisible makes an invisible user visible again.B\tsetStatusR\bpresenceH\x00R\x06status\x12\xd3\x02\n" +
-	"\rstatus_update\x18\x90\x03 \x01(\v2\x17.muster.v1.StatusUpdateB\x90\x02\x9a\xb5\x18C\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02j\x1e\n" +
+	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"xReplaces the claim with the source manual. An explicit state other than invisible makes an invisible user visible again.B\tsetStatusR\bpresenceH\x00R\x06status\x12\xd6\x02\n" +
+	"\rstatus_update\x18\x90\x03 \x01(\v2\x17.muster.v1.StatusUpdateB\x93\x02\x9a\xb5\x18F\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02j\x1e\n" +
 	"\x05state\n" +
 	"\x06ttl_ms\n" +
-	"\rend_invisible\xa2\xb5\x18\xc0\x01\n" +
-	"\rupdate-status\x12!POST /v1/users/{id}/status/update\x1a\x1eChange part of a user's status\"\\Changes only the fields that you send. With ttl_ms, their previous values return afterwards.*\x04userR\bpresence\xf0\xb6\x18\x05H\x00R\rstatus.update\x12\xd6\x03\n" +
-	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\xab\x03\x9a\xb5\x181\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02j\f\n" +
+	"\rend_invisible\xa0\x01\x02\xa2\xb5\x18\xc0\x01\n" +
+	"\rupdate-status\x12!POST /v1/users/{id}/status/update\x1a\x1eChange part of a user's status\"\\Changes only the fields that you send. With ttl_ms, their previous values return afterwards.*\x04userR\bpresence\xf0\xb6\x18\x05H\x00R\rstatus.update\x12\xd9\x03\n" +
+	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\xae\x03\x9a\xb5\x184\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02j\f\n" +
 	"\x02id\n" +
-	"\x06ttl_ms\xa2\xb5\x18\xf1\x02\n" +
-	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimR\bpresenceH\x00R\x05claim\x12\xc1\x01\n" +
+	"\x06ttl_ms\xa0\x01\x02\xa2\xb5\x18\xf1\x02\n" +
+	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimR\bpresenceH\x00R\x05claim\x12\xc4\x01\n" +
 	"\tclaim_end\x18\n" +
-	" \x01(\v2\x13.muster.v1.ClaimEndB\x8b\x01\x9a\xb5\x18'\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\b\b\x03\x10\x01B\x02idZ\rself presence\xa2\xb5\x18\\\n" +
+	" \x01(\v2\x13.muster.v1.ClaimEndB\x8e\x01\x9a\xb5\x18*\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\b\b\x03\x10\x01B\x02idZ\rself presence\xa0\x01\x01\xa2\xb5\x18\\\n" +
 	"\tend-claim\x12$DELETE /v1/users/{id}/claims/{claim}\x1a\x15Remove a status claimB\bendClaimR\bpresenceH\x00R\tclaim.end\x12A\n" +
 	"\bactivity\x18\v \x01(\v2\x13.muster.v1.ActivityB\x0e\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\bactivity\x12K\n" +
 	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\vclientState\x12\x91\x02\n" +
-	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xdd\x01\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x01Z\rself presence`\x02\xa2\xb5\x18\xb1\x01\n" +
-	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceR\x05usersH\x00R\baudience\x12;\n" +
-	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x02\x18\x00@\x02`\x02H\x00R\x06typing\x12j\n" +
+	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\vclientState\x12\x94\x02\n" +
+	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xe0\x01\x9a\xb5\x18&\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x01Z\rself presence`\x02\xa0\x01\x01\xa2\xb5\x18\xb1\x01\n" +
+	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceR\x05usersH\x00R\baudience\x12>\n" +
+	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\x11\x9a\xb5\x18\r\b\x01\x10\x02\x18\x00@\x02`\x02\xa0\x01\x03H\x00R\x06typing\x12m\n" +
 	"\n" +
-	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB2\x9a\xb5\x18.\b\x01\x10\x02\x18\x00H\x01`\x01j\"\n" +
+	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB5\x9a\xb5\x181\b\x01\x10\x02\x18\x00H\x01`\x01j\"\n" +
 	"\x04room\n" +
 	"\x0esubscribe_only\n" +
 	"\n" +
-	"enter_onlyH\x00R\n" +
+	"enter_only\xa0\x01\x02H\x00R\n" +
 	"room.enter\x12F\n" +
 	"\n" +
 	"room_leave\x18\x10 \x01(\v2\x14.muster.v1.RoomLeaveB\x0e\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x008\x01H\x01H\x00R\n" +
 	"room.leave\x12\xcb\x02\n" +
 	"\vroom_window\x18\x11 \x01(\v2\x15.muster.v1.RoomWindowB\x8f\x02\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\xfe\x01\n" +
-	"\toccupants\x12\x1cGET /v1/rooms/{id}/occupants\x1a\x17List a room's occupants\"\x97\x01Returns the users who are in the room now, except invisible users. The room does not have to be created first; an unused room ID returns an empty list.*\x05roomsB\toccupantsJ\x0epresence roomsH\x00R\vroom.window\x12\x9d\x02\n" +
-	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\xec\x01\x9a\xb5\x18\x19\b\x02\x10\x02\x18\x01 \x02H\x01R\x04\b\x03\x10\x01Z\acontact\xa2\xb5\x18\xca\x01\n" +
+	"\toccupants\x12\x1cGET /v1/rooms/{id}/occupants\x1a\x17List a room's occupants\"\x97\x01Returns the users who are in the room now, except invisible users. The room does not have to be created first; an unused room ID returns an empty list.*\x05roomsB\toccupantsJ\x0epresence roomsH\x00R\vroom.window\x12\xa0\x02\n" +
+	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\xef\x01\x9a\xb5\x18\x1c\b\x02\x10\x02\x18\x01 \x02H\x01R\x04\b\x03\x10\x01Z\acontact\xa0\x01\x04\xa2\xb5\x18\xca\x01\n" +
 	"\acontact\x12&POST /v1/users/{id}/contacts/{contact}\x1a*Send or answer a contact request as a user\"OUses the same handshake as clients, so the other user has to approve a request.*\bcontactsB\thandshakeR\x05usersH\x00R\acontact\x12\xbd\x01\n" +
 	"\bcontacts\x18\x13 \x01(\v2\x13.muster.v1.ContactsB\x89\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x00\xa2\xb5\x18{\n" +
-	"\bcontacts\x12\x1bGET /v1/users/{id}/contacts\x1a3List a user's contacts, contact requests and blocks*\bcontactsB\flistContactsJ\x05usersH\x00R\bcontacts\x12\x8c\x02\n" +
-	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\xe1\x01\x9a\xb5\x181\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x11\b\x03\x10\x01R\x03addR\x06removeZ\x10contact presence\xa2\xb5\x18\xa7\x01\n" +
+	"\bcontacts\x12\x1bGET /v1/users/{id}/contacts\x1a3List a user's contacts, contact requests and blocks*\bcontactsB\flistContactsJ\x05usersH\x00R\bcontacts\x12\x8f\x02\n" +
+	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\xe4\x01\x9a\xb5\x184\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x11\b\x03\x10\x01R\x03addR\x06removeZ\x10contact presence\xa0\x01\x01\xa2\xb5\x18\xa7\x01\n" +
 	"\n" +
-	"set-blocks\x12\x1aPOST /v1/users/{id}/blocks\x1a\x16Block or unblock users\"IA block hides both users from each other and overrides all privacy rules.*\bcontactsB\tsetBlocksR\x05usersH\x00R\x05block\x12\xd4\x04\n" +
-	"\apublish\x18\x15 \x01(\v2\x12.muster.v1.PublishB\xa3\x04\x9a\xb5\x18\x1a\b\x01\x10\x04\x18\x01 \x020\x01@\x01R\x04\b\x02\x10\x01Z\x06outbox\xa2\xb5\x18\x80\x04\n" +
-	"\apublish\x12\x10POST /v1/publish\x1a5Publish an entry to the outboxes of up to 1,000 users\"\x8b\x03A result without an error means that the entry is durably stored. If you publish faster than the cluster can store, some results have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.*\x06outboxB\apublishR\rnotificationsH\x00R\apublish\x12?\n" +
-	"\x03ack\x18\x16 \x01(\v2\x0e.muster.v1.AckB\x1b\x9a\xb5\x18\x17\b\x01\x10\x01\x18\x01(\x010\x01@\x03R\x02\b\x01Z\x05ticksH\x00R\x03ack\x12\xc4\x02\n" +
-	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\x89\x02\x9a\xb5\x18\x16\b\x02\x10\x02\x18\x01 \x02H\x01R\x04\b\x03\x10\x01Z\x04none\xa2\xb5\x18\xea\x01\n" +
+	"set-blocks\x12\x1aPOST /v1/users/{id}/blocks\x1a\x16Block or unblock users\"IA block hides both users from each other and overrides all privacy rules.*\bcontactsB\tsetBlocksR\x05usersH\x00R\x05block\x12\xd7\x04\n" +
+	"\apublish\x18\x15 \x01(\v2\x12.muster.v1.PublishB\xa6\x04\x9a\xb5\x18\x1d\b\x01\x10\x04\x18\x01 \x020\x01@\x01R\x04\b\x02\x10\x01Z\x06outbox\xa0\x01\x04\xa2\xb5\x18\x80\x04\n" +
+	"\apublish\x12\x10POST /v1/publish\x1a5Publish an entry to the outboxes of up to 1,000 users\"\x8b\x03A result without an error means that the entry is durably stored. If you publish faster than the cluster can store, some results have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.*\x06outboxB\apublishR\rnotificationsH\x00R\apublish\x12B\n" +
+	"\x03ack\x18\x16 \x01(\v2\x0e.muster.v1.AckB\x1e\x9a\xb5\x18\x1a\b\x01\x10\x01\x18\x01(\x010\x01@\x03R\x02\b\x01Z\x05ticks\xa0\x01\x01H\x00R\x03ack\x12\xc7\x02\n" +
+	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\x8c\x02\x9a\xb5\x18\x19\b\x02\x10\x02\x18\x01 \x02H\x01R\x04\b\x03\x10\x01Z\x04none\xa0\x01\x01\xa2\xb5\x18\xea\x01\n" +
 	"\vnotify-when\x12\x1fPOST /v1/users/{id}/notify_when\x1a,Notify a user when another user comes online\"iAdds one entry of the type notify_when to the user's outbox, if they may see the other user at that time.*\x06outboxB\n" +
 	"notifyWhenR\rnotificationsH\x00R\n" +
-	"notifyWhen\x12\xd6\x01\n" +
-	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\xa8\x01\x9a\xb5\x18\x1a\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\x04\b\x03\x10\x01Z\x04none\xa2\xb5\x18\x85\x01\n" +
-	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceR\rnotificationsH\x00R\x06device\x12\xb9\x02\n" +
-	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\xfd\x01\x9a\xb5\x18G\b\x03\x10\x03\x18\x01 \x02R&\b\x04\x10\x04\x1a\x0esettings.lobby*\x10\n" +
-	"\broom.end\"\x04roomZ\x13conversations stale`\x02\xa2\xb5\x18\xad\x01\n" +
+	"notifyWhen\x12\xd9\x01\n" +
+	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\xab\x01\x9a\xb5\x18\x1d\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\x04\b\x03\x10\x01Z\x04none\xa0\x01\x01\xa2\xb5\x18\x85\x01\n" +
+	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceR\rnotificationsH\x00R\x06device\x12\xbc\x02\n" +
+	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\x80\x02\x9a\xb5\x18J\b\x03\x10\x03\x18\x01 \x02R&\b\x04\x10\x04\x1a\x0esettings.lobby*\x10\n" +
+	"\broom.end\"\x04roomZ\x13conversations stale`\x02\xa0\x01\x02\xa2\xb5\x18\xad\x01\n" +
 	"\vcreate-room\x12\x0ePOST /v1/rooms\x1a\x18Create a persistent room\"cA persistent room keeps its members and messages. If the room already exists, it is left unchanged.8\x01R\rrooms lobbiesH\x00R\vroom.create\x12\x8f\x01\n" +
 	"\broom_get\x18\x1a \x01(\v2\x12.muster.v1.RoomGetB]\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18M\n" +
-	"\x04room\x12\x14GET /v1/rooms/{room}\x1a\x15Get a persistent roomJ\x18rooms lobbies moderationH\x00R\broom.get\x12\xff\x02\n" +
-	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xd7\x02\x9a\xb5\x18o\b\x03\x10\x03\x18\x01 \x02@\x01RM\b\x02\x10\x01*)\n" +
+	"\x04room\x12\x14GET /v1/rooms/{room}\x1a\x15Get a persistent roomJ\x18rooms lobbies moderationH\x00R\broom.get\x12\x82\x03\n" +
+	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xda\x02\x9a\xb5\x18r\b\x03\x10\x03\x18\x01 \x02@\x01RM\b\x02\x10\x01*)\n" +
 	"\tscheduled\x12\x03due\x1a\x04room\x1a\tclient_id*\x06cancel*\x1c\n" +
-	"\x06delete\x1a\x04room\x1a\x04user\"\x06offsetZ\x12messages scheduled`\x02\xa2\xb5\x18\xdf\x01\n" +
+	"\x06delete\x1a\x04room\x1a\x04user\"\x06offsetZ\x12messages scheduled`\x02\xa0\x01\x03\xa2\xb5\x18\xdf\x01\n" +
 	"\x04send\x12\x1ePOST /v1/rooms/{room}/messages\x1a\x18Send a message to a room\"\x93\x01A successful response means that the message is durably stored. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.8\x01R\x05roomsH\x00R\x04send\x12\xa0\x01\n" +
 	"\ahistory\x18\x1c \x01(\v2\x12.muster.v1.HistoryBp\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18b\n" +
 	"\ahistory\x12\x1dGET /v1/rooms/{room}/messages\x1a\x1dList a room's message historyB\ahistoryJ\x10rooms moderationH\x00R\ahistory\x12\xd8\x02\n" +
 	"\troom_list\x18\xaf\x01 \x01(\v2\x13.muster.v1.RoomListB\xa1\x02\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\x8e\x02\n" +
 	"\n" +
-	"list-rooms\x12\rGET /v1/rooms\x1a\x15List persistent rooms\"\xd2\x01Returns all rooms of the app, sorted by ID, or those of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be short or empty, so continue until next is absent.J\x05roomsH\x00R\troom.list\x12\xed\x02\n" +
+	"list-rooms\x12\rGET /v1/rooms\x1a\x15List persistent rooms\"\xd2\x01Returns all rooms of the app, sorted by ID, or those of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be short or empty, so continue until next is absent.J\x05roomsH\x00R\troom.list\x12\xf0\x02\n" +
 	"\n" +
-	"delete_all\x18\xb0\x01 \x01(\v2\x14.muster.v1.DeleteAllB\xb4\x02\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\x93\x02\n" +
+	"delete_all\x18\xb0\x01 \x01(\v2\x14.muster.v1.DeleteAllB\xb7\x02\x9a\xb5\x18\x1b\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa0\x01\x01\xa2\xb5\x18\x93\x02\n" +
 	"\n" +
 	"delete-all\x12%POST /v1/rooms/{room}/messages/delete\x1a'Delete all messages of a user in a room\"{If the response has pending, the deletion continues in the background. Repeat the request to find out when it has finished.R\x10rooms moderationZ\n" +
-	"delete-allb\x06authorj\tin {room}j\aas {as}H\x00R\tdeleteAll\x12\xf6\x01\n" +
-	"\x06report\x18\xb1\x01 \x01(\v2\x11.muster.v1.ReportB\xc7\x01\x9a\xb5\x18\x14\b\x14\x10\x02\x18\x01 \x02R\x04\b\x02\x10\x01Z\x04none\xa2\xb5\x18\xaa\x01\n" +
+	"delete-allb\x06authorj\tin {room}j\aas {as}H\x00R\tdeleteAll\x12\xf9\x01\n" +
+	"\x06report\x18\xb1\x01 \x01(\v2\x11.muster.v1.ReportB\xca\x01\x9a\xb5\x18\x17\b\x14\x10\x02\x18\x01 \x02R\x04\b\x02\x10\x01Z\x04none\xa0\x01\x01\xa2\xb5\x18\xaa\x01\n" +
 	"\x06report\x12\x10POST /v1/reports\x1a\fReport abuse\"\\The query parameter user names the reporter. Without it, the report comes from your backend.*\n" +
 	"moderationR\x10rooms moderationZ\x04noneH\x00R\x06report\x12\xce\x01\n" +
 	"\vreport_list\x18\xb2\x01 \x01(\v2\x15.muster.v1.ReportListB\x91\x01\x9a\xb5\x18\b\b\x14\x10\x05\x18\x00 \x01\xa2\xb5\x18\x80\x01\n" +
@@ -24144,109 +24354,108 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\freport_files\x18\xb5\x01 \x01(\v2\x16.muster.v1.ReportFilesB\x82\x01\x9a\xb5\x18\b\b\x14\x10\x05\x18\x00 \x01\xa2\xb5\x18n\n" +
 	"\freport-files\x12\x1eGET /v1/reports/{report}/files\x1a&Get download URLs for a report's files*\n" +
 	"moderationJ\n" +
-	"moderation\xf0\xb6\x18\x04H\x00R\freport.files\x12\xbb\x02\n" +
-	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x18.muster.v1.ReportResolveB\xf5\x01\x9a\xb5\x18\x14\b\x14\x10\x05\x18\x01 \x02R\x04\b\x02\x10\x01Z\x04none\xa2\xb5\x18\xd8\x01\n" +
+	"moderation\xf0\xb6\x18\x04H\x00R\freport.files\x12\xbe\x02\n" +
+	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x18.muster.v1.ReportResolveB\xf8\x01\x9a\xb5\x18\x17\b\x14\x10\x05\x18\x01 \x02R\x04\b\x02\x10\x01Z\x04none\xa0\x01\x01\xa2\xb5\x18\xd8\x01\n" +
 	"\x0fresolve-reports\x12\x14POST /v1/resolutions\x1a\x0fResolve reports\"dDeletes the reports with their copies of messages. It does nothing to the messages or their authors.*\n" +
 	"moderationR\n" +
-	"moderationZ\x0fresolve-reportsb\areportsj\x06{note}H\x00R\x0ereport.resolve\x12\x8b\x04\n" +
-	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\xd5\x03\x9a\xb5\x18X\b\x03\x10\x03\x18\x01 \x02R.\b\x04\x10\x04\x1a\x04code\x1a\x06friend\x1a\x05quick*\x13\n" +
-	"\troom.quit\"\x04room0\x01Z\x1cmessages conversations stale`\x01\xa2\xb5\x18\x97\x01\n" +
+	"moderationZ\x0fresolve-reportsb\areportsj\x06{note}H\x00R\x0ereport.resolve\x12\x8e\x04\n" +
+	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\xd8\x03\x9a\xb5\x18[\b\x03\x10\x03\x18\x01 \x02R.\b\x04\x10\x04\x1a\x04code\x1a\x06friend\x1a\x05quick*\x13\n" +
+	"\troom.quit\"\x04room0\x01Z\x1cmessages conversations stale`\x01\xa0\x01\x02\xa2\xb5\x18\x97\x01\n" +
 	"\tjoin-room\x12\x1aPOST /v1/rooms/{room}/join\x1a\x15Join a room as a user\"FThe room's log records that the user joined, not that they were added.0\x01R\rrooms lobbies\xa2\xb5\x18\xd8\x01\n" +
 	"\n" +
-	"find-lobby\x12\x15POST /v1/lobbies/join\x1a\"Find a lobby and join it as a user\"{Joins by code, by friend or by quick join, with the permissions of that user. Set client_id to make the request idempotent.*\alobbies8\x01R\alobbiesH\x00R\troom.join\x12\x82\x02\n" +
-	"\troom_quit\x18\x1e \x01(\v2\x13.muster.v1.RoomQuitB\xcc\x01\x9a\xb5\x18,\b\x03\x10\x03\x18\x01 \x02R\x04\b\x04\x10\x01Z\x1cmessages conversations stale\xa2\xb5\x18\x97\x01\n" +
-	"\tquit-room\x12\x1aPOST /v1/rooms/{room}/quit\x1a\x15Quit a room as a user\"FThe room's log records that the user left, not that they were removed.0\x02R\rrooms lobbiesH\x00R\troom.quit\x12\xd3\x01\n" +
-	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddB\xa0\x01\x9a\xb5\x18.\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x1cmessages conversations stale`\x01\xa2\xb5\x18j\n" +
+	"find-lobby\x12\x15POST /v1/lobbies/join\x1a\"Find a lobby and join it as a user\"{Joins by code, by friend or by quick join, with the permissions of that user. Set client_id to make the request idempotent.*\alobbies8\x01R\alobbiesH\x00R\troom.join\x12\x85\x02\n" +
+	"\troom_quit\x18\x1e \x01(\v2\x13.muster.v1.RoomQuitB\xcf\x01\x9a\xb5\x18/\b\x03\x10\x03\x18\x01 \x02R\x04\b\x04\x10\x01Z\x1cmessages conversations stale\xa0\x01\x01\xa2\xb5\x18\x97\x01\n" +
+	"\tquit-room\x12\x1aPOST /v1/rooms/{room}/quit\x1a\x15Quit a room as a user\"FThe room's log records that the user left, not that they were removed.0\x02R\rrooms lobbiesH\x00R\troom.quit\x12\xd6\x01\n" +
+	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddB\xa3\x01\x9a\xb5\x181\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x1cmessages conversations stale`\x01\xa0\x01\x04\xa2\xb5\x18j\n" +
 	"\vadd-members\x12\x1dPOST /v1/rooms/{room}/members\x1a!Add members or change their rolesB\n" +
-	"addMembersR\rrooms lobbiesH\x00R\broom.add\x12\xfb\x02\n" +
-	"\vroom_remove\x18  \x01(\v2\x15.muster.v1.RoomRemoveB\xbf\x02\x9a\xb5\x185\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z%messages conversations expelled stale\xa2\xb5\x18\x81\x02\n" +
+	"addMembersR\rrooms lobbiesH\x00R\broom.add\x12\xfe\x02\n" +
+	"\vroom_remove\x18  \x01(\v2\x15.muster.v1.RoomRemoveB\xc2\x02\x9a\xb5\x188\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z%messages conversations expelled stale\xa0\x01\x01\xa2\xb5\x18\x81\x02\n" +
 	"\x0eremove-members\x12$POST /v1/rooms/{room}/members/remove\x1a\x15Remove or ban members\"?The users leave the room immediately and can no longer read it.B\rremoveMembersR\x18rooms lobbies moderationZ\x0eremove-membersb\x05usersj\a{final}j\x05{ban}j\runtil {until}j\tin {room}j\aas {as}H\x00R\vroom.remove\x12\xb1\x01\n" +
 	"\froom_members\x18! \x01(\v2\x16.muster.v1.RoomMembersBs\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18e\n" +
-	"\amembers\x12\x1cGET /v1/rooms/{room}/members\x1a\x15List a room's membersB\vlistMembersJ\x18rooms lobbies moderationH\x00R\froom.members\x12\x9d\x01\n" +
-	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadBv\x9a\xb5\x18%\b\x03\x10\x02\x18\x01(\x01R\x04\b\x05\x10\x01Z\x13conversations ticks`\x01\xa2\xb5\x18I\n" +
+	"\amembers\x12\x1cGET /v1/rooms/{room}/members\x1a\x15List a room's membersB\vlistMembersJ\x18rooms lobbies moderationH\x00R\froom.members\x12\xa0\x01\n" +
+	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadBy\x9a\xb5\x18(\b\x03\x10\x02\x18\x01(\x01R\x04\b\x05\x10\x01Z\x13conversations ticks`\x01\xa0\x01\x01\xa2\xb5\x18I\n" +
 	"\x04read\x12\x1aPOST /v1/rooms/{room}/read\x1a\x1eMark a room as read for a userR\x05roomsH\x00R\x04read\x12\xa6\x02\n" +
 	"\rconversations\x18( \x01(\v2\x18.muster.v1.ConversationsB\xe3\x01\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x000\x018\x01\xa2\xb5\x18\xd0\x01\n" +
-	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsJ\x05roomsH\x00R\rconversations\x12\xe3\x01\n" +
-	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB\xa0\x01\x9a\xb5\x18,\b\x04\x10\x02\x18\x01 \x02H\x01R\x11\b\x02\x10\x01J\vmarked_fromZ\rconversations\xa2\xb5\x18l\n" +
-	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationR\x05roomsH\x00R\fconversation\x12\xe9\x01\n" +
-	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\xac\x01\x9a\xb5\x18\x1e\b\n" +
-	"\x10\x04\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\bprofiles`\x02j\x00\xa2\xb5\x18\x85\x01\n" +
+	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsJ\x05roomsH\x00R\rconversations\x12\xe6\x01\n" +
+	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB\xa3\x01\x9a\xb5\x18/\b\x04\x10\x02\x18\x01 \x02H\x01R\x11\b\x02\x10\x01J\vmarked_fromZ\rconversations\xa0\x01\x01\xa2\xb5\x18l\n" +
+	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationR\x05roomsH\x00R\fconversation\x12\xec\x01\n" +
+	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\xaf\x01\x9a\xb5\x18!\b\n" +
+	"\x10\x04\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\bprofiles`\x02j\x00\xa0\x01\x02\xa2\xb5\x18\x85\x01\n" +
 	"\vset-profile\x12\x1aPUT /v1/users/{id}/profile\x1a\x14Set a user's profile\"7Replaces the whole profile. An empty object removes it.*\x04userR\x05usersH\x00R\vprofile.set\x12\xbf\x01\n" +
 	"\bprofiles\x18\x9c\x01 \x01(\v2\x13.muster.v1.ProfilesB\x8a\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x01H\x01\xa2\xb5\x18v\n" +
 	"\bprofiles\x12\x11POST /v1/profiles\x1a#Get the profiles of up to 200 users\"%Users without a profile are left out.*\x04userJ\x05usersH\x00R\bprofiles\x12\xd5\x01\n" +
 	"\rnotifications\x18\x9d\x01 \x01(\v2\x18.muster.v1.NotificationsB\x91\x01\x9a\xb5\x18\n" +
 	"\b\x04\x10\x02\x18\x00 \x018\x01\xa2\xb5\x18\x7f\n" +
-	"\x15notification-settings\x12 GET /v1/users/{id}/notifications\x1a/Get a user's notification level and quiet hours*\x04userJ\rnotificationsH\x00R\rnotifications\x12\xfa\x01\n" +
-	"\x11notifications_set\x18\x9e\x01 \x01(\v2\x1b.muster.v1.NotificationsSetB\xab\x01\x9a\xb5\x18\x1f\b\x04\x10\x02\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\rnotifications\xa2\xb5\x18\x83\x01\n" +
-	"\x19set-notification-settings\x12 PUT /v1/users/{id}/notifications\x1a/Set a user's notification level and quiet hours*\x04userR\rnotificationsH\x00R\x11notifications.set\x12\xb8\x02\n" +
-	"\troom_open\x18\x9f\x01 \x01(\v2\x13.muster.v1.RoomOpenB\x81\x02\x9a\xb5\x18\x1d\b\x03\x10\x05\x18\x01 \x02R\x04\b\x02\x10\x01Z\rconversations\xa2\xb5\x18\xdb\x01\n" +
-	"\x10open-direct-room\x12\x1aPOST /v1/users/{id}/direct\x1a,Open a direct conversation between two users\"vCreates the direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.R\x05roomsH\x00R\troom.open\x12\xe5\x01\n" +
+	"\x15notification-settings\x12 GET /v1/users/{id}/notifications\x1a/Get a user's notification level and quiet hours*\x04userJ\rnotificationsH\x00R\rnotifications\x12\xfd\x01\n" +
+	"\x11notifications_set\x18\x9e\x01 \x01(\v2\x1b.muster.v1.NotificationsSetB\xae\x01\x9a\xb5\x18\"\b\x04\x10\x02\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\rnotifications\xa0\x01\x01\xa2\xb5\x18\x83\x01\n" +
+	"\x19set-notification-settings\x12 PUT /v1/users/{id}/notifications\x1a/Set a user's notification level and quiet hours*\x04userR\rnotificationsH\x00R\x11notifications.set\x12\xbb\x02\n" +
+	"\troom_open\x18\x9f\x01 \x01(\v2\x13.muster.v1.RoomOpenB\x84\x02\x9a\xb5\x18 \b\x03\x10\x05\x18\x01 \x02R\x04\b\x02\x10\x01Z\rconversations\xa0\x01\x01\xa2\xb5\x18\xdb\x01\n" +
+	"\x10open-direct-room\x12\x1aPOST /v1/users/{id}/direct\x1a,Open a direct conversation between two users\"vCreates the direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.R\x05roomsH\x00R\troom.open\x12\xe8\x01\n" +
 	"\n" +
-	"room_clear\x18\xa0\x01 \x01(\v2\x14.muster.v1.RoomClearB\xab\x01\x9a\xb5\x18%\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x15conversations trimmed\xa2\xb5\x18~\n" +
+	"room_clear\x18\xa0\x01 \x01(\v2\x14.muster.v1.RoomClearB\xae\x01\x9a\xb5\x18(\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x15conversations trimmed\xa0\x01\x01\xa2\xb5\x18~\n" +
 	"\n" +
 	"clear-room\x12\x1bPOST /v1/rooms/{room}/clear\x1a#Clear a room's history for one user\"%The other members keep their history.0\x01R\x05roomsH\x00R\n" +
 	"room.clear\x12\xaa\x01\n" +
 	"\treactions\x18\xa1\x01 \x01(\v2\x14.muster.v1.ReactionsBs\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18c\n" +
 	"\treactions\x120GET /v1/rooms/{room}/messages/{offset}/reactions\x1a\x1dList who reacted to a messageJ\x05roomsH\x00R\treactions\x12\xe6\x01\n" +
 	"\athreads\x18\xa2\x01 \x01(\v2\x12.muster.v1.ThreadsB\xb4\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\xa3\x01\n" +
-	"\athreads\x12\x1cGET /v1/rooms/{room}/threads\x1a\x15List a room's threads\"\\Returns the thread with the most recent reply first. With a user, each has its unread count.J\x05roomsH\x00R\athreads\x12\xd7\x01\n" +
-	"\rthread_follow\x18\xa4\x01 \x01(\v2\x17.muster.v1.ThreadFollowB\x94\x01\x9a\xb5\x18\x17\b\x03\x10\x02\x18\x01 \x02R\x04\b\x02\x10\x01Z\athreads\xa2\xb5\x18q\n" +
+	"\athreads\x12\x1cGET /v1/rooms/{room}/threads\x1a\x15List a room's threads\"\\Returns the thread with the most recent reply first. With a user, each has its unread count.J\x05roomsH\x00R\athreads\x12\xda\x01\n" +
+	"\rthread_follow\x18\xa4\x01 \x01(\v2\x17.muster.v1.ThreadFollowB\x97\x01\x9a\xb5\x18\x1a\b\x03\x10\x02\x18\x01 \x02R\x04\b\x02\x10\x01Z\athreads\xa0\x01\x01\xa2\xb5\x18q\n" +
 	"\rfollow-thread\x12/POST /v1/rooms/{room}/threads/{reply_to}/follow\x1a&Follow or unfollow a thread for a user0\x01R\x05rooms\xf0\xb6\x18\x04H\x00R\rthread.follow\x12\x99\x02\n" +
 	"\x0ethreads_unread\x18\xa5\x01 \x01(\v2\x18.muster.v1.UnreadThreadsB\xd3\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x018\x01\xa2\xb5\x18\xba\x01\n" +
-	"\x0eunread-threads\x12\x1aGET /v1/users/{id}/threads\x1a2List a user's followed threads with unread replies\"QReturns them from all of the user's conversations, the latest unread reply first.J\x05rooms\xf0\xb6\x18\x04H\x00R\x0ethreads.unread\x12\xc3\x01\n" +
-	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.ThreadReadB\x86\x01\x9a\xb5\x18\x19\b\x03\x10\x02\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\athreads\xa2\xb5\x18e\n" +
-	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userR\x05roomsH\x00R\vthread.read\x12\x80\x03\n" +
-	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\xcd\x02\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa2\xb5\x18\xaa\x02\n" +
+	"\x0eunread-threads\x12\x1aGET /v1/users/{id}/threads\x1a2List a user's followed threads with unread replies\"QReturns them from all of the user's conversations, the latest unread reply first.J\x05rooms\xf0\xb6\x18\x04H\x00R\x0ethreads.unread\x12\xc6\x01\n" +
+	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.ThreadReadB\x89\x01\x9a\xb5\x18\x1c\b\x03\x10\x02\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\athreads\xa0\x01\x01\xa2\xb5\x18e\n" +
+	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userR\x05roomsH\x00R\vthread.read\x12\x83\x03\n" +
+	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\xd0\x02\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa0\x01\x02\xa2\xb5\x18\xaa\x02\n" +
 	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomR\rrooms lobbiesZ\n" +
-	"close-roomb\x04roomj\aas {as}r\x0fsettings.closedH\x00R\broom.set\x12\xe3\x02\n" +
-	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xb0\x02\x9a\xb5\x18.\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x04\x10\x01Z\x1cmessages conversations stale\xa2\xb5\x18\xf9\x01\n" +
-	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomR\rrooms lobbiesZ\bend-roomb\x04roomj\aas {as}H\x00R\broom.end\x12\xff\x01\n" +
-	"\x06upload\x18\xbe\x01 \x01(\v2\x11.muster.v1.UploadB\xd0\x01\x9a\xb5\x18\x14\b\b\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x02Z\x04none\xa2\xb5\x18\xb3\x01\n" +
+	"close-roomb\x04roomj\aas {as}r\x0fsettings.closedH\x00R\broom.set\x12\xe6\x02\n" +
+	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xb3\x02\x9a\xb5\x181\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x04\x10\x01Z\x1cmessages conversations stale\xa0\x01\x01\xa2\xb5\x18\xf9\x01\n" +
+	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomR\rrooms lobbiesZ\bend-roomb\x04roomj\aas {as}H\x00R\broom.end\x12\x82\x02\n" +
+	"\x06upload\x18\xbe\x01 \x01(\v2\x11.muster.v1.UploadB\xd3\x01\x9a\xb5\x18\x17\b\b\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x02Z\x04none\xa0\x01\x03\xa2\xb5\x18\xb3\x01\n" +
 	"\rcreate-upload\x12\x1dPOST /v1/rooms/{room}/uploads\x1a\x1dGet a URL to upload a file to\"[Upload the file with PUT, and then send its ID in the files of a message, as the same user.8\x01R\x05roomsH\x00R\x06upload\x12\xbd\x01\n" +
 	"\bdownload\x18\xbf\x01 \x01(\v2\x13.muster.v1.DownloadB\x88\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18x\n" +
-	"\rmessage-files\x12,GET /v1/rooms/{room}/messages/{offset}/files\x1a'Get download URLs for a message's filesJ\x10rooms moderationH\x00R\bdownload\x12\xf4\x01\n" +
-	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xcc\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa2\xb5\x18\xa9\x01\n" +
-	"\x04edit\x12&PUT /v1/rooms/{room}/messages/{offset}\x1a\x0eEdit a message\"`Replaces the message's body and notifies the members. History returns the new body from then on.8\x01R\x05roomsH\x00R\x04edit\x12\xa6\x02\n" +
-	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\xf8\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\xd5\x01\n" +
-	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.R\x10rooms moderationZ\x0edelete-messageb\x04roomj\x0foffset {offset}H\x00R\x06delete\x12\xcf\x01\n" +
-	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\xa7\x01\x9a\xb5\x18\n" +
-	"\b\x03\x10\x03\x18\x00@\x02`\x02\xa2\xb5\x18\x94\x01\n" +
+	"\rmessage-files\x12,GET /v1/rooms/{room}/messages/{offset}/files\x1a'Get download URLs for a message's filesJ\x10rooms moderationH\x00R\bdownload\x12\xf7\x01\n" +
+	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xcf\x01\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa0\x01\x03\xa2\xb5\x18\xa9\x01\n" +
+	"\x04edit\x12&PUT /v1/rooms/{room}/messages/{offset}\x1a\x0eEdit a message\"`Replaces the message's body and notifies the members. History returns the new body from then on.8\x01R\x05roomsH\x00R\x04edit\x12\xa9\x02\n" +
+	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\xfb\x01\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\bmessages\xa0\x01\x01\xa2\xb5\x18\xd5\x01\n" +
+	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.R\x10rooms moderationZ\x0edelete-messageb\x04roomj\x0foffset {offset}H\x00R\x06delete\x12\xd2\x01\n" +
+	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\xaa\x01\x9a\xb5\x18\r\b\x03\x10\x03\x18\x00@\x02`\x02\xa0\x01\x03\xa2\xb5\x18\x94\x01\n" +
 	"\x04cast\x12\x1bPOST /v1/rooms/{room}/casts\x1a)Send transient data to a room's occupants\"=A cast is not stored. Each occupant receives it at most once.R\x05roomsH\x00R\x04cast\x12B\n" +
 	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12\xd0\x03\n" +
 	"\x06search\x18\xc8\x01 \x01(\v2\x11.muster.v1.SearchB\xa1\x03\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\xcc\x01\n" +
 	"\vsearch-room\x12\x1bGET /v1/rooms/{room}/search\x1a\x18Search a room's messages\"\x7fReturns the messages that match the query and the filters, newest first. The server's setting search must list the room's kind.J\x05rooms\xa2\xb5\x18\xbd\x01\n" +
-	"\x14search-conversations\x12\x1aPOST /v1/users/{id}/search\x1a\x1dSearch a user's conversations\"cReturns the messages that match the query and the filters and that the user can read, newest first.J\x05roomsH\x00R\x06search\x12\xb0\x01\n" +
-	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactB\x85\x01\x9a\xb5\x18\"\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x10messages reacted`\x02\xa2\xb5\x18[\n" +
+	"\x14search-conversations\x12\x1aPOST /v1/users/{id}/search\x1a\x1dSearch a user's conversations\"cReturns the messages that match the query and the filters and that the user can read, newest first.J\x05roomsH\x00R\x06search\x12\xb3\x01\n" +
+	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactB\x88\x01\x9a\xb5\x18%\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x10messages reacted`\x02\xa0\x01\x03\xa2\xb5\x18[\n" +
 	"\x05react\x121POST /v1/rooms/{room}/messages/{offset}/reactions\x1a\x18Add or remove a reactionR\x05roomsH\x00R\x05react\x12\x9e\x01\n" +
 	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsBk\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18]\n" +
-	"\breceipts\x12/GET /v1/rooms/{room}/messages/{offset}/receipts\x1a\x19List a message's receiptsJ\x05roomsH\x00R\breceipts\x12\xe0\x02\n" +
-	"\tbot_claim\x18\x86\x03 \x01(\v2\x13.muster.v1.BotClaimB\xa9\x02\x9a\xb5\x18\x13\b\x03\x10\x05\x18\x01(\x01R\x02\b\x01Z\x05stale\xa2\xb5\x18\x89\x02\n" +
-	"\x0eclaim-bot-work\x12\x19POST /v1/bots/{bot}/claim\x1a1Lease rooms in which a bot has messages to answer\"\x8d\x01Waits until there is such a room, or until wait_ms has passed. Any number of workers can wait at the same time, and only one gets each lease.*\x04botsB\fclaimBotWorkR\x05rooms\xf0\xb6\x18\x04H\x00R\tbot.claim\x12\xdf\x02\n" +
-	"\tbot_renew\x18\x87\x03 \x01(\v2\x13.muster.v1.BotRenewB\xa8\x02\x9a\xb5\x18\x16\b\x03\x10\x05\x18\x01 \x01(\x01@\x04R\x02\b\x01Z\x04none\xa2\xb5\x18\x85\x02\n" +
-	"\x0frenew-bot-lease\x12\x1fPOST /v1/rooms/{room}/bot/renew\x1a+Renew a bot's lease, and wait for it to end\"\x87\x01Call it in a loop while you work. It fails with EXPIRED as soon as the lease ends, for example because a member has stopped the answer.*\x04botsB\rrenewBotLeaseR\x05rooms\xf0\xb6\x18\x04H\x00R\tbot.renew\x12\xc2\x01\n" +
-	"\bbot_done\x18\x88\x03 \x01(\v2\x12.muster.v1.BotDoneB\x8e\x01\x9a\xb5\x18\x1e\b\x03\x10\x05\x18\x01 \x01(\x01R\x02\b\x01Z\x0emessages stale\xa2\xb5\x18d\n" +
-	"\rend-bot-lease\x12\x1ePOST /v1/rooms/{room}/bot/done\x1a&Complete a bot's work, or give it back*\x04botsR\x05rooms\xf0\xb6\x18\x04H\x00R\bbot.done\x12\xc3\x01\n" +
-	"\troom_stop\x18\x89\x03 \x01(\v2\x13.muster.v1.RoomStopB\x8c\x01\x9a\xb5\x18\x1e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x02Z\x0emessages stale\xa2\xb5\x18b\n" +
-	"\tstop-bots\x12\x1aPOST /v1/rooms/{room}/stop\x1a*Stop the bots that are answering in a room*\x04bots0\x01R\x05rooms\xf0\xb6\x18\x04H\x00R\troom.stop\x12\xbb\x01\n" +
-	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendB\x8d\x01\x9a\xb5\x18#\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\x0fappend messages`\x02\xa2\xb5\x18b\n" +
-	"\x06append\x12.POST /v1/rooms/{room}/messages/{offset}/append\x1a!Append text to a streamed messageR\x05roomsH\x00R\x06append\x12\xb9\x02\n" +
-	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\x82\x02\x9a\xb5\x189\b\x04\x10\x03\x18\x01(\x01R\"\b\x02\x10\x012\tclient_id:\tchange_idB\x06cancelZ\tscheduled`\x02\xa2\xb5\x18W\n" +
+	"\breceipts\x12/GET /v1/rooms/{room}/messages/{offset}/receipts\x1a\x19List a message's receiptsJ\x05roomsH\x00R\breceipts\x12\xe3\x02\n" +
+	"\tbot_claim\x18\x86\x03 \x01(\v2\x13.muster.v1.BotClaimB\xac\x02\x9a\xb5\x18\x16\b\x03\x10\x05\x18\x01(\x01R\x02\b\x01Z\x05stale\xa0\x01\x01\xa2\xb5\x18\x89\x02\n" +
+	"\x0eclaim-bot-work\x12\x19POST /v1/bots/{bot}/claim\x1a1Lease rooms in which a bot has messages to answer\"\x8d\x01Waits until there is such a room, or until wait_ms has passed. Any number of workers can wait at the same time, and only one gets each lease.*\x04botsB\fclaimBotWorkR\x05rooms\xf0\xb6\x18\x04H\x00R\tbot.claim\x12\xe2\x02\n" +
+	"\tbot_renew\x18\x87\x03 \x01(\v2\x13.muster.v1.BotRenewB\xab\x02\x9a\xb5\x18\x19\b\x03\x10\x05\x18\x01 \x01(\x01@\x04R\x02\b\x01Z\x04none\xa0\x01\x01\xa2\xb5\x18\x85\x02\n" +
+	"\x0frenew-bot-lease\x12\x1fPOST /v1/rooms/{room}/bot/renew\x1a+Renew a bot's lease, and wait for it to end\"\x87\x01Call it in a loop while you work. It fails with EXPIRED as soon as the lease ends, for example because a member has stopped the answer.*\x04botsB\rrenewBotLeaseR\x05rooms\xf0\xb6\x18\x04H\x00R\tbot.renew\x12\xc5\x01\n" +
+	"\bbot_done\x18\x88\x03 \x01(\v2\x12.muster.v1.BotDoneB\x91\x01\x9a\xb5\x18!\b\x03\x10\x05\x18\x01 \x01(\x01R\x02\b\x01Z\x0emessages stale\xa0\x01\x01\xa2\xb5\x18d\n" +
+	"\rend-bot-lease\x12\x1ePOST /v1/rooms/{room}/bot/done\x1a&Complete a bot's work, or give it back*\x04botsR\x05rooms\xf0\xb6\x18\x04H\x00R\bbot.done\x12\xc6\x01\n" +
+	"\troom_stop\x18\x89\x03 \x01(\v2\x13.muster.v1.RoomStopB\x8f\x01\x9a\xb5\x18!\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x02Z\x0emessages stale\xa0\x01\x03\xa2\xb5\x18b\n" +
+	"\tstop-bots\x12\x1aPOST /v1/rooms/{room}/stop\x1a*Stop the bots that are answering in a room*\x04bots0\x01R\x05rooms\xf0\xb6\x18\x04H\x00R\troom.stop\x12\xbe\x01\n" +
+	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendB\x90\x01\x9a\xb5\x18&\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\x0fappend messages`\x02\xa0\x01\x02\xa2\xb5\x18b\n" +
+	"\x06append\x12.POST /v1/rooms/{room}/messages/{offset}/append\x1a!Append text to a streamed messageR\x05roomsH\x00R\x06append\x12\xbc\x02\n" +
+	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\x85\x02\x9a\xb5\x18<\b\x04\x10\x03\x18\x01(\x01R\"\b\x02\x10\x012\tclient_id:\tchange_idB\x06cancelZ\tscheduled`\x02\xa0\x01\x02\xa2\xb5\x18W\n" +
 	"\tscheduled\x12\x1dPOST /v1/users/{id}/scheduled\x1a$Update or cancel a scheduled messageR\x05rooms\xa2\xb5\x18f\n" +
-	"\x0elist-scheduled\x12\x1cGET /v1/users/{id}/scheduled\x1a List a user's scheduled messagesB\rlistScheduledJ\x05roomsH\x00R\tscheduled\x12\x81\x02\n" +
-	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteB\xcb\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\xaa\x01\n" +
-	"\fmute-members\x12\"POST /v1/rooms/{room}/members/mute\x1a\x16Mute or unmute membersB\vmuteMembersR\x10rooms moderationZ\fmute-membersb\x05usersj\a{final}j\runtil {until}j\tin {room}j\aas {as}H\x00R\troom.mute\x12\xbd\x01\n" +
-	"\vlobby_ready\x187 \x01(\v2\x15.muster.v1.LobbyReadyB\x81\x01\x9a\xb5\x18\x1f\b\x03\x10\x03\x18\x01 \x02R\v\b\x02\x10\x04\x1a\x05readyZ\bmessages\xa2\xb5\x18Z\n" +
-	"\vlobby-ready\x12\x1dPOST /v1/lobbies/{room}/ready\x1a#Mark a member as ready or not readyR\alobbiesH\x00R\vlobby.ready\x12\x9a\x02\n" +
-	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartB\xde\x01\x9a\xb5\x18 \b\x03\x10\x03\x18\x01 \x02R\f\b\x02\x10\x04\"\x06cancelZ\bmessages\xa2\xb5\x18\xb5\x01\n" +
-	"\vlobby-start\x12\x1dPOST /v1/lobbies/{room}/start\x1a)Start a lobby's game, or cancel the start\"SThe countdown begins if enough players are ready. Otherwise the ready check begins.R\alobbiesH\x00R\vlobby.start\x12\xc3\x01\n" +
-	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerB\x87\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18g\n" +
-	"\vlobby-owner\x12\x1dPOST /v1/lobbies/{room}/owner\x1a0Transfer a lobby's ownership, or name successorsR\alobbiesH\x00R\vlobby.owner\x12\xb6\x02\n" +
-	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\xf7\x01\x9a\xb5\x18\x1f\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages`\x02\xa2\xb5\x18\xcf\x01\n" +
-	"\flobby-server\x12\x1ePOST /v1/lobbies/{room}/server\x1a:Attach a game server, open backfill seats, or end the game\"ZLike every request made with the game server's credential, this renews the server's lease.R\alobbiesH\x00R\flobby.server\x12\xaa\x02\n" +
+	"\x0elist-scheduled\x12\x1cGET /v1/users/{id}/scheduled\x1a List a user's scheduled messagesB\rlistScheduledJ\x05roomsH\x00R\tscheduled\x12\x84\x02\n" +
+	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteB\xce\x01\x9a\xb5\x18\x1b\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa0\x01\x01\xa2\xb5\x18\xaa\x01\n" +
+	"\fmute-members\x12\"POST /v1/rooms/{room}/members/mute\x1a\x16Mute or unmute membersB\vmuteMembersR\x10rooms moderationZ\fmute-membersb\x05usersj\a{final}j\runtil {until}j\tin {room}j\aas {as}H\x00R\troom.mute\x12\xc0\x01\n" +
+	"\vlobby_ready\x187 \x01(\v2\x15.muster.v1.LobbyReadyB\x84\x01\x9a\xb5\x18\"\b\x03\x10\x03\x18\x01 \x02R\v\b\x02\x10\x04\x1a\x05readyZ\bmessages\xa0\x01\x01\xa2\xb5\x18Z\n" +
+	"\vlobby-ready\x12\x1dPOST /v1/lobbies/{room}/ready\x1a#Mark a member as ready or not readyR\alobbiesH\x00R\vlobby.ready\x12\x9d\x02\n" +
+	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartB\xe1\x01\x9a\xb5\x18#\b\x03\x10\x03\x18\x01 \x02R\f\b\x02\x10\x04\"\x06cancelZ\bmessages\xa0\x01\x01\xa2\xb5\x18\xb5\x01\n" +
+	"\vlobby-start\x12\x1dPOST /v1/lobbies/{room}/start\x1a)Start a lobby's game, or cancel the start\"SThe countdown begins if enough players are ready. Otherwise the ready check begins.R\alobbiesH\x00R\vlobby.start\x12\xc6\x01\n" +
+	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerB\x8a\x01\x9a\xb5\x18\x1b\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa0\x01\x01\xa2\xb5\x18g\n" +
+	"\vlobby-owner\x12\x1dPOST /v1/lobbies/{room}/owner\x1a0Transfer a lobby's ownership, or name successorsR\alobbiesH\x00R\vlobby.owner\x12\xb9\x02\n" +
+	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\xfa\x01\x9a\xb5\x18\"\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages`\x02\xa0\x01\x02\xa2\xb5\x18\xcf\x01\n" +
+	"\flobby-server\x12\x1ePOST /v1/lobbies/{room}/server\x1a:Attach a game server, open backfill seats, or end the game\"ZLike every request made with the game server's credential, this renews the server's lease.R\alobbiesH\x00R\flobby.server\x12\xad\x02\n" +
 	"\n" +
-	"lobby_move\x18\xac\x02 \x01(\v2\x14.muster.v1.LobbyMoveB\xf0\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa2\xb5\x18\xc9\x01\n" +
+	"lobby_move\x18\xac\x02 \x01(\v2\x14.muster.v1.LobbyMoveB\xf3\x01\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa0\x01\x01\xa2\xb5\x18\xc9\x01\n" +
 	"\n" +
 	"lobby-move\x12\x1dPOST /v1/lobbies/{room}/moves\x1a6Make a move in a game with turns, or decide its result\"[With user, it moves for that player. Without, it requires result and ends the game with it.R\alobbies\xf0\xb6\x18\x04H\x00R\n" +
 	"lobby.move\x12\xb0\x01\n" +
@@ -24254,14 +24463,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"user-turns\x12\x18GET /v1/users/{id}/turns\x1a+List the games in which it is a user's turnJ\alobbies\xf0\xb6\x18\x04H\x00R\vlobby.turns\x12\xe0\x01\n" +
 	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenB\xa4\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x93\x01\n" +
-	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenR\alobbiesH\x00R\vlobby.token\x12\xe5\x01\n" +
+	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenR\alobbiesH\x00R\vlobby.token\x12\xe8\x01\n" +
 	"\n" +
-	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\xac\x01\x9a\xb5\x18 \b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x0emessages stale`\x01\xa2\xb5\x18\x83\x01\n" +
+	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\xaf\x01\x9a\xb5\x18#\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x0emessages stale`\x01\xa0\x01\x02\xa2\xb5\x18\x83\x01\n" +
 	"\x04seat\x12\x1bPOST /v1/rooms/{room}/seats\x1a0Move members between teams or update member data\"#All changes are applied atomically.R\alobbiesH\x00R\n" +
-	"lobby.seat\x12\x80\x02\n" +
-	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\xbe\x01\x9a\xb5\x18\x1f\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages`\x01\xa2\xb5\x18\x96\x01\n" +
-	"\areserve\x12\"POST /v1/rooms/{room}/reservations\x1a$Reserve seats or cancel reservations\"8Reserves seats for all of the users, or fails with FULL.R\alobbiesH\x00R\rlobby.reserve\x12\xe6\x01\n" +
-	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\xa7\x01\x9a\xb5\x18\x1b\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\x06outbox\xa2\xb5\x18\x83\x01\n" +
+	"lobby.seat\x12\x83\x02\n" +
+	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\xc1\x01\x9a\xb5\x18\"\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages`\x01\xa0\x01\x04\xa2\xb5\x18\x96\x01\n" +
+	"\areserve\x12\"POST /v1/rooms/{room}/reservations\x1a$Reserve seats or cancel reservations\"8Reserves seats for all of the users, or fails with FULL.R\alobbiesH\x00R\rlobby.reserve\x12\xe9\x01\n" +
+	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\xaa\x01\x9a\xb5\x18\x1e\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\x06outbox\xa0\x01\x03\xa2\xb5\x18\x83\x01\n" +
 	"\x06invite\x12\x1dPOST /v1/rooms/{room}/invites\x1a\x1eInvite users or revoke invites\"1Muster notifies the users through their outboxes.R\alobbiesH\x00R\flobby.invite\x12\xb9\x01\n" +
 	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyB~\x9a\xb5\x18\b\b\a\x10\x02\x18\x008\x01\xa2\xb5\x18n\n" +
 	"\vwebpush-key\x12\x13GET /v1/webpush/key\x1a3Get the public VAPID key for Web Push subscriptions*\x06outboxJ\rnotificationsH\x00R\vwebpush.key\x12\xb0\x02\n" +
@@ -24274,26 +24483,26 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\b\x05\x10\x02\x18\x00 \x018\x01\xa2\xb5\x18\xb1\x01\n" +
 	"\n" +
 	"user-seats\x12\x18GET /v1/users/{id}/seats\x1a\x1fList a user's seats and tickets\"_Returns the user's matchmaking tickets and their seats in lobbies that have an exclusive group.J\alobbiesH\x00R\n" +
-	"lobby.mine\x12\xa7\x02\n" +
+	"lobby.mine\x12\xaa\x02\n" +
 	"\n" +
-	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\xee\x01\x9a\xb5\x18-\b\x06\x10\x03\x18\x01 \x02R\x1b\b\x04\x10\x04*\x15\n" +
-	"\vqueue.leave\x1a\x04pool0\x02Z\x06ticket\xa2\xb5\x18\xb8\x01\n" +
+	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\xf1\x01\x9a\xb5\x180\b\x06\x10\x03\x18\x01 \x02R\x1b\b\x04\x10\x04*\x15\n" +
+	"\vqueue.leave\x1a\x04pool0\x02Z\x06ticket\xa0\x01\x01\xa2\xb5\x18\xb8\x01\n" +
 	"\n" +
 	"join-queue\x12\x1dPOST /v1/pools/{pool}/tickets\x1a/Create a matchmaking ticket for a user or party\"QUnlike a client, your backend can set any attribute. The operation is idempotent.R\alobbiesH\x00R\n" +
-	"queue.join\x12\x8f\x02\n" +
-	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\xd3\x01\x9a\xb5\x18\x16\b\x06\x10\x03\x18\x01 \x02R\x04\b\x04\x10\x01Z\x06ticket\xa2\xb5\x18\xb4\x01\n" +
-	"\vleave-queue\x12\x1fDELETE /v1/pools/{pool}/tickets\x1a\"Cancel a user's matchmaking ticket\"WIf the ticket is already matched, this declines the match. The operation is idempotent.R\alobbiesH\x00R\vqueue.leave\x12\x84\x02\n" +
-	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimB\xc8\x01\x9a\xb5\x18\x12\b\x06\x10\x05\x18\x01R\x04\b\x02\x10\x01Z\x04none\xa2\xb5\x18\xad\x01\n" +
-	"\rclaim-tickets\x12\x1bPOST /v1/pools/{pool}/claim\x1a$Lease tickets to your own matchmaker\"PReturns the pool's oldest tickets. No other caller receives them for 60 seconds.R\alobbiesH\x00R\vqueue.claim\x12\x8a\x02\n" +
-	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\xcb\x01\x9a\xb5\x18\x16\b\x06\x10\x05\x18\x01(\x01R\x04\b\x02\x10\x01Z\x06ticket\xa2\xb5\x18\xac\x01\n" +
-	"\fcommit-match\x12\x1cPOST /v1/pools/{pool}/commit\x1a\"Create a match from leased tickets\"QRepeating the request while the players are still joining returns the same lobby.R\alobbiesH\x00R\fqueue.commit\x12\xc0\x01\n" +
-	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseB\x7f\x9a\xb5\x18\x14\b\x06\x10\x05\x18\x01(\x01R\x04\b\x02\x10\x01Z\x04none\xa2\xb5\x18c\n" +
+	"queue.join\x12\x92\x02\n" +
+	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\xd6\x01\x9a\xb5\x18\x19\b\x06\x10\x03\x18\x01 \x02R\x04\b\x04\x10\x01Z\x06ticket\xa0\x01\x01\xa2\xb5\x18\xb4\x01\n" +
+	"\vleave-queue\x12\x1fDELETE /v1/pools/{pool}/tickets\x1a\"Cancel a user's matchmaking ticket\"WIf the ticket is already matched, this declines the match. The operation is idempotent.R\alobbiesH\x00R\vqueue.leave\x12\x87\x02\n" +
+	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimB\xcb\x01\x9a\xb5\x18\x15\b\x06\x10\x05\x18\x01R\x04\b\x02\x10\x01Z\x04none\xa0\x01\x01\xa2\xb5\x18\xad\x01\n" +
+	"\rclaim-tickets\x12\x1bPOST /v1/pools/{pool}/claim\x1a$Lease tickets to your own matchmaker\"PReturns the pool's oldest tickets. No other caller receives them for 60 seconds.R\alobbiesH\x00R\vqueue.claim\x12\x8d\x02\n" +
+	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\xce\x01\x9a\xb5\x18\x19\b\x06\x10\x05\x18\x01(\x01R\x04\b\x02\x10\x01Z\x06ticket\xa0\x01\x02\xa2\xb5\x18\xac\x01\n" +
+	"\fcommit-match\x12\x1cPOST /v1/pools/{pool}/commit\x1a\"Create a match from leased tickets\"QRepeating the request while the players are still joining returns the same lobby.R\alobbiesH\x00R\fqueue.commit\x12\xc4\x01\n" +
+	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseB\x82\x01\x9a\xb5\x18\x17\b\x06\x10\x05\x18\x01(\x01R\x04\b\x02\x10\x01Z\x04none\xa0\x01\x01\xa2\xb5\x18c\n" +
 	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseR\alobbiesH\x00R\rqueue.release\x12\xa1\x01\n" +
 	"\fqueue_status\x18} \x01(\v2\x16.muster.v1.QueueStatusBc\x9a\xb5\x18\b\b\x06\x10\x02\x18\x00 \x01\xa2\xb5\x18S\n" +
-	"\vpool-status\x12\x14GET /v1/pools/{pool}\x1a%Get a pool's length and expected waitJ\alobbiesH\x00R\fqueue.status\x12\xd3\x01\n" +
-	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\xae\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x01\xa2\xb5\x18\x8b\x01\n" +
-	"\vpin-message\x12+POST /v1/rooms/{room}/messages/{offset}/pin\x1a\rPin a message\"9Pinning a message that is already pinned changes nothing.R\x05roomsH\x00R\x03pin\x12\xdb\x01\n" +
-	"\x05unpin\x18H \x01(\v2\x10.muster.v1.UnpinB\xb0\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\x8f\x01\n" +
+	"\vpool-status\x12\x14GET /v1/pools/{pool}\x1a%Get a pool's length and expected waitJ\alobbiesH\x00R\fqueue.status\x12\xd6\x01\n" +
+	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\xb1\x01\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x01\xa0\x01\x03\xa2\xb5\x18\x8b\x01\n" +
+	"\vpin-message\x12+POST /v1/rooms/{room}/messages/{offset}/pin\x1a\rPin a message\"9Pinning a message that is already pinned changes nothing.R\x05roomsH\x00R\x03pin\x12\xde\x01\n" +
+	"\x05unpin\x18H \x01(\v2\x10.muster.v1.UnpinB\xb3\x01\x9a\xb5\x18\x1b\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa0\x01\x01\xa2\xb5\x18\x8f\x01\n" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.R\x05roomsH\x00R\x05unpin\x12\xce\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\xa6\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x95\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.J\x05roomsH\x00R\x04pinsB\b\n" +
@@ -24645,7 +24854,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x1b\n" +
 	"\tclient_id\x18\x04 \x01(\tR\bclientId\"#\n" +
 	"\aRoomGet\x12\x18\n" +
-	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xff\x04\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\x9e\x05\n" +
 	"\tRoomState\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -24668,7 +24877,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05match\x18Z \x01(\v2\x17.muster.v1.MatchDetailsR\x05match\x12!\n" +
 	"\fclosed_final\x18- \x01(\bR\vclosedFinal\x12\x18\n" +
 	"\aexisted\x18\x16 \x01(\bR\aexisted\x12\x19\n" +
-	"\aworking\x18\x86\x03 \x03(\tR\aworking\"\x96\x01\n" +
+	"\aworking\x18\x86\x03 \x03(\tR\aworking\x12\x1d\n" +
+	"\tquestions\x18\x87\x03 \x03(\x04R\tquestions\"\x96\x01\n" +
 	"\fRoomDocument\x12 \n" +
 	"\x06public\x18\x01 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\bR\x06public\x12\"\n" +
 	"\amembers\x18\x02 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\bR\amembers\x12\x1e\n" +
@@ -24682,7 +24892,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bif_epoch\x18\xf2\x02 \x01(\tB\x04\xf0\xb6\x18\x04R\aifEpoch\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04term\x18\x1e \x01(\x04R\x04term\x12\x14\n" +
-	"\x05final\x18- \x01(\bR\x05final\"\xce\x04\n" +
+	"\x05final\x18- \x01(\bR\x05final\"\xdc\x05\n" +
 	"\fRoomSettings\x123\n" +
 	"\x04send\x18\x01 \x01(\tB\x1f\xb2\xb5\x18\x1bmembers moderators everyoneR\x04send\x12\x1b\n" +
 	"\x06closed\x18\x02 \x01(\bH\x00R\x06closed\x88\x01\x01\x12\x1c\n" +
@@ -24698,7 +24908,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"maxMembers\x88\x01\x01\x12.\n" +
 	"\x05lobby\x18\b \x01(\v2\x18.muster.v1.LobbySettingsR\x05lobby\x12#\n" +
 	"\athreads\x18\f \x01(\bB\x04\xf0\xb6\x18\x04H\x05R\athreads\x88\x01\x01\x12)\n" +
-	"\x04wake\x18\x86\x03 \x01(\tB\x14\xb2\xb5\x18\fmentions all\xf0\xb6\x18\x04R\x04wakeB\t\n" +
+	"\x04wake\x18\x86\x03 \x01(\tB\x14\xb2\xb5\x18\fmentions all\xf0\xb6\x18\x04R\x04wake\x12.\n" +
+	"\rwake_on_reply\x18\xa4\x03 \x01(\bB\x04\xf0\xb6\x18\x05H\x06R\vwakeOnReply\x88\x01\x01\x125\n" +
+	"\x10private_messages\x18\xa5\x03 \x01(\bB\x04\xf0\xb6\x18\x05H\aR\x0fprivateMessages\x88\x01\x01B\t\n" +
 	"\a_closedB\n" +
 	"\n" +
 	"\b_slow_msB\n" +
@@ -24707,7 +24919,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\v_keep_bytesB\x0e\n" +
 	"\f_max_membersB\n" +
 	"\n" +
-	"\b_threads\"\x98\v\n" +
+	"\b_threadsB\x10\n" +
+	"\x0e_wake_on_replyB\x13\n" +
+	"\x11_private_messages\"\x98\v\n" +
 	"\rLobbySettings\x12\x1f\n" +
 	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12)\n" +
 	"\x05types\x18\x14 \x03(\v2\x13.muster.v1.SeatTypeR\x05types\x12#\n" +
@@ -25228,16 +25442,19 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05owner\x18\b \x01(\tR\x05owner\x12\x14\n" +
 	"\x05count\x18\t \x01(\x04R\x05count\x12\x0e\n" +
 	"\x02at\x18\n" +
-	" \x01(\x04R\x02at\"\x83\x01\n" +
+	" \x01(\x04R\x02at\"\xbf\x01\n" +
 	"\vRoomMembers\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x16\n" +
 	"\x06banned\x18\x04 \x01(\bR\x06banned\x12\x16\n" +
-	"\x06asking\x18\x05 \x01(\bR\x06asking\"]\n" +
+	"\x06asking\x18\x05 \x01(\bR\x06asking\x12\x1e\n" +
+	"\x05query\x18\x06 \x01(\tB\b\xf0\xb6\x18\x05\xc0\xb7\x18\x01R\x05query\x12\x1a\n" +
+	"\x05users\x18\a \x03(\tB\x04\xf0\xb6\x18\x05R\x05users\"w\n" +
 	"\x10RoomMembersReply\x125\n" +
 	"\amembers\x18\x01 \x03(\v2\x15.muster.v1.RoomMemberB\x04\xa8\xb5\x18\x01R\amembers\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\tR\x04next\"\xec\x01\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\tR\aversion\"\xec\x01\n" +
 	"\n" +
 	"RoomMember\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12.\n" +
@@ -25460,7 +25677,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05after\x18\x01 \x01(\tR\x05after\"Y\n" +
 	"\x12UnreadThreadsReply\x12/\n" +
 	"\athreads\x18\x01 \x03(\v2\x15.muster.v1.RoomThreadR\athreads\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\tR\x04next\"\xa2\x02\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\xcb\x02\n" +
 	"\n" +
 	"RoomThread\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
@@ -25471,7 +25688,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04read\x18\x06 \x01(\x04R\x04read\x12\x16\n" +
 	"\x06unread\x18\a \x01(\x04R\x06unread\x12\x1c\n" +
 	"\tfollowing\x18\b \x01(\bR\tfollowing\x12\x1a\n" +
-	"\bmentions\x18\t \x01(\x04R\bmentions\"h\n" +
+	"\bmentions\x18\t \x01(\x04R\bmentions\x12'\n" +
+	"\x0fdeleted_replies\x18\n" +
+	" \x01(\x04R\x0edeletedReplies\"h\n" +
 	"\x03Pin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
@@ -25499,7 +25718,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05Ticks\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\tdelivered\x18\x02 \x01(\x04R\tdelivered\x12\x12\n" +
-	"\x04read\x18\x03 \x01(\x04R\x04read\"\xa0\x03\n" +
+	"\x04read\x18\x03 \x01(\x04R\x04read\"\xc7\x03\n" +
 	"\x06Append\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x0e\n" +
@@ -25513,21 +25732,26 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x06 \x01(\tR\x04user\x12\x1b\n" +
 	"\tclient_id\x18\a \x01(\tR\bclientId\x12\x19\n" +
 	"\x04term\x18\x86\x03 \x01(\x04B\x04\xf0\xb6\x18\x04R\x04term\x12/\n" +
-	"\x04done\x18\x87\x03 \x01(\v2\x14.muster.v1.BotResultB\x04\xf0\xb6\x18\x04R\x04done\"c\n" +
+	"\x04done\x18\x87\x03 \x01(\v2\x14.muster.v1.BotResultB\x04\xf0\xb6\x18\x04R\x04done\x12%\n" +
+	"\n" +
+	"checkpoint\x18\xa4\x03 \x01(\bB\x04\xf0\xb6\x18\x05R\n" +
+	"checkpoint\"c\n" +
 	"\vAppendReply\x12\x16\n" +
 	"\x06length\x18\x01 \x01(\x04R\x06length\x12<\n" +
-	"\aoutcome\x18\xf2\x02 \x01(\tB!\xb2\xb5\x18\x1ddone failed stopped abandonedR\aoutcome\"\xae\x01\n" +
+	"\aoutcome\x18\xf2\x02 \x01(\tB!\xb2\xb5\x18\x1ddone failed stopped abandonedR\aoutcome\"\xf7\x01\n" +
 	"\bBotClaim\x12\x16\n" +
 	"\x03bot\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03bot\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x1c\n" +
 	"\await_ms\x18\x03 \x01(\rH\x00R\x06waitMs\x88\x01\x01\x12\x19\n" +
 	"\blease_ms\x18\x04 \x01(\rR\aleaseMs\x12\x12\n" +
 	"\x04room\x18\x05 \x01(\tR\x04room\x12\x1b\n" +
-	"\tclient_id\x18\x06 \x01(\tR\bclientIdB\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientId\x12'\n" +
+	"\fper_question\x18\a \x01(\bB\x04\xf0\xb6\x18\x05R\vperQuestion\x12\x1e\n" +
+	"\acontext\x18\b \x01(\rB\x04\xf0\xb6\x18\x05R\acontextB\n" +
 	"\n" +
 	"\b_wait_ms\"<\n" +
 	"\rBotClaimReply\x12+\n" +
-	"\x06leases\x18\x01 \x03(\v2\x13.muster.v1.BotLeaseR\x06leases\"\xbe\x02\n" +
+	"\x06leases\x18\x01 \x03(\v2\x13.muster.v1.BotLeaseR\x06leases\"\x92\x03\n" +
 	"\bBotLease\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x16\n" +
 	"\x03bot\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x03bot\x12\x18\n" +
@@ -25540,7 +25764,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04last\x18\t \x01(\x04R\x04last\x12\x16\n" +
 	"\x06thread\x18\n" +
 	" \x01(\x04R\x06thread\x12\x17\n" +
-	"\awake_at\x18\v \x01(\x04R\x06wakeAt\"\x85\x01\n" +
+	"\awake_at\x18\v \x01(\x04R\x06wakeAt\x120\n" +
+	"\acontext\x18\f \x03(\v2\x16.muster.v1.RoomMessageR\acontext\x12 \n" +
+	"\vcheckpoints\x18\r \x01(\bR\vcheckpoints\"\x85\x01\n" +
 	"\bBotRenew\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x18\n" +
 	"\x04term\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04term\x12\x1c\n" +
@@ -25560,19 +25786,21 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\tBotResult\x12\x14\n" +
 	"\x05retry\x18\x01 \x01(\bR\x05retry\x12\x18\n" +
 	"\arelease\x18\x02 \x01(\bR\arelease\x12\x17\n" +
-	"\awake_at\x18\x03 \x01(\x04R\x06wakeAt\"y\n" +
+	"\awake_at\x18\x03 \x01(\x04R\x06wakeAt\"\x9b\x01\n" +
 	"\bRoomStop\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x10\n" +
 	"\x03bot\x18\x03 \x01(\tR\x03bot\x12\x16\n" +
 	"\x06offset\x18\x04 \x01(\x04R\x06offset\x12\x1b\n" +
-	"\tclient_id\x18\x05 \x01(\tR\bclientId\"n\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12 \n" +
+	"\bquestion\x18\x06 \x01(\x04B\x04\xf0\xb6\x18\x05R\bquestion\"\x88\x01\n" +
 	"\n" +
 	"AppendPush\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x18\n" +
-	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\x8e\x02\n" +
+	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\x12\x18\n" +
+	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\"\x8e\x02\n" +
 	"\tScheduled\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
@@ -25745,7 +25973,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
 	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\x12\x18\n" +
 	"\athreads\x18\f \x01(\bR\athreads\x12-\n" +
-	"\x06thread\x18\r \x01(\v2\x15.muster.v1.RoomThreadR\x06thread\"\xcc\t\n" +
+	"\x06thread\x18\r \x01(\v2\x15.muster.v1.RoomThreadR\x06thread\"\xf6\t\n" +
 	"\vRoomMessage\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
@@ -25769,7 +25997,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vroom_change\x18\x0e \x01(\v2\x15.muster.v1.RoomChangeR\achanged\x12\x14\n" +
 	"\x05ended\x18\x10 \x01(\bR\x05ended\x12\x12\n" +
 	"\x04asks\x18\x11 \x01(\bR\x04asks\x12\x18\n" +
-	"\areplies\x18\x12 \x01(\x04R\areplies\x12!\n" +
+	"\areplies\x18\x12 \x01(\x04R\areplies\x12(\n" +
+	"\x0fdeleted_replies\x18\xa4\x03 \x01(\x04R\x0edeletedReplies\x12!\n" +
 	"\freply_number\x18\x13 \x01(\x04R\vreplyNumber\x12\x17\n" +
 	"\ain_room\x18\x1b \x01(\bR\x06inRoom\x12\x1f\n" +
 	"\vthread_only\x18\x1c \x01(\bR\n" +
@@ -26041,7 +26270,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 	return file_clients_wire_muster_proto_rawDescData
 }
 
-var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
+var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
 var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 232)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
@@ -26054,657 +26283,660 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(CommandSpec_Retry)(0),            // 7: muster.v1.CommandSpec.Retry
 	(CommandSpec_Overload)(0),         // 8: muster.v1.CommandSpec.Overload
 	(CommandSpec_Exposure)(0),         // 9: muster.v1.CommandSpec.Exposure
-	(QueueRules_Order)(0),             // 10: muster.v1.QueueRules.Order
-	(QueueRules_Expiry)(0),            // 11: muster.v1.QueueRules.Expiry
-	(QueueRules_Undo_Guard)(0),        // 12: muster.v1.QueueRules.Undo.Guard
-	(Route_Body)(0),                   // 13: muster.v1.Route.Body
-	(*Content)(nil),                   // 14: muster.v1.Content
-	(*CommandSpec)(nil),               // 15: muster.v1.CommandSpec
-	(*Replacement)(nil),               // 16: muster.v1.Replacement
-	(*QueueRules)(nil),                // 17: muster.v1.QueueRules
-	(*Route)(nil),                     // 18: muster.v1.Route
-	(*Command)(nil),                   // 19: muster.v1.Command
-	(*Reply)(nil),                     // 20: muster.v1.Reply
-	(*Empty)(nil),                     // 21: muster.v1.Empty
-	(*Error)(nil),                     // 22: muster.v1.Error
-	(*Connect)(nil),                   // 23: muster.v1.Connect
-	(*OutboxPosition)(nil),            // 24: muster.v1.OutboxPosition
-	(*ConnectReply)(nil),              // 25: muster.v1.ConnectReply
-	(*SessionLimits)(nil),             // 26: muster.v1.SessionLimits
-	(*RateLimit)(nil),                 // 27: muster.v1.RateLimit
-	(*Refresh)(nil),                   // 28: muster.v1.Refresh
-	(*RefreshReply)(nil),              // 29: muster.v1.RefreshReply
-	(*Bye)(nil),                       // 30: muster.v1.Bye
-	(*Ping)(nil),                      // 31: muster.v1.Ping
-	(*PingReply)(nil),                 // 32: muster.v1.PingReply
-	(*Watch)(nil),                     // 33: muster.v1.Watch
-	(*WatchReply)(nil),                // 34: muster.v1.WatchReply
-	(*Query)(nil),                     // 35: muster.v1.Query
-	(*QueryReply)(nil),                // 36: muster.v1.QueryReply
-	(*Profile)(nil),                   // 37: muster.v1.Profile
-	(*ProfileSet)(nil),                // 38: muster.v1.ProfileSet
-	(*Profiles)(nil),                  // 39: muster.v1.Profiles
-	(*ProfilesReply)(nil),             // 40: muster.v1.ProfilesReply
-	(*Status)(nil),                    // 41: muster.v1.Status
-	(*StatusUpdate)(nil),              // 42: muster.v1.StatusUpdate
-	(*Claim)(nil),                     // 43: muster.v1.Claim
-	(*ClaimEnd)(nil),                  // 44: muster.v1.ClaimEnd
-	(*Activity)(nil),                  // 45: muster.v1.Activity
-	(*ClientState)(nil),               // 46: muster.v1.ClientState
-	(*Rule)(nil),                      // 47: muster.v1.Rule
-	(*Audience)(nil),                  // 48: muster.v1.Audience
-	(*Grant)(nil),                     // 49: muster.v1.Grant
-	(*Typing)(nil),                    // 50: muster.v1.Typing
-	(*RoomEnter)(nil),                 // 51: muster.v1.RoomEnter
-	(*RoomEnterReply)(nil),            // 52: muster.v1.RoomEnterReply
-	(*RoomLeave)(nil),                 // 53: muster.v1.RoomLeave
-	(*RoomWindow)(nil),                // 54: muster.v1.RoomWindow
-	(*RoomWindowReply)(nil),           // 55: muster.v1.RoomWindowReply
-	(*RoomCreate)(nil),                // 56: muster.v1.RoomCreate
-	(*RoomOpen)(nil),                  // 57: muster.v1.RoomOpen
-	(*RoomClear)(nil),                 // 58: muster.v1.RoomClear
-	(*RoomGet)(nil),                   // 59: muster.v1.RoomGet
-	(*RoomState)(nil),                 // 60: muster.v1.RoomState
-	(*RoomDocument)(nil),              // 61: muster.v1.RoomDocument
-	(*RoomSet)(nil),                   // 62: muster.v1.RoomSet
-	(*RoomSettings)(nil),              // 63: muster.v1.RoomSettings
-	(*LobbySettings)(nil),             // 64: muster.v1.LobbySettings
-	(*SeatType)(nil),                  // 65: muster.v1.SeatType
-	(*MemberData)(nil),                // 66: muster.v1.MemberData
-	(*MatchPreferences)(nil),          // 67: muster.v1.MatchPreferences
-	(*LobbySeat)(nil),                 // 68: muster.v1.LobbySeat
-	(*Move)(nil),                      // 69: muster.v1.Move
-	(*LobbyReserve)(nil),              // 70: muster.v1.LobbyReserve
-	(*LobbyInvite)(nil),               // 71: muster.v1.LobbyInvite
-	(*Lobby)(nil),                     // 72: muster.v1.Lobby
-	(*Seat)(nil),                      // 73: muster.v1.Seat
-	(*LobbyMatch)(nil),                // 74: muster.v1.LobbyMatch
-	(*MatchDetails)(nil),              // 75: muster.v1.MatchDetails
-	(*MatchPlayer)(nil),               // 76: muster.v1.MatchPlayer
-	(*LobbyMine)(nil),                 // 77: muster.v1.LobbyMine
-	(*LobbyMineReply)(nil),            // 78: muster.v1.LobbyMineReply
-	(*Cooldown)(nil),                  // 79: muster.v1.Cooldown
-	(*OwnSeat)(nil),                   // 80: muster.v1.OwnSeat
-	(*QueueJoin)(nil),                 // 81: muster.v1.QueueJoin
-	(*QueueLeave)(nil),                // 82: muster.v1.QueueLeave
-	(*Ticket)(nil),                    // 83: muster.v1.Ticket
-	(*TicketMember)(nil),              // 84: muster.v1.TicketMember
-	(*SeatAssignment)(nil),            // 85: muster.v1.SeatAssignment
-	(*QueueStatus)(nil),               // 86: muster.v1.QueueStatus
-	(*PoolStatus)(nil),                // 87: muster.v1.PoolStatus
-	(*Vacancy)(nil),                   // 88: muster.v1.Vacancy
-	(*QueueClaim)(nil),                // 89: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 90: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 91: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 92: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 93: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 94: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 95: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 96: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 97: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 98: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 99: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 100: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 101: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 102: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 103: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 104: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 105: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 106: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 107: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 108: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 109: muster.v1.LobbyServer
-	(*Pile)(nil),                      // 110: muster.v1.Pile
-	(*LobbyMove)(nil),                 // 111: muster.v1.LobbyMove
-	(*Draw)(nil),                      // 112: muster.v1.Draw
-	(*GameItem)(nil),                  // 113: muster.v1.GameItem
-	(*GameResult)(nil),                // 114: muster.v1.GameResult
-	(*LobbyMoveReply)(nil),            // 115: muster.v1.LobbyMoveReply
-	(*Game)(nil),                      // 116: muster.v1.Game
-	(*GamePlayer)(nil),                // 117: muster.v1.GamePlayer
-	(*GameMove)(nil),                  // 118: muster.v1.GameMove
-	(*LobbyTurns)(nil),                // 119: muster.v1.LobbyTurns
-	(*LobbyTurnsReply)(nil),           // 120: muster.v1.LobbyTurnsReply
-	(*OwnGame)(nil),                   // 121: muster.v1.OwnGame
-	(*LobbyToken)(nil),                // 122: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 123: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 124: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 125: muster.v1.RoomEnd
-	(*RoomList)(nil),                  // 126: muster.v1.RoomList
-	(*RoomListReply)(nil),             // 127: muster.v1.RoomListReply
-	(*RoomSummary)(nil),               // 128: muster.v1.RoomSummary
-	(*RoomMembers)(nil),               // 129: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 130: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 131: muster.v1.RoomMember
-	(*Send)(nil),                      // 132: muster.v1.Send
-	(*Recipients)(nil),                // 133: muster.v1.Recipients
-	(*Forward)(nil),                   // 134: muster.v1.Forward
-	(*SendReply)(nil),                 // 135: muster.v1.SendReply
-	(*Attachment)(nil),                // 136: muster.v1.Attachment
-	(*Upload)(nil),                    // 137: muster.v1.Upload
-	(*UploadReply)(nil),               // 138: muster.v1.UploadReply
-	(*UploadHeader)(nil),              // 139: muster.v1.UploadHeader
-	(*Download)(nil),                  // 140: muster.v1.Download
-	(*DownloadReply)(nil),             // 141: muster.v1.DownloadReply
-	(*DownloadLink)(nil),              // 142: muster.v1.DownloadLink
-	(*Edit)(nil),                      // 143: muster.v1.Edit
-	(*Delete)(nil),                    // 144: muster.v1.Delete
-	(*DeleteAll)(nil),                 // 145: muster.v1.DeleteAll
-	(*DeleteAllReply)(nil),            // 146: muster.v1.DeleteAllReply
-	(*Report)(nil),                    // 147: muster.v1.Report
-	(*ReportReply)(nil),               // 148: muster.v1.ReportReply
-	(*ReportList)(nil),                // 149: muster.v1.ReportList
-	(*ReportListReply)(nil),           // 150: muster.v1.ReportListReply
-	(*ReportGet)(nil),                 // 151: muster.v1.ReportGet
-	(*ReportFiles)(nil),               // 152: muster.v1.ReportFiles
-	(*ReportResolve)(nil),             // 153: muster.v1.ReportResolve
-	(*OpenReport)(nil),                // 154: muster.v1.OpenReport
-	(*ReportAddition)(nil),            // 155: muster.v1.ReportAddition
-	(*ReportedContent)(nil),           // 156: muster.v1.ReportedContent
-	(*React)(nil),                     // 157: muster.v1.React
-	(*Reacted)(nil),                   // 158: muster.v1.Reacted
-	(*Reaction)(nil),                  // 159: muster.v1.Reaction
-	(*Reactions)(nil),                 // 160: muster.v1.Reactions
-	(*ReactionsReply)(nil),            // 161: muster.v1.ReactionsReply
-	(*Reactor)(nil),                   // 162: muster.v1.Reactor
-	(*Threads)(nil),                   // 163: muster.v1.Threads
-	(*ThreadsReply)(nil),              // 164: muster.v1.ThreadsReply
-	(*ThreadRead)(nil),                // 165: muster.v1.ThreadRead
-	(*ThreadFollow)(nil),              // 166: muster.v1.ThreadFollow
-	(*UnreadThreads)(nil),             // 167: muster.v1.UnreadThreads
-	(*UnreadThreadsReply)(nil),        // 168: muster.v1.UnreadThreadsReply
-	(*RoomThread)(nil),                // 169: muster.v1.RoomThread
-	(*Pin)(nil),                       // 170: muster.v1.Pin
-	(*Unpin)(nil),                     // 171: muster.v1.Unpin
-	(*Pins)(nil),                      // 172: muster.v1.Pins
-	(*PinsReply)(nil),                 // 173: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 174: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 175: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 176: muster.v1.Ticks
-	(*Append)(nil),                    // 177: muster.v1.Append
-	(*AppendReply)(nil),               // 178: muster.v1.AppendReply
-	(*BotClaim)(nil),                  // 179: muster.v1.BotClaim
-	(*BotClaimReply)(nil),             // 180: muster.v1.BotClaimReply
-	(*BotLease)(nil),                  // 181: muster.v1.BotLease
-	(*BotRenew)(nil),                  // 182: muster.v1.BotRenew
-	(*BotRenewReply)(nil),             // 183: muster.v1.BotRenewReply
-	(*BotDone)(nil),                   // 184: muster.v1.BotDone
-	(*BotResult)(nil),                 // 185: muster.v1.BotResult
-	(*RoomStop)(nil),                  // 186: muster.v1.RoomStop
-	(*AppendPush)(nil),                // 187: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 188: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 189: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 190: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 191: muster.v1.Cast
-	(*CastPush)(nil),                  // 192: muster.v1.CastPush
-	(*History)(nil),                   // 193: muster.v1.History
-	(*Histories)(nil),                 // 194: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 195: muster.v1.HistoriesReply
-	(*Search)(nil),                    // 196: muster.v1.Search
-	(*SearchReply)(nil),               // 197: muster.v1.SearchReply
-	(*RoomOffset)(nil),                // 198: muster.v1.RoomOffset
-	(*Read)(nil),                      // 199: muster.v1.Read
-	(*Conversations)(nil),             // 200: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 201: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 202: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 203: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 204: muster.v1.ConversationSet
-	(*Notifications)(nil),             // 205: muster.v1.Notifications
-	(*NotificationsSet)(nil),          // 206: muster.v1.NotificationsSet
-	(*NotificationSettings)(nil),      // 207: muster.v1.NotificationSettings
-	(*QuietHours)(nil),                // 208: muster.v1.QuietHours
-	(*QuietPeriod)(nil),               // 209: muster.v1.QuietPeriod
-	(*HistoryReply)(nil),              // 210: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 211: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 212: muster.v1.Reload
-	(*Trimmed)(nil),                   // 213: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 214: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 215: muster.v1.MemberChange
-	(*Contact)(nil),                   // 216: muster.v1.Contact
-	(*ContactReply)(nil),              // 217: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 218: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 219: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 220: muster.v1.ContactRow
-	(*Block)(nil),                     // 221: muster.v1.Block
-	(*Publish)(nil),                   // 222: muster.v1.Publish
-	(*PublishReply)(nil),              // 223: muster.v1.PublishReply
-	(*Ack)(nil),                       // 224: muster.v1.Ack
-	(*RoomAck)(nil),                   // 225: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 226: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 227: muster.v1.Device
-	(*WebpushKey)(nil),                // 228: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 229: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 230: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 231: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 232: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 233: muster.v1.Occupant
-	(*DeviceState)(nil),               // 234: muster.v1.DeviceState
-	(*Presence)(nil),                  // 235: muster.v1.Presence
-	(*Self)(nil),                      // 236: muster.v1.Self
-	(*TypingPush)(nil),                // 237: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 238: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 239: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 240: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 241: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 242: muster.v1.SessionRevokedPush
-	(*StaleQuery)(nil),                // 243: muster.v1.StaleQuery
-	(*Push)(nil),                      // 244: muster.v1.Push
-	(*QueueRules_Undo)(nil),           // 245: muster.v1.QueueRules.Undo
-	(*descriptorpb.FieldOptions)(nil), // 246: google.protobuf.FieldOptions
+	(CommandSpec_Reach)(0),            // 10: muster.v1.CommandSpec.Reach
+	(QueueRules_Order)(0),             // 11: muster.v1.QueueRules.Order
+	(QueueRules_Expiry)(0),            // 12: muster.v1.QueueRules.Expiry
+	(QueueRules_Undo_Guard)(0),        // 13: muster.v1.QueueRules.Undo.Guard
+	(Route_Body)(0),                   // 14: muster.v1.Route.Body
+	(*Content)(nil),                   // 15: muster.v1.Content
+	(*CommandSpec)(nil),               // 16: muster.v1.CommandSpec
+	(*Replacement)(nil),               // 17: muster.v1.Replacement
+	(*QueueRules)(nil),                // 18: muster.v1.QueueRules
+	(*Route)(nil),                     // 19: muster.v1.Route
+	(*Command)(nil),                   // 20: muster.v1.Command
+	(*Reply)(nil),                     // 21: muster.v1.Reply
+	(*Empty)(nil),                     // 22: muster.v1.Empty
+	(*Error)(nil),                     // 23: muster.v1.Error
+	(*Connect)(nil),                   // 24: muster.v1.Connect
+	(*OutboxPosition)(nil),            // 25: muster.v1.OutboxPosition
+	(*ConnectReply)(nil),              // 26: muster.v1.ConnectReply
+	(*SessionLimits)(nil),             // 27: muster.v1.SessionLimits
+	(*RateLimit)(nil),                 // 28: muster.v1.RateLimit
+	(*Refresh)(nil),                   // 29: muster.v1.Refresh
+	(*RefreshReply)(nil),              // 30: muster.v1.RefreshReply
+	(*Bye)(nil),                       // 31: muster.v1.Bye
+	(*Ping)(nil),                      // 32: muster.v1.Ping
+	(*PingReply)(nil),                 // 33: muster.v1.PingReply
+	(*Watch)(nil),                     // 34: muster.v1.Watch
+	(*WatchReply)(nil),                // 35: muster.v1.WatchReply
+	(*Query)(nil),                     // 36: muster.v1.Query
+	(*QueryReply)(nil),                // 37: muster.v1.QueryReply
+	(*Profile)(nil),                   // 38: muster.v1.Profile
+	(*ProfileSet)(nil),                // 39: muster.v1.ProfileSet
+	(*Profiles)(nil),                  // 40: muster.v1.Profiles
+	(*ProfilesReply)(nil),             // 41: muster.v1.ProfilesReply
+	(*Status)(nil),                    // 42: muster.v1.Status
+	(*StatusUpdate)(nil),              // 43: muster.v1.StatusUpdate
+	(*Claim)(nil),                     // 44: muster.v1.Claim
+	(*ClaimEnd)(nil),                  // 45: muster.v1.ClaimEnd
+	(*Activity)(nil),                  // 46: muster.v1.Activity
+	(*ClientState)(nil),               // 47: muster.v1.ClientState
+	(*Rule)(nil),                      // 48: muster.v1.Rule
+	(*Audience)(nil),                  // 49: muster.v1.Audience
+	(*Grant)(nil),                     // 50: muster.v1.Grant
+	(*Typing)(nil),                    // 51: muster.v1.Typing
+	(*RoomEnter)(nil),                 // 52: muster.v1.RoomEnter
+	(*RoomEnterReply)(nil),            // 53: muster.v1.RoomEnterReply
+	(*RoomLeave)(nil),                 // 54: muster.v1.RoomLeave
+	(*RoomWindow)(nil),                // 55: muster.v1.RoomWindow
+	(*RoomWindowReply)(nil),           // 56: muster.v1.RoomWindowReply
+	(*RoomCreate)(nil),                // 57: muster.v1.RoomCreate
+	(*RoomOpen)(nil),                  // 58: muster.v1.RoomOpen
+	(*RoomClear)(nil),                 // 59: muster.v1.RoomClear
+	(*RoomGet)(nil),                   // 60: muster.v1.RoomGet
+	(*RoomState)(nil),                 // 61: muster.v1.RoomState
+	(*RoomDocument)(nil),              // 62: muster.v1.RoomDocument
+	(*RoomSet)(nil),                   // 63: muster.v1.RoomSet
+	(*RoomSettings)(nil),              // 64: muster.v1.RoomSettings
+	(*LobbySettings)(nil),             // 65: muster.v1.LobbySettings
+	(*SeatType)(nil),                  // 66: muster.v1.SeatType
+	(*MemberData)(nil),                // 67: muster.v1.MemberData
+	(*MatchPreferences)(nil),          // 68: muster.v1.MatchPreferences
+	(*LobbySeat)(nil),                 // 69: muster.v1.LobbySeat
+	(*Move)(nil),                      // 70: muster.v1.Move
+	(*LobbyReserve)(nil),              // 71: muster.v1.LobbyReserve
+	(*LobbyInvite)(nil),               // 72: muster.v1.LobbyInvite
+	(*Lobby)(nil),                     // 73: muster.v1.Lobby
+	(*Seat)(nil),                      // 74: muster.v1.Seat
+	(*LobbyMatch)(nil),                // 75: muster.v1.LobbyMatch
+	(*MatchDetails)(nil),              // 76: muster.v1.MatchDetails
+	(*MatchPlayer)(nil),               // 77: muster.v1.MatchPlayer
+	(*LobbyMine)(nil),                 // 78: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 79: muster.v1.LobbyMineReply
+	(*Cooldown)(nil),                  // 80: muster.v1.Cooldown
+	(*OwnSeat)(nil),                   // 81: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 82: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 83: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 84: muster.v1.Ticket
+	(*TicketMember)(nil),              // 85: muster.v1.TicketMember
+	(*SeatAssignment)(nil),            // 86: muster.v1.SeatAssignment
+	(*QueueStatus)(nil),               // 87: muster.v1.QueueStatus
+	(*PoolStatus)(nil),                // 88: muster.v1.PoolStatus
+	(*Vacancy)(nil),                   // 89: muster.v1.Vacancy
+	(*QueueClaim)(nil),                // 90: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 91: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 92: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 93: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 94: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 95: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 96: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 97: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 98: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 99: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 100: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 101: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 102: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 103: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 104: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 105: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 106: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 107: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 108: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 109: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 110: muster.v1.LobbyServer
+	(*Pile)(nil),                      // 111: muster.v1.Pile
+	(*LobbyMove)(nil),                 // 112: muster.v1.LobbyMove
+	(*Draw)(nil),                      // 113: muster.v1.Draw
+	(*GameItem)(nil),                  // 114: muster.v1.GameItem
+	(*GameResult)(nil),                // 115: muster.v1.GameResult
+	(*LobbyMoveReply)(nil),            // 116: muster.v1.LobbyMoveReply
+	(*Game)(nil),                      // 117: muster.v1.Game
+	(*GamePlayer)(nil),                // 118: muster.v1.GamePlayer
+	(*GameMove)(nil),                  // 119: muster.v1.GameMove
+	(*LobbyTurns)(nil),                // 120: muster.v1.LobbyTurns
+	(*LobbyTurnsReply)(nil),           // 121: muster.v1.LobbyTurnsReply
+	(*OwnGame)(nil),                   // 122: muster.v1.OwnGame
+	(*LobbyToken)(nil),                // 123: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 124: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 125: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 126: muster.v1.RoomEnd
+	(*RoomList)(nil),                  // 127: muster.v1.RoomList
+	(*RoomListReply)(nil),             // 128: muster.v1.RoomListReply
+	(*RoomSummary)(nil),               // 129: muster.v1.RoomSummary
+	(*RoomMembers)(nil),               // 130: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 131: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 132: muster.v1.RoomMember
+	(*Send)(nil),                      // 133: muster.v1.Send
+	(*Recipients)(nil),                // 134: muster.v1.Recipients
+	(*Forward)(nil),                   // 135: muster.v1.Forward
+	(*SendReply)(nil),                 // 136: muster.v1.SendReply
+	(*Attachment)(nil),                // 137: muster.v1.Attachment
+	(*Upload)(nil),                    // 138: muster.v1.Upload
+	(*UploadReply)(nil),               // 139: muster.v1.UploadReply
+	(*UploadHeader)(nil),              // 140: muster.v1.UploadHeader
+	(*Download)(nil),                  // 141: muster.v1.Download
+	(*DownloadReply)(nil),             // 142: muster.v1.DownloadReply
+	(*DownloadLink)(nil),              // 143: muster.v1.DownloadLink
+	(*Edit)(nil),                      // 144: muster.v1.Edit
+	(*Delete)(nil),                    // 145: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 146: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 147: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 148: muster.v1.Report
+	(*ReportReply)(nil),               // 149: muster.v1.ReportReply
+	(*ReportList)(nil),                // 150: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 151: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 152: muster.v1.ReportGet
+	(*ReportFiles)(nil),               // 153: muster.v1.ReportFiles
+	(*ReportResolve)(nil),             // 154: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 155: muster.v1.OpenReport
+	(*ReportAddition)(nil),            // 156: muster.v1.ReportAddition
+	(*ReportedContent)(nil),           // 157: muster.v1.ReportedContent
+	(*React)(nil),                     // 158: muster.v1.React
+	(*Reacted)(nil),                   // 159: muster.v1.Reacted
+	(*Reaction)(nil),                  // 160: muster.v1.Reaction
+	(*Reactions)(nil),                 // 161: muster.v1.Reactions
+	(*ReactionsReply)(nil),            // 162: muster.v1.ReactionsReply
+	(*Reactor)(nil),                   // 163: muster.v1.Reactor
+	(*Threads)(nil),                   // 164: muster.v1.Threads
+	(*ThreadsReply)(nil),              // 165: muster.v1.ThreadsReply
+	(*ThreadRead)(nil),                // 166: muster.v1.ThreadRead
+	(*ThreadFollow)(nil),              // 167: muster.v1.ThreadFollow
+	(*UnreadThreads)(nil),             // 168: muster.v1.UnreadThreads
+	(*UnreadThreadsReply)(nil),        // 169: muster.v1.UnreadThreadsReply
+	(*RoomThread)(nil),                // 170: muster.v1.RoomThread
+	(*Pin)(nil),                       // 171: muster.v1.Pin
+	(*Unpin)(nil),                     // 172: muster.v1.Unpin
+	(*Pins)(nil),                      // 173: muster.v1.Pins
+	(*PinsReply)(nil),                 // 174: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 175: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 176: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 177: muster.v1.Ticks
+	(*Append)(nil),                    // 178: muster.v1.Append
+	(*AppendReply)(nil),               // 179: muster.v1.AppendReply
+	(*BotClaim)(nil),                  // 180: muster.v1.BotClaim
+	(*BotClaimReply)(nil),             // 181: muster.v1.BotClaimReply
+	(*BotLease)(nil),                  // 182: muster.v1.BotLease
+	(*BotRenew)(nil),                  // 183: muster.v1.BotRenew
+	(*BotRenewReply)(nil),             // 184: muster.v1.BotRenewReply
+	(*BotDone)(nil),                   // 185: muster.v1.BotDone
+	(*BotResult)(nil),                 // 186: muster.v1.BotResult
+	(*RoomStop)(nil),                  // 187: muster.v1.RoomStop
+	(*AppendPush)(nil),                // 188: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 189: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 190: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 191: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 192: muster.v1.Cast
+	(*CastPush)(nil),                  // 193: muster.v1.CastPush
+	(*History)(nil),                   // 194: muster.v1.History
+	(*Histories)(nil),                 // 195: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 196: muster.v1.HistoriesReply
+	(*Search)(nil),                    // 197: muster.v1.Search
+	(*SearchReply)(nil),               // 198: muster.v1.SearchReply
+	(*RoomOffset)(nil),                // 199: muster.v1.RoomOffset
+	(*Read)(nil),                      // 200: muster.v1.Read
+	(*Conversations)(nil),             // 201: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 202: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 203: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 204: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 205: muster.v1.ConversationSet
+	(*Notifications)(nil),             // 206: muster.v1.Notifications
+	(*NotificationsSet)(nil),          // 207: muster.v1.NotificationsSet
+	(*NotificationSettings)(nil),      // 208: muster.v1.NotificationSettings
+	(*QuietHours)(nil),                // 209: muster.v1.QuietHours
+	(*QuietPeriod)(nil),               // 210: muster.v1.QuietPeriod
+	(*HistoryReply)(nil),              // 211: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 212: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 213: muster.v1.Reload
+	(*Trimmed)(nil),                   // 214: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 215: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 216: muster.v1.MemberChange
+	(*Contact)(nil),                   // 217: muster.v1.Contact
+	(*ContactReply)(nil),              // 218: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 219: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 220: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 221: muster.v1.ContactRow
+	(*Block)(nil),                     // 222: muster.v1.Block
+	(*Publish)(nil),                   // 223: muster.v1.Publish
+	(*PublishReply)(nil),              // 224: muster.v1.PublishReply
+	(*Ack)(nil),                       // 225: muster.v1.Ack
+	(*RoomAck)(nil),                   // 226: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 227: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 228: muster.v1.Device
+	(*WebpushKey)(nil),                // 229: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 230: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 231: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 232: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 233: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 234: muster.v1.Occupant
+	(*DeviceState)(nil),               // 235: muster.v1.DeviceState
+	(*Presence)(nil),                  // 236: muster.v1.Presence
+	(*Self)(nil),                      // 237: muster.v1.Self
+	(*TypingPush)(nil),                // 238: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 239: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 240: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 241: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 242: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 243: muster.v1.SessionRevokedPush
+	(*StaleQuery)(nil),                // 244: muster.v1.StaleQuery
+	(*Push)(nil),                      // 245: muster.v1.Push
+	(*QueueRules_Undo)(nil),           // 246: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 247: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	5,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
 	6,   // 1: muster.v1.CommandSpec.permission:type_name -> muster.v1.CommandSpec.Permission
 	7,   // 2: muster.v1.CommandSpec.retry:type_name -> muster.v1.CommandSpec.Retry
 	8,   // 3: muster.v1.CommandSpec.overload:type_name -> muster.v1.CommandSpec.Overload
-	17,  // 4: muster.v1.CommandSpec.queue:type_name -> muster.v1.QueueRules
+	18,  // 4: muster.v1.CommandSpec.queue:type_name -> muster.v1.QueueRules
 	9,   // 5: muster.v1.CommandSpec.exposure:type_name -> muster.v1.CommandSpec.Exposure
-	16,  // 6: muster.v1.CommandSpec.replaces:type_name -> muster.v1.Replacement
-	10,  // 7: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
-	11,  // 8: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
-	245, // 9: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
-	13,  // 10: muster.v1.Route.body:type_name -> muster.v1.Route.Body
-	23,  // 11: muster.v1.Command.connect:type_name -> muster.v1.Connect
-	28,  // 12: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
-	30,  // 13: muster.v1.Command.bye:type_name -> muster.v1.Bye
-	31,  // 14: muster.v1.Command.ping:type_name -> muster.v1.Ping
-	33,  // 15: muster.v1.Command.watch:type_name -> muster.v1.Watch
-	35,  // 16: muster.v1.Command.query:type_name -> muster.v1.Query
-	41,  // 17: muster.v1.Command.status:type_name -> muster.v1.Status
-	42,  // 18: muster.v1.Command.status_update:type_name -> muster.v1.StatusUpdate
-	43,  // 19: muster.v1.Command.claim:type_name -> muster.v1.Claim
-	44,  // 20: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
-	45,  // 21: muster.v1.Command.activity:type_name -> muster.v1.Activity
-	46,  // 22: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
-	48,  // 23: muster.v1.Command.audience:type_name -> muster.v1.Audience
-	50,  // 24: muster.v1.Command.typing:type_name -> muster.v1.Typing
-	51,  // 25: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
-	53,  // 26: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
-	54,  // 27: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	216, // 28: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	218, // 29: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	221, // 30: muster.v1.Command.block:type_name -> muster.v1.Block
-	222, // 31: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	224, // 32: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	226, // 33: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	227, // 34: muster.v1.Command.device:type_name -> muster.v1.Device
-	56,  // 35: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
-	59,  // 36: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	132, // 37: muster.v1.Command.send:type_name -> muster.v1.Send
-	193, // 38: muster.v1.Command.history:type_name -> muster.v1.History
-	126, // 39: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
-	145, // 40: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
-	147, // 41: muster.v1.Command.report:type_name -> muster.v1.Report
-	149, // 42: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
-	151, // 43: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
-	152, // 44: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
-	153, // 45: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
-	95,  // 46: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	103, // 47: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	104, // 48: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	105, // 49: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	129, // 50: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	199, // 51: muster.v1.Command.read:type_name -> muster.v1.Read
-	200, // 52: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	204, // 53: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
-	38,  // 54: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
-	39,  // 55: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
-	205, // 56: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
-	206, // 57: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
-	57,  // 58: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
-	58,  // 59: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
-	160, // 60: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
-	163, // 61: muster.v1.Command.threads:type_name -> muster.v1.Threads
-	166, // 62: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
-	167, // 63: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
-	165, // 64: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
-	62,  // 65: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	125, // 66: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	137, // 67: muster.v1.Command.upload:type_name -> muster.v1.Upload
-	140, // 68: muster.v1.Command.download:type_name -> muster.v1.Download
-	143, // 69: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	144, // 70: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	191, // 71: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	194, // 72: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	196, // 73: muster.v1.Command.search:type_name -> muster.v1.Search
-	157, // 74: muster.v1.Command.react:type_name -> muster.v1.React
-	174, // 75: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	179, // 76: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
-	182, // 77: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
-	184, // 78: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
-	186, // 79: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
-	177, // 80: muster.v1.Command.append:type_name -> muster.v1.Append
-	188, // 81: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	124, // 82: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	106, // 83: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	107, // 84: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	108, // 85: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	109, // 86: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	111, // 87: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
-	119, // 88: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
-	122, // 89: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	68,  // 90: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	70,  // 91: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	71,  // 92: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	228, // 93: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	98,  // 94: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	77,  // 95: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	81,  // 96: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	82,  // 97: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	89,  // 98: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	91,  // 99: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	94,  // 100: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	86,  // 101: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	170, // 102: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	171, // 103: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	172, // 104: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	22,  // 105: muster.v1.Reply.error:type_name -> muster.v1.Error
-	25,  // 106: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	29,  // 107: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	21,  // 108: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	32,  // 109: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	34,  // 110: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	36,  // 111: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	21,  // 112: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	21,  // 113: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	21,  // 114: muster.v1.Reply.status_update:type_name -> muster.v1.Empty
-	21,  // 115: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	21,  // 116: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	21,  // 117: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	21,  // 118: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	21,  // 119: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	52,  // 120: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	21,  // 121: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	55,  // 122: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	217, // 123: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	219, // 124: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	21,  // 125: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	223, // 126: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	21,  // 127: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	21,  // 128: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	21,  // 129: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	244, // 130: muster.v1.Reply.push:type_name -> muster.v1.Push
-	60,  // 131: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	60,  // 132: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	135, // 133: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	210, // 134: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	60,  // 135: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	21,  // 136: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	60,  // 137: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	60,  // 138: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	130, // 139: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	127, // 140: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	146, // 141: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	148, // 142: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	150, // 143: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	154, // 144: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	141, // 145: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
-	21,  // 146: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	202, // 147: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	201, // 148: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	21,  // 149: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	37,  // 150: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
-	40,  // 151: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
-	207, // 152: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
-	207, // 153: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
-	60,  // 154: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
-	202, // 155: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
-	161, // 156: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
-	164, // 157: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
-	169, // 158: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
-	169, // 159: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
-	168, // 160: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
-	60,  // 161: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	21,  // 162: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	138, // 163: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	141, // 164: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	135, // 165: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	135, // 166: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	21,  // 167: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	195, // 168: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	197, // 169: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
-	158, // 170: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	175, // 171: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	178, // 172: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	180, // 173: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
-	183, // 174: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
-	21,  // 175: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
-	21,  // 176: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
-	189, // 177: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	21,  // 178: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	60,  // 179: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	60,  // 180: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	60,  // 181: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	60,  // 182: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	115, // 183: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
-	120, // 184: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
-	123, // 185: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	21,  // 186: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	60,  // 187: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	21,  // 188: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	229, // 189: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	100, // 190: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	78,  // 191: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	83,  // 192: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	21,  // 193: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	90,  // 194: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	93,  // 195: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	21,  // 196: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	87,  // 197: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	21,  // 198: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	21,  // 199: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	173, // 200: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	101, // 201: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 202: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	51,  // 203: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	24,  // 204: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	235, // 205: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	52,  // 206: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	236, // 207: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	230, // 208: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	201, // 209: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	26,  // 210: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
-	27,  // 211: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
-	27,  // 212: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
-	27,  // 213: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
-	235, // 214: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	235, // 215: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	37,  // 216: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
-	47,  // 217: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	47,  // 218: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	47,  // 219: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	47,  // 220: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	47,  // 221: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	47,  // 222: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	47,  // 223: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	49,  // 224: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	47,  // 225: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	47,  // 226: muster.v1.Audience.profile:type_name -> muster.v1.Rule
-	233, // 227: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	22,  // 228: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	233, // 229: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	63,  // 230: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	61,  // 231: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	66,  // 232: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	63,  // 233: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	61,  // 234: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	72,  // 235: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	116, // 236: muster.v1.RoomState.game:type_name -> muster.v1.Game
-	75,  // 237: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	63,  // 238: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	61,  // 239: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	64,  // 240: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	65,  // 241: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	110, // 242: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
-	67,  // 243: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
-	69,  // 244: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	66,  // 245: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	73,  // 246: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	74,  // 247: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	76,  // 248: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	80,  // 249: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	83,  // 250: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	83,  // 251: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	79,  // 252: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
-	84,  // 253: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
-	85,  // 254: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
-	84,  // 255: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	102, // 256: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	84,  // 257: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	85,  // 258: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
-	83,  // 259: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	88,  // 260: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	92,  // 261: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	85,  // 262: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
-	66,  // 263: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	96,  // 264: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	98,  // 265: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	99,  // 266: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	97,  // 267: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	63,  // 268: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	61,  // 269: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	99,  // 270: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	101, // 271: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	102, // 272: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	112, // 273: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
-	113, // 274: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
-	114, // 275: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
-	113, // 276: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
-	117, // 277: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
-	114, // 278: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
-	114, // 279: muster.v1.Game.result:type_name -> muster.v1.GameResult
-	113, // 280: muster.v1.Game.hand:type_name -> muster.v1.GameItem
-	118, // 281: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
-	112, // 282: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
-	113, // 283: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
-	113, // 284: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
-	114, // 285: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
-	121, // 286: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
-	128, // 287: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	63,  // 288: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	131, // 289: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	133, // 290: muster.v1.Send.only:type_name -> muster.v1.Recipients
-	134, // 291: muster.v1.Send.forward:type_name -> muster.v1.Forward
-	185, // 292: muster.v1.Send.done:type_name -> muster.v1.BotResult
-	136, // 293: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	139, // 294: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	142, // 295: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	136, // 296: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	154, // 297: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	211, // 298: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	156, // 299: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
-	155, // 300: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
-	211, // 301: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
-	156, // 302: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
-	37,  // 303: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
-	61,  // 304: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
-	159, // 305: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	162, // 306: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
-	169, // 307: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
-	169, // 308: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
-	211, // 309: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
-	211, // 310: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
-	211, // 311: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	185, // 312: muster.v1.Append.done:type_name -> muster.v1.BotResult
-	181, // 313: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
-	211, // 314: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
-	190, // 315: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	132, // 316: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	133, // 317: muster.v1.Cast.only:type_name -> muster.v1.Recipients
-	133, // 318: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
-	198, // 319: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	210, // 320: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	211, // 321: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
-	202, // 322: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	202, // 323: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
-	211, // 324: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	203, // 325: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	176, // 326: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	208, // 327: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
-	208, // 328: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
-	209, // 329: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
-	209, // 330: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
-	209, // 331: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
-	209, // 332: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
-	209, // 333: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
-	209, // 334: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
-	209, // 335: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
-	211, // 336: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	22,  // 337: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	176, // 338: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	169, // 339: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
-	215, // 340: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	133, // 341: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
-	136, // 342: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	214, // 343: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	159, // 344: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	158, // 345: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	72,  // 346: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	118, // 347: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
-	116, // 348: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
-	212, // 349: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	63,  // 350: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	61,  // 351: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	73,  // 352: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	220, // 353: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	220, // 354: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	225, // 355: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	232, // 356: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	231, // 357: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 358: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 359: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 360: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 361: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 362: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	234, // 363: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 364: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	235, // 365: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	43,  // 366: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	48,  // 367: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	233, // 368: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	233, // 369: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	239, // 370: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 371: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	235, // 372: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	236, // 373: muster.v1.Push.self:type_name -> muster.v1.Self
-	237, // 374: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	238, // 375: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	240, // 376: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	241, // 377: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	242, // 378: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	230, // 379: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	220, // 380: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	211, // 381: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	202, // 382: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	192, // 383: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	37,  // 384: muster.v1.Push.profiles:type_name -> muster.v1.Profile
-	207, // 385: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
-	169, // 386: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
-	176, // 387: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	158, // 388: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	187, // 389: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	100, // 390: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	83,  // 391: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	213, // 392: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	243, // 393: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
-	12,  // 394: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
-	246, // 395: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	246, // 396: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	246, // 397: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	246, // 398: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	246, // 399: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	246, // 400: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	246, // 401: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	246, // 402: muster.v1.shown:extendee -> google.protobuf.FieldOptions
-	246, // 403: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
-	15,  // 404: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	18,  // 405: muster.v1.http:type_name -> muster.v1.Route
-	4,   // 406: muster.v1.shown:type_name -> muster.v1.Content.Kind
-	407, // [407:407] is the sub-list for method output_type
-	407, // [407:407] is the sub-list for method input_type
-	404, // [404:407] is the sub-list for extension type_name
-	395, // [395:404] is the sub-list for extension extendee
-	0,   // [0:395] is the sub-list for field type_name
+	17,  // 6: muster.v1.CommandSpec.replaces:type_name -> muster.v1.Replacement
+	10,  // 7: muster.v1.CommandSpec.reaches:type_name -> muster.v1.CommandSpec.Reach
+	11,  // 8: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
+	12,  // 9: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
+	246, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	14,  // 11: muster.v1.Route.body:type_name -> muster.v1.Route.Body
+	24,  // 12: muster.v1.Command.connect:type_name -> muster.v1.Connect
+	29,  // 13: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
+	31,  // 14: muster.v1.Command.bye:type_name -> muster.v1.Bye
+	32,  // 15: muster.v1.Command.ping:type_name -> muster.v1.Ping
+	34,  // 16: muster.v1.Command.watch:type_name -> muster.v1.Watch
+	36,  // 17: muster.v1.Command.query:type_name -> muster.v1.Query
+	42,  // 18: muster.v1.Command.status:type_name -> muster.v1.Status
+	43,  // 19: muster.v1.Command.status_update:type_name -> muster.v1.StatusUpdate
+	44,  // 20: muster.v1.Command.claim:type_name -> muster.v1.Claim
+	45,  // 21: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
+	46,  // 22: muster.v1.Command.activity:type_name -> muster.v1.Activity
+	47,  // 23: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
+	49,  // 24: muster.v1.Command.audience:type_name -> muster.v1.Audience
+	51,  // 25: muster.v1.Command.typing:type_name -> muster.v1.Typing
+	52,  // 26: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
+	54,  // 27: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
+	55,  // 28: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
+	217, // 29: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	219, // 30: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	222, // 31: muster.v1.Command.block:type_name -> muster.v1.Block
+	223, // 32: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	225, // 33: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	227, // 34: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	228, // 35: muster.v1.Command.device:type_name -> muster.v1.Device
+	57,  // 36: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
+	60,  // 37: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
+	133, // 38: muster.v1.Command.send:type_name -> muster.v1.Send
+	194, // 39: muster.v1.Command.history:type_name -> muster.v1.History
+	127, // 40: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
+	146, // 41: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	148, // 42: muster.v1.Command.report:type_name -> muster.v1.Report
+	150, // 43: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	152, // 44: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	153, // 45: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
+	154, // 46: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	96,  // 47: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	104, // 48: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	105, // 49: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	106, // 50: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	130, // 51: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	200, // 52: muster.v1.Command.read:type_name -> muster.v1.Read
+	201, // 53: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	205, // 54: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	39,  // 55: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
+	40,  // 56: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
+	206, // 57: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
+	207, // 58: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
+	58,  // 59: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
+	59,  // 60: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
+	161, // 61: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
+	164, // 62: muster.v1.Command.threads:type_name -> muster.v1.Threads
+	167, // 63: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
+	168, // 64: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
+	166, // 65: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
+	63,  // 66: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
+	126, // 67: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	138, // 68: muster.v1.Command.upload:type_name -> muster.v1.Upload
+	141, // 69: muster.v1.Command.download:type_name -> muster.v1.Download
+	144, // 70: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	145, // 71: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	192, // 72: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	195, // 73: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	197, // 74: muster.v1.Command.search:type_name -> muster.v1.Search
+	158, // 75: muster.v1.Command.react:type_name -> muster.v1.React
+	175, // 76: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	180, // 77: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
+	183, // 78: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
+	185, // 79: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
+	187, // 80: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
+	178, // 81: muster.v1.Command.append:type_name -> muster.v1.Append
+	189, // 82: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	125, // 83: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	107, // 84: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	108, // 85: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	109, // 86: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	110, // 87: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	112, // 88: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
+	120, // 89: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
+	123, // 90: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	69,  // 91: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	71,  // 92: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	72,  // 93: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	229, // 94: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	99,  // 95: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	78,  // 96: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	82,  // 97: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	83,  // 98: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	90,  // 99: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	92,  // 100: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	95,  // 101: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	87,  // 102: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	171, // 103: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	172, // 104: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	173, // 105: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	23,  // 106: muster.v1.Reply.error:type_name -> muster.v1.Error
+	26,  // 107: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	30,  // 108: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	22,  // 109: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	33,  // 110: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	35,  // 111: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	37,  // 112: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	22,  // 113: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	22,  // 114: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	22,  // 115: muster.v1.Reply.status_update:type_name -> muster.v1.Empty
+	22,  // 116: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	22,  // 117: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	22,  // 118: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	22,  // 119: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	22,  // 120: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	53,  // 121: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	22,  // 122: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	56,  // 123: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	218, // 124: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	220, // 125: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	22,  // 126: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	224, // 127: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	22,  // 128: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	22,  // 129: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	22,  // 130: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	245, // 131: muster.v1.Reply.push:type_name -> muster.v1.Push
+	61,  // 132: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	61,  // 133: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	136, // 134: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	211, // 135: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	61,  // 136: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	22,  // 137: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	61,  // 138: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	61,  // 139: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	131, // 140: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	128, // 141: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	147, // 142: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	149, // 143: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	151, // 144: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	155, // 145: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	142, // 146: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
+	22,  // 147: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	203, // 148: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	202, // 149: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	22,  // 150: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	38,  // 151: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
+	41,  // 152: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
+	208, // 153: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
+	208, // 154: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
+	61,  // 155: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
+	203, // 156: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
+	162, // 157: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
+	165, // 158: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
+	170, // 159: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
+	170, // 160: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
+	169, // 161: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
+	61,  // 162: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	22,  // 163: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	139, // 164: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	142, // 165: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	136, // 166: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	136, // 167: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	22,  // 168: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	196, // 169: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	198, // 170: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	159, // 171: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	176, // 172: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	179, // 173: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	181, // 174: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
+	184, // 175: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
+	22,  // 176: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
+	22,  // 177: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
+	190, // 178: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	22,  // 179: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	61,  // 180: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	61,  // 181: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	61,  // 182: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	61,  // 183: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	116, // 184: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
+	121, // 185: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
+	124, // 186: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	22,  // 187: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	61,  // 188: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	22,  // 189: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	230, // 190: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	101, // 191: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	79,  // 192: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	84,  // 193: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	22,  // 194: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	91,  // 195: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	94,  // 196: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	22,  // 197: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	88,  // 198: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	22,  // 199: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	22,  // 200: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	174, // 201: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	102, // 202: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 203: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	52,  // 204: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	25,  // 205: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	236, // 206: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	53,  // 207: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	237, // 208: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	231, // 209: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	202, // 210: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	27,  // 211: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
+	28,  // 212: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
+	28,  // 213: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
+	28,  // 214: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
+	236, // 215: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	236, // 216: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	38,  // 217: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
+	48,  // 218: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	48,  // 219: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	48,  // 220: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	48,  // 221: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	48,  // 222: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	48,  // 223: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	48,  // 224: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	50,  // 225: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	48,  // 226: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	48,  // 227: muster.v1.Audience.profile:type_name -> muster.v1.Rule
+	234, // 228: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	23,  // 229: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	234, // 230: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	64,  // 231: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	62,  // 232: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	67,  // 233: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	64,  // 234: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	62,  // 235: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	73,  // 236: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	117, // 237: muster.v1.RoomState.game:type_name -> muster.v1.Game
+	76,  // 238: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	64,  // 239: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	62,  // 240: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	65,  // 241: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	66,  // 242: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	111, // 243: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
+	68,  // 244: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
+	70,  // 245: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	67,  // 246: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	74,  // 247: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	75,  // 248: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	77,  // 249: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	81,  // 250: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	84,  // 251: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	84,  // 252: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	80,  // 253: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
+	85,  // 254: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
+	86,  // 255: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
+	85,  // 256: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	103, // 257: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	85,  // 258: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	86,  // 259: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
+	84,  // 260: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	89,  // 261: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	93,  // 262: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	86,  // 263: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
+	67,  // 264: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	97,  // 265: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	99,  // 266: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	100, // 267: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	98,  // 268: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	64,  // 269: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	62,  // 270: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	100, // 271: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	102, // 272: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	103, // 273: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	113, // 274: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
+	114, // 275: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
+	115, // 276: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
+	114, // 277: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
+	118, // 278: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
+	115, // 279: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
+	115, // 280: muster.v1.Game.result:type_name -> muster.v1.GameResult
+	114, // 281: muster.v1.Game.hand:type_name -> muster.v1.GameItem
+	119, // 282: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
+	113, // 283: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
+	114, // 284: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
+	114, // 285: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
+	115, // 286: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
+	122, // 287: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
+	129, // 288: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	64,  // 289: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	132, // 290: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	134, // 291: muster.v1.Send.only:type_name -> muster.v1.Recipients
+	135, // 292: muster.v1.Send.forward:type_name -> muster.v1.Forward
+	186, // 293: muster.v1.Send.done:type_name -> muster.v1.BotResult
+	137, // 294: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	140, // 295: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	143, // 296: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	137, // 297: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	155, // 298: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	212, // 299: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	157, // 300: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
+	156, // 301: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
+	212, // 302: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
+	157, // 303: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
+	38,  // 304: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
+	62,  // 305: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
+	160, // 306: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	163, // 307: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
+	170, // 308: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
+	170, // 309: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
+	212, // 310: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
+	212, // 311: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
+	212, // 312: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	186, // 313: muster.v1.Append.done:type_name -> muster.v1.BotResult
+	182, // 314: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
+	212, // 315: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
+	212, // 316: muster.v1.BotLease.context:type_name -> muster.v1.RoomMessage
+	191, // 317: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	133, // 318: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	134, // 319: muster.v1.Cast.only:type_name -> muster.v1.Recipients
+	134, // 320: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
+	199, // 321: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	211, // 322: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	212, // 323: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	203, // 324: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	203, // 325: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
+	212, // 326: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	204, // 327: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	177, // 328: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	209, // 329: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
+	209, // 330: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
+	210, // 331: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
+	210, // 332: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
+	210, // 333: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
+	210, // 334: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
+	210, // 335: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
+	210, // 336: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
+	210, // 337: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
+	212, // 338: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	23,  // 339: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	177, // 340: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	170, // 341: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
+	216, // 342: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	134, // 343: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
+	137, // 344: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	215, // 345: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	160, // 346: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	159, // 347: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	73,  // 348: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	119, // 349: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
+	117, // 350: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
+	213, // 351: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	64,  // 352: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	62,  // 353: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	74,  // 354: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	221, // 355: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	221, // 356: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	226, // 357: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	233, // 358: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	232, // 359: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 360: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 361: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 362: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 363: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 364: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	235, // 365: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 366: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	236, // 367: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	44,  // 368: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	49,  // 369: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	234, // 370: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	234, // 371: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	240, // 372: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 373: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	236, // 374: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	237, // 375: muster.v1.Push.self:type_name -> muster.v1.Self
+	238, // 376: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	239, // 377: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	241, // 378: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	242, // 379: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	243, // 380: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	231, // 381: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	221, // 382: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	212, // 383: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	203, // 384: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	193, // 385: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	38,  // 386: muster.v1.Push.profiles:type_name -> muster.v1.Profile
+	208, // 387: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
+	170, // 388: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
+	177, // 389: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	159, // 390: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	188, // 391: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	101, // 392: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	84,  // 393: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	214, // 394: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	244, // 395: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
+	13,  // 396: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	247, // 397: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	247, // 398: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	247, // 399: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	247, // 400: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	247, // 401: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	247, // 402: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	247, // 403: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	247, // 404: muster.v1.shown:extendee -> google.protobuf.FieldOptions
+	247, // 405: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
+	16,  // 406: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	19,  // 407: muster.v1.http:type_name -> muster.v1.Route
+	4,   // 408: muster.v1.shown:type_name -> muster.v1.Content.Kind
+	409, // [409:409] is the sub-list for method output_type
+	409, // [409:409] is the sub-list for method input_type
+	406, // [406:409] is the sub-list for extension type_name
+	397, // [397:406] is the sub-list for extension extendee
+	0,   // [0:397] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -26926,7 +27158,7 @@ func file_clients_wire_muster_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
-			NumEnums:      14,
+			NumEnums:      15,
 			NumMessages:   232,
 			NumExtensions: 9,
 			NumServices:   0,

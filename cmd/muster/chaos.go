@@ -76,14 +76,17 @@ The exit code is 1 if a check fails. See docs/internals/chaos.md for the report.
 
 // chaosWorkerCommand is a bot's worker process in `muster chaos bots`.
 func chaosWorkerCommand() *cobra.Command {
-	return &cobra.Command{
+	var perQuestion bool
+	c := &cobra.Command{
 		Use: "chaos-worker NAME URL…", Hidden: true, Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM)
 			defer stop()
-			return fault(chaos.BotWorker(ctx, args[0], args[1:], cmd.ErrOrStderr()))
+			return fault(chaos.BotWorker(ctx, args[0], args[1:], perQuestion, cmd.ErrOrStderr()))
 		},
 	}
+	c.Flags().BoolVar(&perQuestion, "per-question", false, "Lease each question by itself.")
+	return c
 }
 
 // chaosWritersCommand is the child process of `muster chaos`.

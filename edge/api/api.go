@@ -59,9 +59,10 @@ type Config struct {
 	Level        func() release.Level     // as in edge.Config
 	Subscription func(token string) error // as in edge.Config
 	GameSecrets  []string                 // as in edge.Config
-	Files        request.FileStore        // as in edge.Config
-	Ignored      request.IgnoredLog       // receives the ignored fields of requests; optional
-	Relay        Relay                    // required for requests with a user's own rights
+	Members      request.MemberSearch
+	Files        request.FileStore  // as in edge.Config
+	Ignored      request.IgnoredLog // receives the ignored fields of requests; optional
+	Relay        Relay              // required for requests with a user's own rights
 
 	IsBot   func(app, user string) bool // reports whether a user is declared as a bot; nil if none is
 	Workers *bots.Dispatcher            // required with IsBot

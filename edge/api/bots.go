@@ -47,25 +47,44 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 		return claimBotReply{}, err
 	}
 	if m.Room != "" {
-		r, err := a.sendCommand(ctx, "", claimCommand(m))
-		return claimBotReply{r.GetBotClaim()}, err
+		leases, err := a.claimInRoom(ctx, m)
+		return claimBotReply{&wire.BotClaimReply{Leases: leases}}, err
 	}
 	waiting, stop := a.waitFor(ctx, m.WaitMs, wire.MaxBotWaitMs)
 	defer stop()
 	leases, err := a.cfg.Workers.Claim(&bots.Request{
 		App: appOf(ctx), Bot: m.Bot, Limit: int(max(m.Limit, 1)), Waiting: waiting, Gone: ctx,
 		Claim: func(room string) ([]*wire.BotLease, error) {
-			r, err := a.sendCommand(ctx, "", claimCommand(&wire.BotClaim{Bot: m.Bot, LeaseMs: m.LeaseMs, Room: room}))
+			leases, err := a.claimInRoom(ctx, &wire.BotClaim{
+				Bot: m.Bot, LeaseMs: m.LeaseMs, Room: room, PerQuestion: m.PerQuestion, Context: m.Context,
+			})
 			if failure, ok := errors.AsType[*Error](err); ok && !failure.Retryable {
 				return nil, nil // the room has just ended
 			}
-			return r.GetBotClaim().GetLeases(), err
+			return leases, err
 		},
 	})
 	if errors.Is(err, bots.ErrNoAnswer) {
 		err = Fail(wire.CodeNotReady, 200*time.Millisecond, "%v", err)
 	}
 	return claimBotReply{&wire.BotClaimReply{Leases: leases}}, err
+}
+
+// claimInRoom returns the lease that a room grants, if any.
+func (a *API) claimInRoom(ctx context.Context, m *wire.BotClaim) ([]*wire.BotLease, error) {
+	for {
+		r, err := a.sendCommand(ctx, "", claimCommand(m))
+		if len(r.GetBotClaim().GetLeases()) == 0 {
+			return nil, err
+		}
+		lease, err := a.withoutBannedAskers(ctx, r.GetBotClaim().Leases[0])
+		if err != nil {
+			return nil, err
+		}
+		if lease != nil {
+			return []*wire.BotLease{lease}, nil
+		}
+	}
 }
 
 func claimCommand(m *wire.BotClaim) *wire.Command {

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -56,6 +59,44 @@ func (a *API) denyIfRestricted(ctx context.Context, room string, term uint64) er
 		err = cmp.Or(err, failure)
 	}
 	return err
+}
+
+// withoutBannedAskers returns a lease without the questions of users who are banned from the app. If no work is left,
+// it ends the lease and returns nil.
+func (a *API) withoutBannedAskers(ctx context.Context, lease *wire.BotLease) (*wire.BotLease, error) {
+	end := func(release bool) error {
+		done := &wire.BotDone{Room: lease.Room, Term: lease.Term, Release: release}
+		_, err := a.sendOwnCommand(ctx, "", &wire.Command{Method: &wire.Command_BotDone{BotDone: done}})
+		return err
+	}
+	banned := map[string]bool{"": false}
+	for _, m := range lease.Messages {
+		if _, known := banned[m.From]; known {
+			continue
+		}
+		standing, err := a.readStanding(ctx, m.From, false)
+		if err != nil {
+			_ = end(true) // otherwise the lease expires
+			return nil, err
+		}
+		banned[m.From] = standing.GetBannedUntil() > a.cfg.Now().UnixMilli()
+	}
+	isBanned := func(m *wire.RoomMessage) bool { return banned[m.From] }
+	if !slices.ContainsFunc(lease.Messages, isBanned) {
+		return lease, nil
+	}
+	rest := proto.CloneOf(lease)
+	rest.Messages = slices.DeleteFunc(rest.Messages, isBanned)
+	rest.Context = slices.DeleteFunc(rest.Context, isBanned)
+	if len(rest.Messages) == 0 && rest.WakeAt == 0 {
+		return nil, end(false)
+	}
+	rest.First, rest.Last = 0, 0
+	for _, m := range rest.Messages {
+		rest.First = cmp.Or(rest.First, m.Offset)
+		rest.Last = m.Offset
+	}
+	return rest, nil
 }
 
 // denyLease ends a lease with the reason denied, if it belongs to a bot. A bot.done with a user means that.

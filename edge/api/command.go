@@ -18,6 +18,7 @@ func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Co
 	from.App, from.Subscription = appOf(ctx), a.cfg.Subscription
 	from.Level, from.Files = a.cfg.Level, a.cfg.Files
 	from.Backend, from.Invisible = true, true // the user may be invisible
+	from.Members = a.cfg.Members
 	from.Ignored = a.cfg.Ignored
 	c.Strict = callerOf(ctx).strict
 	line := request.Of(c)
@@ -79,7 +80,7 @@ func (a *API) runCommand(ctx context.Context, from request.Caller, c *wire.Comma
 		x.Transport = httpSearch{x}
 		x.ListUnreadThreads(from, nil, func(int) {})
 	default:
-		if from.User != "" && request.NotifiesMembers(c) {
+		if room, _, _ := request.Target(from, c); from.User != "" && request.NeedsBlockers(room, c) {
 			from.Standing, _ = a.readStanding(ctx, from.User, false) // without it, notifiers still drop the pushes
 		}
 		x.Start(from, nil)

@@ -141,16 +141,21 @@ func (a *API) muteMembers(ctx context.Context, in *muteRequest) (out results, er
 
 type membersRequest struct {
 	RoomPath
-	After  string `query:"after" maxLength:"128" doc:"Pagination cursor: the last user ID of the previous page."`
-	Limit  uint32 `query:"limit" maximum:"1000" default:"100" doc:"The maximum number of members to return."`
-	Banned bool   `query:"banned" doc:"If true, list banned users instead."`
-	Asking bool   `query:"asking" doc:"If true, list the users who have asked to join instead."`
+	After  string   `query:"after" maxLength:"128" doc:"Pagination cursor: the last user ID of the previous page."`
+	Limit  uint32   `query:"limit" maximum:"1000" default:"100" doc:"The maximum number of members to return."`
+	Banned bool     `query:"banned" doc:"If true, list banned users instead."`
+	Asking bool     `query:"asking" doc:"If true, list the users who have asked to join instead."`
+	Query  string   `query:"query" doc:"Search for members: each word must be part of their name or start their ID."`
+	Users  []string `query:"users" doc:"List only these users, separated by commas."`
 }
 
 func (a *API) listMembers(
 	ctx context.Context, in *membersRequest,
 ) (out reply[wire.RoomMembersReply, *wire.RoomMembersReply], err error) {
-	m := &wire.RoomMembers{Room: in.Room, After: in.After, Limit: in.Limit, Banned: in.Banned, Asking: in.Asking}
+	m := &wire.RoomMembers{
+		Room: in.Room, After: in.After, Limit: in.Limit, Banned: in.Banned, Asking: in.Asking, Query: in.Query,
+		Users: in.Users,
+	}
 	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}})
 	out.of = r.GetRoomMembers()
 	return out, err

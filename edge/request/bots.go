@@ -10,6 +10,8 @@ func checkBotClaim(_ Caller, m *wire.BotClaim) *Fault {
 	switch {
 	case m.Limit > wire.MaxBotLeases:
 		return Over("bot.claim.limit: must be at most %d", wire.MaxBotLeases)
+	case m.Context > wire.MaxBotContext:
+		return Over("bot.claim.context: must be at most %d", wire.MaxBotContext)
 	case m.GetWaitMs() > wire.MaxBotWaitMs:
 		return Bad("bot.claim.wait_ms: must be at most %d", wire.MaxBotWaitMs)
 	case m.LeaseMs != 0 && (m.LeaseMs < wire.MinBotLeaseMs || m.LeaseMs > wire.MaxBotLeaseMs):

@@ -39,6 +39,12 @@ type Caller struct {
 	Level        func() release.Level     // returns the cluster level; nil means release.Current
 	Subscription func(token string) error // validates a browser's push subscription; nil if Web Push is off
 	Files        FileStore                // nil if attachments are off
+	Members      MemberSearch
+}
+
+// MemberSearch runs room.members with a query. It blocks.
+type MemberSearch interface {
+	Search(from Caller, m *wire.RoomMembers) (*wire.RoomMembersReply, *wire.Error)
 }
 
 // ReadAsUser drops the backend's rights if it reads for a user, so that it gets what that user would. The command's

@@ -30,7 +30,7 @@ func checkAppend(from Caller, m *wire.Append) *Fault {
 	switch {
 	case len(m.Text) > wire.MaxGrown:
 		return Over("append.text: must be at most %d bytes", wire.MaxGrown)
-	case !m.End && (m.Outcome != "" || m.Body != "" || m.Preview != ""):
+	case !m.End && (m.Outcome != "" || m.Preview != ""), !m.End && !m.Checkpoint && m.Body != "":
 		return Bad("append.end: required with outcome, body or preview")
 	case m.Outcome != "" && !wire.ValidOutcome(m.Outcome):
 		return Bad("append.outcome: must be done, failed, stopped or abandoned")
@@ -140,11 +140,4 @@ func queryRoom(from Caller, room string, c *wire.Command, sharing int) *link.Up 
 	up.Shard = link.ShardOf(from.App, link.KindRoom, room)
 	up.GetAct().Room, up.GetAct().Pages = room, uint32(sharing)
 	return up
-}
-
-// NotifiesMembers reports whether a command posts a message to a room that does not track its members' blocks itself.
-// The room then needs the caller's Standing.
-func NotifiesMembers(c *wire.Command) bool {
-	m := c.GetSend()
-	return m != nil && m.Due == 0 && m.User == "" && wire.KindOf(m.Room) != wire.DirectKind
 }

@@ -11,7 +11,7 @@ import (
 // consent to becoming members, who is in a party, and who may see the caller's receipts.
 // The edge node asks, so that the owner never waits, and users who are admitted together share one entry of the log.
 func Prerequisites(from Caller, c *wire.Command) (asks []*link.Up) {
-	if (c.GetRead().GetOffset() != 0 || c.GetAck() != nil) && from.User != "" {
+	if (c.GetRead().GetOffset() != 0 || c.GetAck() != nil || c.GetThreadRead() != nil) && from.User != "" {
 		ask := &link.Ask{App: from.App, What: &link.Ask_Viewers{Viewers: from.User}}
 		return []*link.Up{{Shard: link.ShardOf(from.App, link.KindUser, from.User), Body: &link.Up_Ask{Ask: ask}}}
 	}

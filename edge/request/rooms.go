@@ -353,9 +353,23 @@ func checkRoomList(from Caller, m *wire.RoomList) *Fault {
 	return cmp.Or(optionalUser(m.Member, "member"), optionalUser(m.Creator, "creator"))
 }
 
+const maxMemberQuery = 256 // bytes
+
 func checkRoomMembers(_ Caller, m *wire.RoomMembers) *Fault {
-	if m.Limit > wire.MaxMembersPage {
+	switch {
+	case m.Limit > wire.MaxMembersPage:
 		return Over("room.members.limit: must be at most %d", wire.MaxMembersPage)
+	case len(m.Users) > wire.MaxMembersPage:
+		return Over("room.members.users: at most %d are allowed", wire.MaxMembersPage)
+	case len(m.Query) > maxMemberQuery:
+		return Over("room.members.query: must be at most %d bytes", maxMemberQuery)
+	case m.Query != "" && (m.Banned || m.Asking || len(m.Users) > 0):
+		return Bad("room.members.query: cannot be used with banned, asking or users")
+	}
+	for _, user := range m.Users {
+		if bad := User(user); bad != nil {
+			return bad.In("room.members.users")
+		}
 	}
 	return nil
 }

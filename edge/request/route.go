@@ -75,7 +75,7 @@ func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
 		a.List = true
 	} else {
 		a.Room = room
-		if NotifiesMembers(c) {
+		if from.Standing != nil && NeedsBlockers(room, c) {
 			a.BlockedBy = from.Standing.GetBlockedBy()
 		}
 	}

@@ -46,6 +46,11 @@ func Work(c *wire.Command) int {
 		return link.WorkPerRoom * len(m.LobbyReserve.Users)
 	case *wire.Command_RoomList:
 		return link.WorkPerRoom * (link.Shards + 2*int(cmp.Or(m.RoomList.Limit, wire.DefaultRoomPage)))
+	case *wire.Command_RoomMembers:
+		if m.RoomMembers.Query != "" {
+			return link.WorkPerRoom*link.Shards + 2*link.WorkPerLookup*int(m.RoomMembers.Limit)
+		}
+		return link.WorkPerLookup * len(m.RoomMembers.Users)
 	case *wire.Command_RoomSet:
 		return documentWork(m.RoomSet.Document)
 	case *wire.Command_LobbyTurns:

@@ -25,14 +25,14 @@ func (sv *Service) enforceMute(s *conn.Socket, c *wire.Command) (answered bool) 
 	}
 	sv.hideInfoIfMuted(s, c.GetRoomEnter())
 	denied := wire.CodePermissionDenied.Error("the user is muted", 0)
-	switch shows := len(request.ShownBy(c)) > 0; {
-	case c.GetTyping() != nil && !c.GetTyping().Stop: // as under a room's mute, it is dropped
+	switch reaches := request.ReachesOthers(c); {
+	case c.GetTyping() != nil && reaches: // as under a room's mute, it is dropped
 		s.Reply(request.Of(c).Done(c))
 	case c.GetRoomEnter().GetInfoOnly():
 		s.Reject(c.Id, denied)
-	case c.GetAppend() != nil && (shows || !c.GetAppend().End): // the room does not know of this mute
+	case c.GetAppend() != nil && (reaches || !c.GetAppend().End): // the room does not know of this mute
 		sv.newSocketCommand(s, c).StopStream(sv.caller(s), denied)
-	case !shows, c.GetLobbyMove() != nil: // a mute must not decide a game
+	case !reaches:
 		return false
 	default:
 		from := sv.caller(s)

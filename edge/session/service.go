@@ -38,6 +38,7 @@ type Config struct {
 	ClientRooms  bool
 	Check        func() *runner.Moderation // returns the current hook, never nil
 	Subscription func(token string) error
+	Members      request.MemberSearch
 	Files        request.FileStore
 	Ignored      request.IgnoredLog
 	MaxWatches   int
@@ -192,7 +193,7 @@ func (d *Dispatcher) caller(s *conn.Socket) request.Caller {
 	return request.Caller{
 		App: s.User.Key.App, User: s.User.Key.ID, Device: s.Session.Device, Sessionless: s.Is(conn.Sessionless),
 		Level: d.cfg.Level, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription, Files: d.cfg.Files,
-		Ignored: d.cfg.Ignored,
+		Ignored: d.cfg.Ignored, Members: d.cfg.Members,
 	}
 }
 

@@ -32,6 +32,9 @@ func (c *campaign) startBots(work, ctx context.Context) (check func() []verdict)
 		urls = append(urls, p.api())
 	}
 	c.startWorkers(urls)
+	if c.scenario.botThreads {
+		return c.startBotThreads(work, ctx, urls)
+	}
 	rooms := make([]botRoom, botRooms)
 	for i := range rooms {
 		rooms[i] = botRoom{id: fmt.Sprint("ask:", i), questions: map[int64]time.Duration{}}
@@ -60,12 +63,13 @@ func (c *campaign) startBots(work, ctx context.Context) (check func() []verdict)
 // startWorkers starts the worker processes. Each prefers another frontend.
 func (c *campaign) startWorkers(urls []string) {
 	c.workers = map[string]*node{}
+	perQuestion := fmt.Sprint("--per-question=", c.scenario.botThreads)
 	for i, name := range workerNames {
 		first := i % len(urls)
 		c.workers[name] = &node{
 			nodeSpec: nodeSpec{name: name}, crashed: c.crashed,
 			logFile: filepath.Join(c.dir, "logs", name+".log"),
-			args:    slices.Concat([]string{"chaos-worker", name}, urls[first:], urls[:first]),
+			args:    slices.Concat([]string{"chaos-worker", perQuestion, name}, urls[first:], urls[:first]),
 		}
 		if err := c.workers[name].start(); err != nil {
 			c.failf("%v", err)
@@ -135,7 +139,7 @@ func (c *campaign) readAnswers(ctx context.Context, urls []string, rooms []botRo
 			if j := slices.IndexFunc(r.answers, func(a botAnswer) bool { return a.offset == m.Edits }); j >= 0 {
 				r.answers[j].ended = time.UnixMilli(m.At).Sub(c.start)
 			}
-			if m.From != botUser || m.Edits != 0 || m.Body == nil {
+			if m.From != botUser || m.Edits != 0 || m.Body == nil || m.ReplyTo != r.thread {
 				continue
 			}
 			a := botAnswer{offset: m.Offset, text: m.Text, outcome: m.Outcome}

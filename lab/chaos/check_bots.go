@@ -18,6 +18,10 @@ type botRoom struct {
 	id        string
 	questions map[int64]time.Duration // by offset: when the question was acknowledged
 	answers   []botAnswer             // oldest first
+
+	thread  int64                   // if set, the value covers only the replies to this message
+	stops   map[int64]time.Duration // by question: when its asker's stop was acknowledged
+	cleared map[int64]bool          // the questions whose askers cannot read the thread's parent
 }
 
 // botAnswer is a streamed message of the bot.
@@ -31,6 +35,7 @@ type botAnswer struct {
 // answerBody is the body of an answer, in which a worker describes its attempt.
 type answerBody struct {
 	Questions []int64
+	Context   []int64 `json:",omitempty"`
 	Key       string
 	Attempt   int64
 	Worker    string
@@ -46,7 +51,8 @@ func (b answerBody) fullText() string {
 	return text.String()
 }
 
-// checkAnswers checks that each question has exactly one finished answer, in order and with its whole text.
+// checkAnswers checks that each question has exactly one finished answer, in order and with its whole text, unless its
+// asker has stopped it.
 func checkAnswers(rooms []botRoom) verdict {
 	v, unfinished := verdict{Checker: "one answer", Of: "questions"}, 0
 	for _, r := range rooms {
@@ -59,6 +65,8 @@ func checkAnswers(rooms []botRoom) verdict {
 			switch full := a.fullText(); {
 			case a.outcome == "":
 				v.fail("%s: answer %d is still open", r.id, a.offset)
+			case a.outcome == "stopped" && r.stops[a.Questions[0]] == 0:
+				v.fail("%s: answer %d was stopped, but not by its asker", r.id, a.offset)
 			case !strings.HasPrefix(full, a.text) || a.outcome == "done" && a.text != full:
 				v.fail("%s: answer %d is %s with the text %q", r.id, a.offset, a.outcome, a.text)
 			}
@@ -75,12 +83,35 @@ func checkAnswers(rooms []botRoom) verdict {
 		}
 		for q := range r.questions {
 			v.Examined++
-			if finished[q] != 1 {
+			if finished[q] > 1 || finished[q] == 0 && r.stops[q] == 0 {
 				v.fail("%s: question %d has %d finished answers", r.id, q, finished[q])
 			}
 		}
 	}
 	v.Note = fmt.Sprintf("%d unfinished answers", unfinished)
+	return v.finish()
+}
+
+// checkContexts checks that each context ends with its question, and has only what the asker can read in that thread.
+func checkContexts(threads []botRoom) verdict {
+	v := verdict{Checker: "context", Of: "contexts"}
+	for _, r := range threads {
+		for _, a := range r.answers {
+			v.Examined++
+			question := a.Questions[0]
+			if len(a.Context) == 0 || a.Context[len(a.Context)-1] != question {
+				v.fail("%s: the context %v lacks its question %d", r.id, a.Context, question)
+			}
+			for _, at := range a.Context {
+				_, isQuestion := r.questions[at]
+				isAnswer := slices.ContainsFunc(r.answers, func(other botAnswer) bool { return other.offset == at })
+				isParent := at == r.thread && !r.cleared[question]
+				if !isQuestion && !isAnswer && !isParent {
+					v.fail("%s: the context of question %d has message %d", r.id, question, at)
+				}
+			}
+		}
+	}
 	return v.finish()
 }
 
@@ -93,6 +124,11 @@ func checkTakeovers(rooms []botRoom, faults []faultSpan) (verdict, Measure) {
 	for _, r := range rooms {
 		var free time.Duration // when the previous question was answered
 		for _, a := range r.answers {
+			for question, at := range r.stops {
+				if question < a.Questions[0] && at < a.started {
+					free = max(free, at)
+				}
+			}
 			if f, ok := workerFaultAt(faults, a.started); ok && a.Attempt > 1 {
 				v.Examined++
 				took = append(took, a.started-max(f.From, r.questions[a.Questions[0]], free))

@@ -54,3 +54,26 @@ func TestBotCheckers(t *testing.T) {
 		}
 	}
 }
+
+func TestThreadCheckers(t *testing.T) {
+	for want, change := range map[string]func(*botRoom){
+		"[]":                 func(*botRoom) {},
+		"has message 9":      func(r *botRoom) { r.answers[2].Context = []int64{9, 4} },
+		"has message 1":      func(r *botRoom) { r.cleared = map[int64]bool{4: true} },
+		"lacks its question": func(r *botRoom) { r.answers[2].Context = nil },
+		"not by its asker":   func(r *botRoom) { r.stops = nil },
+	} {
+		r := answeredRoom()
+		r.thread = 1
+		r.stops = map[int64]time.Duration{4: 18 * time.Second}
+		r.answers[2].outcome = "stopped"
+		for i, a := range r.answers {
+			r.answers[i].Context = []int64{1, a.Questions[0]}
+		}
+		change(&r)
+		got := fmt.Sprint(append(checkAnswers([]botRoom{r}).Violations, checkContexts([]botRoom{r}).Violations...))
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -48,7 +48,7 @@
 //	presence.go, rooms.go, observe.go                 presence users, their rooms, and raw-socket observers
 //	outbox.go, status.go, writers.go                  durable messages; statuses and probes; the writer process
 //	chat.go, push.go                                  persistent rooms; push notifications
-//	bots.go, botworker.go                             questions to a bot; its worker processes
+//	bots.go, botthreads.go, botworker.go              questions to a bot; its worker processes
 //	lobby.go, lobby_faults.go, player.go, tickets.go  lobbies, players and matchmaking
 //	turns.go                                          games with turns
 //

@@ -50,6 +50,7 @@ type Scenario struct {
 	push       bool    // enable and check push notifications
 	lobbies    bool    // run and check lobbies, matchmaking and games with turns
 	bots       bool    // run and check the bot workload
+	botThreads bool    // with bots: all questions are in the threads of one room
 	flood      bool    // run clients that overload the cluster
 	drill      bool    // inject one fault, and judge it as users and operators do
 	retries    bool    // every write must succeed when it is retried
@@ -108,6 +109,8 @@ var Scenarios = []Scenario{
 	{Name: "bots", Help: "kill and freeze workers and nodes while a bot is asked 1,000 questions",
 		bots: true, holds: map[fault]time.Duration{pauseCore: 8 * time.Second, pauseEdge: 8 * time.Second},
 		faults: []fault{killWorker, killWorker, pauseWorker, pauseWorker, killCore, killEdge, pauseCore, pauseEdge}},
+	{Name: "bot-threads", Help: "kill workers while 20 users ask a bot, and stop it, in 10 threads of one room",
+		bots: true, botThreads: true, faults: []fault{killWorker, killWorker, killWorker, pauseWorker, killCore}},
 	drillScenario("power-loss", powerLoss, "cut one machine's power, so that no socket is closed"),
 	drillScenario("crash", crash, "kill one node with SIGKILL"),
 	drillScenario("freeze", freeze, "freeze one node with SIGSTOP"),

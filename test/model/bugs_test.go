@@ -48,6 +48,15 @@ func TestInjectedBugs(t *testing.T) {
 		{"thread.read is ignored", `"thread.read":{.*?}`, `"ping":{}`, followedThreads, "threads/unread-replies"},
 		{"replies are on the top level", `"top_level"`, `"messages_only"`, followedThreads, "threads/filtered-history"},
 		{"only is ignored", `"only":{.*?},`, ``, whispers, "access/private"},
+		{"a thread ends with its parent", `"threads":{`, `"pins":{`, expiredParent, "delivery/in-some-view"},
+		{"a peer follows no thread", `"reply_to":\d+,`, ``, replyInDirectRoom, "delivery/told"},
+		{"a mention is lost", `"mentions":\[.*?\],`, ``, floodedThread, "delivery/mention"},
+		{"a spammer stays", `"author":"[^"]*"`, `"author":"nobody"`, floodedThread, "delivery/summary"},
+		{"a scheduled reply reads", `"due":\d+,`, ``, onlyReadingReads, "delivery/only-reading"},
+		{"a whisper ignores a block", `"block":{"add"`, `"block":{"remove"`, blockedWhispers, "access/private"},
+		{"a mute stops only content", `u_ann\d+/mute`, `nobody/mute`, mutedAlerts, "reach/muted"},
+		{"whispers count as shared", `"only":{.*?},`, ``, floodOfWhispers, "reach/evicts"},
+		{"whispers stay on", `"private_messages":false`, ``, whispersTurnedOff, "reach/turned-off"},
 		{"an override becomes a mark", "\u202e", "\u200f", disguisedText, "text/name"},
 	} {
 		t.Run(bug.name, func(t *testing.T) {

@@ -155,6 +155,7 @@ func messageEdited(r *run, s *step) {
 	r.expect(s, !m.deleted, "the message is deleted")
 	redacts := !m.open && s.user != m.author && !s.args.flag("keep_text")
 	m.open = false
+	m.withholdFromBlockers(s)
 	m.change(s, func(c *content) {
 		if c.body = body; redacts || s.args.flag("clear_text") {
 			c.text = ""
@@ -171,6 +172,7 @@ func messageDeleted(r *run, s *step) {
 func chunkAppended(r *run, s *step) {
 	m, chunk := r.target(s), s.args.str("text")
 	m.open = !s.args.flag("end")
+	m.withholdFromBlockers(s)
 	r.expect(s, m.writer == "" || m.writer == s.args.str("writer"), "the stream has another writer")
 	m.writer = s.args.str("writer")
 	body := s.args.str("body")

@@ -268,6 +268,10 @@ func typed(r *run, s *step) {
 func castSent(r *run, s *step) {
 	readers, to := s.room.readers(), s.args.str("to")
 	recipients := r.privateViewers(s)
+	if addressed := r.usersIn([]string{to}); len(addressed) > 0 && addressed[0].blocks[s.user] {
+		r.reveal(s.args, onlyUser(s.user, "access/private"))
+		return
+	}
 	r.reveal(s.args, clients(func(v *viewer) string {
 		if v.user == s.user {
 			return ""

@@ -68,6 +68,11 @@ func (r *run) joinThread(s *step, sent *message) {
 		sent.threadOnly = m.view.hasThreads() && !s.args.flag("in_room")
 		sent.inRoom = m.view.hasThreads() && s.args.flag("in_room")
 		delete(parent.follows, s.user) // a reply also reads the thread
+		for _, u := range m.pair {
+			if !s.blocked && !slices.Contains(parent.unfollowed, u) && u != s.user {
+				m.startFollow(u, parent, sent.offset-1)
+			}
+		}
 	}
 	m.startFollow(s.user, thread, sent.offset)
 	m.startFollow(s.user, sent, sent.offset)
@@ -109,6 +114,7 @@ func followed(r *run, s *step) {
 	r.expect(s, s.room.view.hasThreads() && s.room.view.isMember(s.user), "only a member can follow, with the setting")
 	if s.args.flag("end") {
 		delete(parent.follows, s.user)
+		parent.unfollowed = append(parent.unfollowed, s.user)
 	} else {
 		s.room.startFollow(s.user, parent, s.room.view.state.num("head"))
 	}
@@ -157,7 +163,7 @@ func threadsListed(r *run, s *step) {
 func (m *room) unreadReplies(u *user, parent *message) []*message {
 	f := m.followOf(u, parent)
 	return filter(m.repliesTo(parent), func(sent *message) bool {
-		return f != nil && !parent.expired && sent.threadOnly && sent.offset > f.read && !sent.deleted &&
+		return f != nil && !sent.expired && sent.threadOnly && sent.offset > f.read && !sent.deleted &&
 			sent.contentFor(u) != nil && !slices.Contains(sent.silentFor, u) && !m.beforeJoin(u, sent)
 	})
 }

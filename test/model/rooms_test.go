@@ -45,6 +45,7 @@ type message struct {
 	inRoom, threadOnly  bool
 	private             bool
 	follows             map[*user]*follow // of its thread
+	unfollowed          []*user           // who have ever unfollowed it
 	mentions            []string
 	files               []*upload
 	silentFor           []*user // those who blocked its author when it was sent

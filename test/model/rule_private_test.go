@@ -1,6 +1,9 @@
 package model
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // Only its recipients, its sender and the backend see a private message or cast. Markers check that on every path.
 
@@ -8,9 +11,16 @@ import "slices"
 func (r *run) privateViewers(s *step) []*user {
 	before, seatType := s.roomBefore(), s.args.str("only.type")
 	return append(filter(r.users, func(u *user) bool {
-		return u == s.user || slices.Contains(s.args.strings("only.users"), u.id) ||
-			seatType != "" && before.seat(u).str("type") == seatType
+		named := slices.Contains(s.args.strings("only.users"), u.id) && !u.blocks[s.user]
+		return u == s.user || named || seatType != "" && before.seat(u).str("type") == seatType
 	}), backendView)
+}
+
+// withholdFromBlockers takes a private message that gets new content from those who now block its author.
+func (m *message) withholdFromBlockers(s *step) {
+	if m.private && s.user == m.author {
+		maps.DeleteFunc(m.contents, func(u *user, _ *content) bool { return u.blocks[s.user] })
+	}
 }
 
 func init() { addOpenings(opening{"whispers", whispers}) }

@@ -90,14 +90,16 @@ func checkSummaries(r *run, m *room, u *user, log []object) {
 		replies := filter(m.repliesTo(parent), func(sent *message) bool { return sent.contentFor(u) != nil })
 		var lastAt int64
 		var participants []string
-		for _, sent := range replies {
+		live := filter(replies, func(sent *message) bool { return !sent.deleted })
+		for _, sent := range live {
 			lastAt = sent.at
 			if sent.author != nil && !sent.author.erased && !slices.Contains(participants, sent.author.id) {
 				participants = append(participants, sent.author.id)
 			}
 		}
-		got := fmt.Sprint(entry.num("replies"), entry.num("last_reply_at"), entry.strings("participants"))
-		if want := fmt.Sprint(len(replies), lastAt, participants); got != want {
+		got := fmt.Sprint(entry.num("replies"), entry.num("deleted_replies"), entry.num("last_reply_at"),
+			entry.strings("participants"))
+		if want := fmt.Sprint(len(replies), len(replies)-len(live), lastAt, participants); got != want {
 			r.violate(m.blockCheck("threads", "summary"), "%s reads message %d of %s with the replies, time and "+
 				"participants %s, want %s", u.id, parent.offset, m.id, got, want)
 		}

@@ -91,7 +91,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/bots": {
-		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire"},
+		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire", "internal/release"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/chat/search/query": {
@@ -270,6 +270,7 @@ var rules = map[string]rule{
 	"edge/feature/chat":     edgeFeature("edge/feature/watch", "edge/feature/rooms"),
 	"edge/feature/lobby":    edgeFeature(),
 	"edge/feature/bots":     edgeFeature(),
+	"edge/feature/members":  edgeFeature("actors/chat/search/query"),
 	"edge/feature/catalog":  edgeFeature(),
 	"edge/feature/archive":  edgeFeature("actors/chat/archive"),
 	"edge/feature/profiles": edgeFeature("edge/feature/rooms"),

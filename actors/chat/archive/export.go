@@ -36,6 +36,7 @@ const (
 type exporter struct {
 	log
 	room, user string
+	bot        string // the user's peer in a direct room, if that is a bot
 	now        int64
 	reader     history.Reader
 
@@ -46,7 +47,8 @@ type exporter struct {
 
 // Export returns a page of a room's records: the room, its members, its messages and their threads. With a user, it
 // has only their own, and their reactions, as they see them. Without one, a lobby has no records. now is in Unix ms.
-func Export(rows core.Rows, room, user, cursor string, now int64) (*Page, kernel.Reply) {
+// A user's export of their direct room with one of bots includes its answers.
+func Export(rows core.Rows, room, user, cursor string, now int64, bots ...string) (*Page, kernel.Reply) {
 	head := core.Read[schema.Head](rows, kernel.HeadRow())
 	settings := core.Read[wire.RoomSettings](rows, schema.SettingsRow())
 	created, rest, _ := strings.Cut(cursor, ":")
@@ -54,6 +56,10 @@ func Export(rows core.Rows, room, user, cursor string, now int64) (*Page, kernel
 	x := &exporter{log: log{head, rows}, room: room, user: user, now: now}
 	me := core.Read[schema.Member](rows, schema.MemberRow(user))
 	x.reader = history.Reader{Rows: rows, User: user, Role: schema.Backend, Number: me.Number}
+	if slices.Contains(bots, me.Peer) {
+		x.bot = me.Peer
+		x.reader.Floor = me.Since // an earlier user may have had the same ID
+	}
 	switch {
 	case head.CreatedAt == 0 || cursor != "" && created != strconv.FormatInt(head.CreatedAt, 10):
 		return nil, kernel.Reject(core.NotFound, "there is no room %s", room)
@@ -140,7 +146,8 @@ func (x *exporter) includes(e *schema.Entry) bool {
 	if e == nil || x.user == "" {
 		return e != nil && e.IsShared()
 	}
-	return e.IsMessage() && e.Message.From == x.user
+	isAnswer := x.bot != "" && e.Message.From == x.bot && e.Admits(x.user) && e.Message.Offset >= x.reader.Floor
+	return e.IsMessage() && (e.Message.From == x.user || isAnswer)
 }
 
 // lastMessage returns the offset of the last message that the reader can see, or a later one.
@@ -200,7 +207,7 @@ func (x *exporter) addMessages(from uint64, me *schema.Member) (next string) {
 		return ""
 	}
 	entries := core.Scan[schema.Entry](x.rows, schema.EntryRow(from), schema.EntryRow(x.head.Offset))
-	if x.user != "" {
+	if x.user != "" && x.bot == "" {
 		entries = x.chainFrom(from, me)
 	}
 	for at, e := range entries {
@@ -246,6 +253,7 @@ func (x *exporter) addMessage(e *schema.Entry) {
 		Type: TypeMessage, Room: x.room, ID: x.idOf(e), At: int64(m.At), From: m.From, FromErased: m.FromErased,
 		Body: []byte(m.Body), Preview: m.Preview, Text: m.Text, Mentions: m.Mentions, EditedAt: int64(m.EditedAt),
 		Deleted: m.Deleted, Files: m.Files, Only: m.Only, Reactions: x.reactionsTo(e), Outcome: m.Outcome,
+		AnswersTo: x.questionIDs(m.Body),
 	}
 	if m.Open { // the rest of the text will not reach the archive
 		r.Outcome = wire.OutcomeAbandoned

@@ -245,6 +245,7 @@ func (im *importer) mayLackCreationTime(r *Room) bool {
 func (im *importer) importMessage(r *Message) {
 	keepMs, keepBytes, _, reactionKeys := im.room.Limits()
 	expired, known := r.At+keepMs <= im.now, r.ID <= im.head.Imported.LastId
+	im.relinkAnswer(r)
 	existing := im.find(r.ID, im.expected)
 	switch {
 	case existing != nil && isSameMessage(existing, r):

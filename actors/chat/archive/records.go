@@ -138,6 +138,7 @@ type Message struct {
 	Text       string             `json:"text,omitempty"`
 	Outcome    string             `json:"outcome,omitempty"`
 	ReplyTo    uint64             `json:"reply_to,omitempty"`
+	AnswersTo  []uint64           `json:"answers_to,omitempty"` // the IDs for the offsets in body.answers_to
 	InRoom     bool               `json:"in_room,omitempty"`
 	Only       *wire.Recipients   `json:"only,omitempty"` // if the message is private
 	Mentions   []string           `json:"mentions,omitempty"`

@@ -65,7 +65,7 @@ func (x *exporter) threadRecord(parent uint64, f *schema.Follower) *Thread {
 	}
 	r := &Thread{Type: TypeThread, Room: x.room, Message: x.idOf(e), User: user, Following: !f.Unfollowed}
 	recent := core.Read[schema.RecentReplies](x.rows, schema.RecentRow(parent))
-	if unread := threads.Unread(recent, f, m); unread != nil {
+	if unread := threads.Unread(x.head, recent, f, m); unread != nil {
 		r.Read = new(x.idAtOrBefore(unread[0] - 1))
 	} else if x.user == "" && !f.Chosen {
 		return nil

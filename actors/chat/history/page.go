@@ -99,7 +99,7 @@ func (r Reader) ReadMessages(p *wire.HistoryReply, offset uint64, size PageSize,
 // returns false if the caller knows no such thread or reply. A caller who may not read the parent knows its thread
 // only if they may read a reply.
 func (r Reader) ReadReplies(p *wire.HistoryReply, parent, before uint64, size PageSize) bool {
-	root := r.View(parent)
+	root := r.Root(parent)
 	if root == nil || max(parent, root.LastReply) < p.First {
 		return false
 	}
@@ -116,7 +116,7 @@ func (r Reader) ReadReplies(p *wire.HistoryReply, parent, before uint64, size Pa
 	}
 	p.From, p.To = at+1, at
 	for bytes := 0; at >= p.First && len(p.Messages) < size.Entries && bytes < size.Bytes; {
-		e := schema.ReadEntry(r.Rows, at) // retained, because it is newer than its parent
+		e := schema.ReadEntry(r.Rows, at)
 		m := r.Present(e)
 		p.Messages, p.From, at = append(p.Messages, m), at, e.PreviousReply
 		bytes += Weight(m)

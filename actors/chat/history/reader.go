@@ -38,12 +38,7 @@ func (r Reader) Message(offset uint64) *schema.Entry {
 }
 
 // Hidden reports whether only some users may see an entry, and the caller is another user. e may be nil.
-func (r Reader) Hidden(e *schema.Entry) bool {
-	if e.IsPrivate() {
-		return r.User != "" && e.Message.From != r.User && !e.Message.Only.Includes(r.User)
-	}
-	return e.GetOnlyFor() != "" && e.OnlyFor != r.User && r.User != ""
-}
+func (r Reader) Hidden(e *schema.Entry) bool { return r.User != "" && !e.Admits(r.User) }
 
 // Knows reports whether an entry exists for the caller, even if they may not read it.
 func (r Reader) Knows(e *schema.Entry) bool { return !r.Hidden(e) && e.Message.Offset >= r.Trimmed }
@@ -75,6 +70,19 @@ func (r Reader) View(offset uint64) *schema.Entry {
 	return e
 }
 
+// Root is View for the parent of a thread. If that has expired before its replies, it returns its remnant.
+func (r Reader) Root(offset uint64) *schema.Entry {
+	if e := r.View(offset); e != nil {
+		return e
+	}
+	e := core.Read[schema.RecentReplies](r.Rows, schema.RecentRow(offset)).Remnant
+	if e == nil && r.Threads && offset < r.Trimmed {
+		e = schema.ReadEntry(r.Rows, offset).ToRemnant()
+	}
+	e.ApplyView(r.Number)
+	return e
+}
+
 // Present returns an entry as the caller sees it now. It modifies e.
 func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 	m := e.Message
@@ -101,6 +109,10 @@ func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 	}
 	if r.Threads {
 		m.LastReplyAt, m.Participants = e.LastReplyAt, e.Participants
+		m.DeletedReplies = e.DeletedReplies
+	}
+	if r.User != "" { // the backend's exports must not extend the audience
+		m.Only = e.Addressees()
 	}
 	if r.Role == schema.NoRole {
 		m = ForNonMembers(m)

@@ -12,14 +12,17 @@ import (
 // Thread returns the Filter for a message and its replies. A thread is linked backward, so a page in its middle walks
 // back from a later waypoint. If none is near, as in a room without the index, it reads the log instead.
 func (r Reader) Thread(parent uint64) Filter {
-	t := thread{Reader: r, parent: parent, root: r.View(parent)}
+	t := thread{Reader: r, parent: parent, root: r.Root(parent)}
+	if t.root == nil && r.Threads { // release 0.4 kept no remnants, so only the log has the replies
+		return Filter{Keeps: t.has, Down: countDown, Up: countUp}
+	}
 	return Filter{Keeps: t.has, Down: t.down, Up: t.up}
 }
 
 type thread struct {
 	Reader
 	parent uint64
-	root   *schema.Entry // with the caller's view; nil if it has expired, which ends the thread
+	root   *schema.Entry // with the caller's view; nil if nothing is left of it
 }
 
 func (t thread) has(e *schema.Entry) bool {

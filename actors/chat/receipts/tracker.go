@@ -155,10 +155,14 @@ func (r *Receipt) advanceTicks(all []*Receipt) bool {
 	return true
 }
 
-// List returns who has received or read a message, as a user may see it. It uses only stored receipts.
-func List(rows core.Rows, user string, m *schema.Member, offset uint64) *wire.ReceiptsReply {
+// List returns who has received or read a message, as a user may see it. It uses only stored receipts. If only a
+// thread shows the message, thread is its parent, and reading the room does not count.
+func List(rows core.Rows, user string, m *schema.Member, offset, thread uint64) *wire.ReceiptsReply {
 	viewer, reply := &Receipt{User: user, Number: m.Number}, &wire.ReceiptsReply{}
 	for _, other := range core.Read[Receipts](rows, schema.ReceiptsRow()).Members {
+		if thread != 0 {
+			other.Read = core.Read[schema.ThreadPosition](rows, schema.PositionRow(thread, other.Number)).Receipt
+		}
 		switch {
 		// A receipt from before the viewer joined could not list the viewer in HiddenFrom.
 		case !viewer.sees(other) || offset <= max(other.Since, m.Since):

@@ -1,7 +1,10 @@
 package schema
 
 import (
+	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 
 	"muster/actors/core"
 )
@@ -14,9 +17,20 @@ func QuestionRow(member uint32, offset uint64) core.Row {
 // Working returns the bots that hold a lease or have unanswered messages. b may be nil.
 func (b *Bots) Working() (users []string) {
 	for _, bot := range b.GetList() {
-		if bot.Task != nil || bot.Next != 0 {
+		if busy := bot.Task != nil || bot.Next != 0; busy && !slices.Contains(users, bot.User) {
 			users = append(users, bot.User)
 		}
 	}
 	return users
+}
+
+// AnswersTo returns the offsets of the questions that the body of an answer names. The SDKs' worker loops set them.
+func AnswersTo(body string) []uint64 {
+	var fields struct {
+		AnswersTo []uint64 `json:"answers_to"`
+	}
+	if !strings.Contains(body, `"answers_to"`) || json.Unmarshal([]byte(body), &fields) != nil {
+		return nil
+	}
+	return fields.AnswersTo
 }

@@ -39,7 +39,8 @@ func (e *Entry) AuthorsSize() uint32 {
 			size = contentSize(v.Content)
 		}
 	}
-	return uint32(entryBytes + size + proto.Size(&wire.RoomMessage{Mentions: m.Mentions, Files: m.Files, Only: m.Only}))
+	lists := &wire.RoomMessage{Mentions: m.Mentions, Files: m.Files, Only: e.Addressees()}
+	return uint32(entryBytes + size + proto.Size(lists))
 }
 
 // reactionRowBytes is the size of a member's row of reactions, apart from the keys.
@@ -77,11 +78,8 @@ func (e *Entry) LogTime() uint64 { return max(e.GetMessage().GetAt(), e.GetFollo
 // IsShared reports whether the entry is a message that no block has hidden.
 func (e *Entry) IsShared() bool { return e.OnlyFor == "" && e.IsMessage() }
 
-// IsPrivate reports whether the entry is a message that was sent with `only`. e may be nil.
-func (e *Entry) IsPrivate() bool { return e.GetMessage().GetOnly() != nil }
-
 // Counts reports whether the entry is a message that counts as unread for all other members.
-func (e *Entry) Counts() bool { return e.IsShared() && !e.Message.ThreadOnly && !e.IsPrivate() }
+func (e *Entry) Counts() bool { return e.IsMessage() && !e.HasAudience() && !e.Message.ThreadOnly }
 
 // SkipBack returns the next offset to examine when searching backward for a message that a member sees, given that this
 // entry is none. Only messages raise the count, so the previous message is the first entry with the same count. The

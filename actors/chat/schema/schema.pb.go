@@ -107,6 +107,8 @@ type Head struct {
 	Bytes uint64 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// the part of that which is due to blocks: the sum of View.bytes
 	HiddenBytes uint64 `protobuf:"varint,240,opt,name=hidden_bytes,json=hiddenBytes,proto3" json:"hidden_bytes,omitempty"`
+	// the part that is due to private messages: the sum of Entry.private_bytes
+	PrivateBytes uint64 `protobuf:"varint,420,opt,name=private_bytes,json=privateBytes,proto3" json:"private_bytes,omitempty"`
 	// while a game with turns runs: its first entry, from which on retention trims nothing
 	HeldFrom uint64 `protobuf:"varint,300,opt,name=held_from,json=heldFrom,proto3" json:"held_from,omitempty"`
 	// the last entry that changed the settings or the document
@@ -316,6 +318,13 @@ func (x *Head) GetBytes() uint64 {
 func (x *Head) GetHiddenBytes() uint64 {
 	if x != nil {
 		return x.HiddenBytes
+	}
+	return 0
+}
+
+func (x *Head) GetPrivateBytes() uint64 {
+	if x != nil {
+		return x.PrivateBytes
 	}
 	return 0
 }
@@ -773,19 +782,23 @@ func (x *Bots) GetDueAt() int64 {
 
 // Bot is the work of one bot in a room.
 type Bot struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`                       // empty once the bot is no longer a member
-	Number        uint32                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`                  // Member.number, for the keys of its Question rows
-	Next          uint64                 `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`                      // the offset of its first Question row, or 0
-	Streaming     []uint64               `protobuf:"varint,4,rep,packed,name=streaming,proto3" json:"streaming,omitempty"`     // the messages that wake it once their streams end
-	WakeAt        int64                  `protobuf:"varint,5,opt,name=wake_at,json=wakeAt,proto3" json:"wake_at,omitempty"`    // when it has asked to be woken, or 0
-	Task          *BotTask               `protobuf:"bytes,6,opt,name=task,proto3" json:"task,omitempty"`                       // absent until the first claim
-	ReadyAt       int64                  `protobuf:"varint,7,opt,name=ready_at,json=readyAt,proto3" json:"ready_at,omitempty"` // since when a worker can claim work; 0 if none can
-	Term          uint64                 `protobuf:"varint,8,opt,name=term,proto3" json:"term,omitempty"`                      // of its current or last lease
-	Until         int64                  `protobuf:"varint,9,opt,name=until,proto3" json:"until,omitempty"`                    // when that expires; 0 once it has ended
-	LeaseMs       int64                  `protobuf:"varint,10,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
-	Answer        uint64                 `protobuf:"varint,11,opt,name=answer,proto3" json:"answer,omitempty"` // the streamed message that was opened with term, while it is open
-	Ended         string                 `protobuf:"bytes,12,opt,name=ended,proto3" json:"ended,omitempty"`    // why the lease has ended
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	User      string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`                       // empty once the bot is no longer a member
+	Number    uint32                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`                  // Member.number, for the keys of its Question rows
+	Next      uint64                 `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`                      // the offset of its first Question row, or 0
+	Streaming []uint64               `protobuf:"varint,4,rep,packed,name=streaming,proto3" json:"streaming,omitempty"`     // the messages that wake it once their streams end
+	WakeAt    int64                  `protobuf:"varint,5,opt,name=wake_at,json=wakeAt,proto3" json:"wake_at,omitempty"`    // when it has asked to be woken, or 0
+	Task      *BotTask               `protobuf:"bytes,6,opt,name=task,proto3" json:"task,omitempty"`                       // absent until the first claim
+	ReadyAt   int64                  `protobuf:"varint,7,opt,name=ready_at,json=readyAt,proto3" json:"ready_at,omitempty"` // since when a worker can claim work; 0 if none can
+	Term      uint64                 `protobuf:"varint,8,opt,name=term,proto3" json:"term,omitempty"`                      // of its current or last lease
+	Until     int64                  `protobuf:"varint,9,opt,name=until,proto3" json:"until,omitempty"`                    // when that expires; 0 once it has ended
+	LeaseMs   int64                  `protobuf:"varint,10,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
+	Answer    uint64                 `protobuf:"varint,11,opt,name=answer,proto3" json:"answer,omitempty"` // the streamed message that was opened with term, while it is open
+	Ended     string                 `protobuf:"bytes,12,opt,name=ended,proto3" json:"ended,omitempty"`    // why the lease has ended
+	// The entry is a further lane of a bot that is earlier in the list. It has only a task and its lease.
+	Extra         bool   `protobuf:"varint,13,opt,name=extra,proto3" json:"extra,omitempty"`
+	LastAsker     uint64 `protobuf:"fixed64,14,opt,name=last_asker,json=lastAsker,proto3" json:"last_asker,omitempty"` // Question.asker of the latest task
+	NextAsker     uint64 `protobuf:"fixed64,15,opt,name=next_asker,json=nextAsker,proto3" json:"next_asker,omitempty"` // and of the question whose turn is next; 0 if none can start, or it is not known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -904,6 +917,27 @@ func (x *Bot) GetEnded() string {
 	return ""
 }
 
+func (x *Bot) GetExtra() bool {
+	if x != nil {
+		return x.Extra
+	}
+	return false
+}
+
+func (x *Bot) GetLastAsker() uint64 {
+	if x != nil {
+		return x.LastAsker
+	}
+	return 0
+}
+
+func (x *Bot) GetNextAsker() uint64 {
+	if x != nil {
+		return x.NextAsker
+	}
+	return 0
+}
+
 // BotTask is what one answer covers. It stays the same across attempts, except that it loses deleted messages.
 type BotTask struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -914,6 +948,8 @@ type BotTask struct {
 	Failures      uint32                 `protobuf:"varint,5,opt,name=failures,proto3" json:"failures,omitempty"`
 	RetryAt       int64                  `protobuf:"varint,6,opt,name=retry_at,json=retryAt,proto3" json:"retry_at,omitempty"` // when the next attempt can start, or 0
 	Answered      bool                   `protobuf:"varint,7,opt,name=answered,proto3" json:"answered,omitempty"`              // the current attempt has ended its answer with the outcome done
+	Single        bool                   `protobuf:"varint,8,opt,name=single,proto3" json:"single,omitempty"`                  // it has at most one question, and other lanes can run beside it
+	Line          *Question              `protobuf:"bytes,9,opt,name=line,proto3" json:"line,omitempty"`                       // with single: the row that its question had
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -997,10 +1033,26 @@ func (x *BotTask) GetAnswered() bool {
 	return false
 }
 
+func (x *BotTask) GetSingle() bool {
+	if x != nil {
+		return x.Single
+	}
+	return false
+}
+
+func (x *BotTask) GetLine() *Question {
+	if x != nil {
+		return x.Line
+	}
+	return nil
+}
+
 // Question is a message that has woken a bot, and is not part of a task yet.
 type Question struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
+	Asker         uint64                 `protobuf:"fixed64,2,opt,name=asker,proto3" json:"asker,omitempty"` // a hash of its author's ID; release 0.4 stored neither this nor thread
+	Thread        uint64                 `protobuf:"varint,3,opt,name=thread,proto3" json:"thread,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1038,6 +1090,20 @@ func (*Question) Descriptor() ([]byte, []int) {
 func (x *Question) GetOffset() uint64 {
 	if x != nil {
 		return x.Offset
+	}
+	return 0
+}
+
+func (x *Question) GetAsker() uint64 {
+	if x != nil {
+		return x.Asker
+	}
+	return 0
+}
+
+func (x *Question) GetThread() uint64 {
+	if x != nil {
+		return x.Thread
 	}
 	return 0
 }
@@ -1593,6 +1659,12 @@ type Member struct {
 	LastNamed uint64 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`
 	// the next entry that the user's erasure searches for mentions and reactions
 	EraseFrom uint64 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`
+	// in a direct room with a bot: the next entry of the bot that the erasure visits
+	EraseAnswers uint64 `protobuf:"varint,420,opt,name=erase_answers,json=eraseAnswers,proto3" json:"erase_answers,omitempty"`
+	// the sum of Entry.private_bytes of the user's messages
+	PrivateBytes uint64 `protobuf:"varint,421,opt,name=private_bytes,json=privateBytes,proto3" json:"private_bytes,omitempty"`
+	// their private messages before this offset have been trimmed
+	PrivateFrom uint64 `protobuf:"varint,422,opt,name=private_from,json=privateFrom,proto3" json:"private_from,omitempty"`
 	// set while the user's content is being removed
 	Removal *Removal `protobuf:"bytes,230,opt,name=removal,proto3" json:"removal,omitempty"`
 	// the number of entries that the user has written
@@ -1641,6 +1713,10 @@ type Member struct {
 	UnreadReplies uint64 `protobuf:"varint,251,opt,name=unread_replies,json=unreadReplies,proto3" json:"unread_replies,omitempty"`
 	// the latest of those that mention the user
 	ReplyMentions []uint64 `protobuf:"varint,252,rep,packed,name=reply_mentions,json=replyMentions,proto3" json:"reply_mentions,omitempty"`
+	// the number of mentions in those rows
+	UnreadMentions uint64 `protobuf:"varint,423,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// the latest reply with in_room that a push round has found in a thread that the user follows
+	FollowedReply uint64 `protobuf:"varint,424,opt,name=followed_reply,json=followedReply,proto3" json:"followed_reply,omitempty"`
 	// the replies up to here were read with the room, while it lacked the setting threads
 	RepliesRead uint64 `protobuf:"varint,253,opt,name=replies_read,json=repliesRead,proto3" json:"replies_read,omitempty"`
 	// the user's notifier knows of unread replies
@@ -1804,6 +1880,27 @@ func (x *Member) GetLastNamed() uint64 {
 func (x *Member) GetEraseFrom() uint64 {
 	if x != nil {
 		return x.EraseFrom
+	}
+	return 0
+}
+
+func (x *Member) GetEraseAnswers() uint64 {
+	if x != nil {
+		return x.EraseAnswers
+	}
+	return 0
+}
+
+func (x *Member) GetPrivateBytes() uint64 {
+	if x != nil {
+		return x.PrivateBytes
+	}
+	return 0
+}
+
+func (x *Member) GetPrivateFrom() uint64 {
+	if x != nil {
+		return x.PrivateFrom
 	}
 	return 0
 }
@@ -1974,6 +2071,20 @@ func (x *Member) GetReplyMentions() []uint64 {
 		return x.ReplyMentions
 	}
 	return nil
+}
+
+func (x *Member) GetUnreadMentions() uint64 {
+	if x != nil {
+		return x.UnreadMentions
+	}
+	return 0
+}
+
+func (x *Member) GetFollowedReply() uint64 {
+	if x != nil {
+		return x.FollowedReply
+	}
+	return 0
 }
 
 func (x *Member) GetRepliesRead() uint64 {
@@ -2323,9 +2434,19 @@ type Entry struct {
 	// set if the row stands for hidden entries that have been deleted
 	Gap *Gap `protobuf:"bytes,11,opt,name=gap,proto3" json:"gap,omitempty"`
 	// if the entry was imported after one with a later time: that time; see Entry.LogTime
-	FollowsAt     uint64 `protobuf:"varint,200,opt,name=follows_at,json=followsAt,proto3" json:"follows_at,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	FollowsAt uint64 `protobuf:"varint,200,opt,name=follows_at,json=followsAt,proto3" json:"follows_at,omitempty"`
+	// the Member.number of the user whose quota counts the entry instead: the asker of a bot's answer
+	Payer uint32 `protobuf:"varint,420,opt,name=payer,proto3" json:"payer,omitempty"`
+	// users whom a private message addresses, but who have blocked its author; they are not in message.only
+	Unreached []string `protobuf:"bytes,421,rep,name=unreached,proto3" json:"unreached,omitempty"`
+	// the part of a private message's size that does not count towards keep_bytes
+	PrivateBytes uint32 `protobuf:"varint,422,opt,name=private_bytes,json=privateBytes,proto3" json:"private_bytes,omitempty"`
+	// the message was scheduled, so its author has not read the replies before it
+	Scheduled bool `protobuf:"varint,423,opt,name=scheduled,proto3" json:"scheduled,omitempty"`
+	// how many replies to this message are deleted; see last_reply_at
+	DeletedReplies uint64 `protobuf:"varint,424,opt,name=deleted_replies,json=deletedReplies,proto3" json:"deleted_replies,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Entry) Reset() {
@@ -2519,6 +2640,41 @@ func (x *Entry) GetFollowsAt() uint64 {
 	return 0
 }
 
+func (x *Entry) GetPayer() uint32 {
+	if x != nil {
+		return x.Payer
+	}
+	return 0
+}
+
+func (x *Entry) GetUnreached() []string {
+	if x != nil {
+		return x.Unreached
+	}
+	return nil
+}
+
+func (x *Entry) GetPrivateBytes() uint32 {
+	if x != nil {
+		return x.PrivateBytes
+	}
+	return 0
+}
+
+func (x *Entry) GetScheduled() bool {
+	if x != nil {
+		return x.Scheduled
+	}
+	return false
+}
+
+func (x *Entry) GetDeletedReplies() uint64 {
+	if x != nil {
+		return x.DeletedReplies
+	}
+	return 0
+}
+
 // Gap is a run of offsets, up to that of its entry, of which only the last has a row.
 type Gap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2692,24 +2848,25 @@ func (x *PrivateLog) GetBeforeReplies() *LastMessage {
 // View is how an entry differs for a member of a direct room because of what they have done while blocked. Where a
 // field is not set, the member sees the same as their peer.
 type View struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Member        uint32                 `protobuf:"varint,1,opt,name=member,proto3" json:"member,omitempty"`                              // Member.number
-	HiddenCount   uint64                 `protobuf:"varint,2,opt,name=hidden_count,json=hiddenCount,proto3" json:"hidden_count,omitempty"` // PrivateLog.count at this entry
-	Content       *wire.RoomMessage      `protobuf:"bytes,3,opt,name=content,proto3" json:"content,omitempty"`                             // the message's content after a private edit or chunk
-	Reactions     *PrivateReactions      `protobuf:"bytes,4,opt,name=reactions,proto3" json:"reactions,omitempty"`
-	Replies       uint64                 `protobuf:"varint,5,opt,name=replies,proto3" json:"replies,omitempty"` // these four replace the fields of the same name in the entry and its message
-	LastReply     uint64                 `protobuf:"varint,6,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`
-	ReplyNumber   uint64                 `protobuf:"varint,7,opt,name=reply_number,json=replyNumber,proto3" json:"reply_number,omitempty"`
-	PreviousReply uint64                 `protobuf:"varint,8,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"`
-	Reacted       []uint64               `protobuf:"varint,9,rep,packed,name=reacted,proto3" json:"reacted,omitempty"` // further messages whose reactions the entry announces
-	PinsChanged   bool                   `protobuf:"varint,10,opt,name=pins_changed,json=pinsChanged,proto3" json:"pins_changed,omitempty"`
-	Whole         bool                   `protobuf:"varint,11,opt,name=whole,proto3" json:"whole,omitempty"`                                  // the entry exists only for this member
-	Bytes         uint32                 `protobuf:"varint,12,opt,name=bytes,proto3" json:"bytes,omitempty"`                                  // the part of the entry's size that is due to the view
-	Replaced      uint32                 `protobuf:"varint,13,opt,name=replaced,proto3" json:"replaced,omitempty"`                            // the size of the shared content that the view's content replaces
-	LastReplyAt   uint64                 `protobuf:"varint,14,opt,name=last_reply_at,json=lastReplyAt,proto3" json:"last_reply_at,omitempty"` // with last_reply, these two also replace the entry's fields
-	Participants  []string               `protobuf:"bytes,15,rep,name=participants,proto3" json:"participants,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Member         uint32                 `protobuf:"varint,1,opt,name=member,proto3" json:"member,omitempty"`                              // Member.number
+	HiddenCount    uint64                 `protobuf:"varint,2,opt,name=hidden_count,json=hiddenCount,proto3" json:"hidden_count,omitempty"` // PrivateLog.count at this entry
+	Content        *wire.RoomMessage      `protobuf:"bytes,3,opt,name=content,proto3" json:"content,omitempty"`                             // the message's content after a private edit or chunk
+	Reactions      *PrivateReactions      `protobuf:"bytes,4,opt,name=reactions,proto3" json:"reactions,omitempty"`
+	Replies        uint64                 `protobuf:"varint,5,opt,name=replies,proto3" json:"replies,omitempty"` // these four replace the fields of the same name in the entry and its message
+	LastReply      uint64                 `protobuf:"varint,6,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`
+	ReplyNumber    uint64                 `protobuf:"varint,7,opt,name=reply_number,json=replyNumber,proto3" json:"reply_number,omitempty"`
+	PreviousReply  uint64                 `protobuf:"varint,8,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"`
+	Reacted        []uint64               `protobuf:"varint,9,rep,packed,name=reacted,proto3" json:"reacted,omitempty"` // further messages whose reactions the entry announces
+	PinsChanged    bool                   `protobuf:"varint,10,opt,name=pins_changed,json=pinsChanged,proto3" json:"pins_changed,omitempty"`
+	Whole          bool                   `protobuf:"varint,11,opt,name=whole,proto3" json:"whole,omitempty"`                                  // the entry exists only for this member
+	Bytes          uint32                 `protobuf:"varint,12,opt,name=bytes,proto3" json:"bytes,omitempty"`                                  // the part of the entry's size that is due to the view
+	Replaced       uint32                 `protobuf:"varint,13,opt,name=replaced,proto3" json:"replaced,omitempty"`                            // the size of the shared content that the view's content replaces
+	LastReplyAt    uint64                 `protobuf:"varint,14,opt,name=last_reply_at,json=lastReplyAt,proto3" json:"last_reply_at,omitempty"` // with last_reply, these three also replace the entry's fields
+	Participants   []string               `protobuf:"bytes,15,rep,name=participants,proto3" json:"participants,omitempty"`
+	DeletedReplies uint64                 `protobuf:"varint,16,opt,name=deleted_replies,json=deletedReplies,proto3" json:"deleted_replies,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *View) Reset() {
@@ -2845,6 +3002,13 @@ func (x *View) GetParticipants() []string {
 		return x.Participants
 	}
 	return nil
+}
+
+func (x *View) GetDeletedReplies() uint64 {
+	if x != nil {
+		return x.DeletedReplies
+	}
+	return 0
 }
 
 // PrivateReactions are a message's reactions as one member sees them.
@@ -3215,6 +3379,7 @@ type ThreadPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	CreatedAt     int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // as in DeletedBlock
 	Read          uint64                 `protobuf:"varint,2,opt,name=read,proto3" json:"read,omitempty"`
+	Receipt       uint64                 `protobuf:"varint,3,opt,name=receipt,proto3" json:"receipt,omitempty"` // how far others may know that the member has read
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3259,6 +3424,13 @@ func (x *ThreadPosition) GetCreatedAt() int64 {
 func (x *ThreadPosition) GetRead() uint64 {
 	if x != nil {
 		return x.Read
+	}
+	return 0
+}
+
+func (x *ThreadPosition) GetReceipt() uint64 {
+	if x != nil {
+		return x.Receipt
 	}
 	return 0
 }
@@ -3357,8 +3529,10 @@ func (x *Waypoint) GetOffset() uint64 {
 type RecentReplies struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offsets       []uint64               `protobuf:"varint,1,rep,packed,name=offsets,proto3" json:"offsets,omitempty"` // those of the latest thread-only replies that are not deleted, ascending
-	Dropped       uint64                 `protobuf:"varint,2,opt,name=dropped,proto3" json:"dropped,omitempty"`        // the last one that was dropped to make room
+	Dropped       uint64                 `protobuf:"varint,2,opt,name=dropped,proto3" json:"dropped,omitempty"`        // the replies up to this one were dropped to make room
 	Imported      uint64                 `protobuf:"varint,3,opt,name=imported,proto3" json:"imported,omitempty"`      // those up to here are from an archive, and can be unread only with Follower.imported
+	Removals      uint64                 `protobuf:"varint,4,opt,name=removals,proto3" json:"removals,omitempty"`      // counts the deletions of replies
+	Remnant       *Entry                 `protobuf:"bytes,5,opt,name=remnant,proto3" json:"remnant,omitempty"`         // what the thread needs of its parent, once that has expired
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3414,6 +3588,20 @@ func (x *RecentReplies) GetImported() uint64 {
 	return 0
 }
 
+func (x *RecentReplies) GetRemovals() uint64 {
+	if x != nil {
+		return x.Removals
+	}
+	return 0
+}
+
+func (x *RecentReplies) GetRemnant() *Entry {
+	if x != nil {
+		return x.Remnant
+	}
+	return nil
+}
+
 // Follower records whether a member follows a thread. It is void once the membership has ended.
 type Follower struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3423,8 +3611,10 @@ type Follower struct {
 	Chosen        bool                   `protobuf:"varint,3,opt,name=chosen,proto3" json:"chosen,omitempty"`                        // by thread.follow, and not automatically
 	Imported      bool                   `protobuf:"varint,4,opt,name=imported,proto3" json:"imported,omitempty"`                    // the choice is from an archive, and lasts for the imported membership
 	Read          uint64                 `protobuf:"varint,5,opt,name=read,proto3" json:"read,omitempty"`                            // replies up to here are read
-	Silenced      []uint64               `protobuf:"varint,6,rep,packed,name=silenced,proto3" json:"silenced,omitempty"`             // the latest replies whose author the member had blocked
+	Silenced      []uint64               `protobuf:"varint,6,rep,packed,name=silenced,proto3" json:"silenced,omitempty"`             // the latest replies whose author the member had blocked, or that they scheduled
 	LastReply     uint64                 `protobuf:"varint,7,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"` // the key of the member's UnreadThread row, if they have one
+	Kept          []*KeptReply           `protobuf:"bytes,9,rep,name=kept,proto3" json:"kept,omitempty"`                             // ascending
+	Removals      uint64                 `protobuf:"varint,10,opt,name=removals,proto3" json:"removals,omitempty"`                   // RecentReplies.removals when kept was last checked
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3515,19 +3705,95 @@ func (x *Follower) GetLastReply() uint64 {
 	return 0
 }
 
+func (x *Follower) GetKept() []*KeptReply {
+	if x != nil {
+		return x.Kept
+	}
+	return nil
+}
+
+func (x *Follower) GetRemovals() uint64 {
+	if x != nil {
+		return x.Removals
+	}
+	return 0
+}
+
+// KeptReply is an unread reply that counts for a follower however many others follow it.
+type KeptReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
+	Author        uint32                 `protobuf:"varint,2,opt,name=author,proto3" json:"author,omitempty"`   // Member.number
+	Mention       bool                   `protobuf:"varint,3,opt,name=mention,proto3" json:"mention,omitempty"` // otherwise, replies that don't count for the follower have displaced it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeptReply) Reset() {
+	*x = KeptReply{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeptReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeptReply) ProtoMessage() {}
+
+func (x *KeptReply) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeptReply.ProtoReflect.Descriptor instead.
+func (*KeptReply) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *KeptReply) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *KeptReply) GetAuthor() uint32 {
+	if x != nil {
+		return x.Author
+	}
+	return 0
+}
+
+func (x *KeptReply) GetMention() bool {
+	if x != nil {
+		return x.Mention
+	}
+	return false
+}
+
 // UnreadThread is a followed thread in which a member has unread replies.
 type UnreadThread struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Parent        uint64                 `protobuf:"varint,1,opt,name=parent,proto3" json:"parent,omitempty"`
 	Offsets       []uint64               `protobuf:"varint,2,rep,packed,name=offsets,proto3" json:"offsets,omitempty"`               // of those replies, ascending
 	LastReply     uint64                 `protobuf:"varint,3,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"` // as in the row's key
+	Mentions      []uint64               `protobuf:"varint,4,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`             // those of the offsets that Follower.kept has as mentions
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *UnreadThread) Reset() {
 	*x = UnreadThread{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[34]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3539,7 +3805,7 @@ func (x *UnreadThread) String() string {
 func (*UnreadThread) ProtoMessage() {}
 
 func (x *UnreadThread) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[34]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3552,7 +3818,7 @@ func (x *UnreadThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadThread.ProtoReflect.Descriptor instead.
 func (*UnreadThread) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{34}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *UnreadThread) GetParent() uint64 {
@@ -3576,6 +3842,13 @@ func (x *UnreadThread) GetLastReply() uint64 {
 	return 0
 }
 
+func (x *UnreadThread) GetMentions() []uint64 {
+	if x != nil {
+		return x.Mentions
+	}
+	return nil
+}
+
 // PendingThread is a thread whose followers the next thread round visits.
 type PendingThread struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3588,7 +3861,7 @@ type PendingThread struct {
 
 func (x *PendingThread) Reset() {
 	*x = PendingThread{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[35]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3600,7 +3873,7 @@ func (x *PendingThread) String() string {
 func (*PendingThread) ProtoMessage() {}
 
 func (x *PendingThread) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[35]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3613,7 +3886,7 @@ func (x *PendingThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PendingThread.ProtoReflect.Descriptor instead.
 func (*PendingThread) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{35}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *PendingThread) GetEdited() []uint64 {
@@ -3649,7 +3922,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[36]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3661,7 +3934,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[36]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3674,7 +3947,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{36}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Pin) GetOffset() uint64 {
@@ -3705,7 +3978,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3717,7 +3990,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3730,7 +4003,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{37}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Stream) GetOffset() uint64 {
@@ -3772,14 +4045,15 @@ func (x *Stream) GetNeedsApproval() bool {
 type StreamTail struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Text          string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
-	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"` // when the last chunk arrived
+	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`                          // when the last chunk arrived
+	NewBody       bool                   `protobuf:"varint,3,opt,name=new_body,json=newBody,proto3" json:"new_body,omitempty"` // a checkpoint waits for the next text; SDKs of 0.4 misread a chunk without any
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *StreamTail) Reset() {
 	*x = StreamTail{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3791,7 +4065,7 @@ func (x *StreamTail) String() string {
 func (*StreamTail) ProtoMessage() {}
 
 func (x *StreamTail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3804,7 +4078,7 @@ func (x *StreamTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamTail.ProtoReflect.Descriptor instead.
 func (*StreamTail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{38}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *StreamTail) GetText() string {
@@ -3821,6 +4095,13 @@ func (x *StreamTail) GetAt() int64 {
 	return 0
 }
 
+func (x *StreamTail) GetNewBody() bool {
+	if x != nil {
+		return x.NewBody
+	}
+	return false
+}
+
 // Round is one pass over the members, which reports their unread messages to their notifiers.
 type Round struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3833,13 +4114,14 @@ type Round struct {
 	CorrectAt     int64                  `protobuf:"varint,226,opt,name=correct_at,json=correctAt,proto3" json:"correct_at,omitempty"`          // when deleted and edited are reported, if that is before the round starts
 	CorrectsOnly  bool                   `protobuf:"varint,227,opt,name=corrects_only,json=correctsOnly,proto3" json:"corrects_only,omitempty"` // the round reports only deleted and edited
 	Through       uint64                 `protobuf:"varint,5,opt,name=through,proto3" json:"through,omitempty"`                                 // the last message that the round reports to the members who follow rounds
+	Replies       []uint64               `protobuf:"varint,6,rep,packed,name=replies,proto3" json:"replies,omitempty"`                          // the replies with in_room since the previous round
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Round) Reset() {
 	*x = Round{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3851,7 +4133,7 @@ func (x *Round) String() string {
 func (*Round) ProtoMessage() {}
 
 func (x *Round) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3864,7 +4146,7 @@ func (x *Round) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Round.ProtoReflect.Descriptor instead.
 func (*Round) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{39}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Round) GetAt() int64 {
@@ -3930,6 +4212,13 @@ func (x *Round) GetThrough() uint64 {
 	return 0
 }
 
+func (x *Round) GetReplies() []uint64 {
+	if x != nil {
+		return x.Replies
+	}
+	return nil
+}
+
 // Message travels between a room and a user's conversation list. A room also accepts seating.Message, so the two must
 // use different field numbers.
 type Message struct {
@@ -3961,7 +4250,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3973,7 +4262,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3986,7 +4275,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{40}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -4201,7 +4490,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4213,7 +4502,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4226,7 +4515,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{41}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Scheduled) GetMessage() *wire.ScheduledMessage {
@@ -4253,7 +4542,7 @@ type DocumentAuthors_Author struct {
 
 func (x *DocumentAuthors_Author) Reset() {
 	*x = DocumentAuthors_Author{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4265,7 +4554,7 @@ func (x *DocumentAuthors_Author) String() string {
 func (*DocumentAuthors_Author) ProtoMessage() {}
 
 func (x *DocumentAuthors_Author) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4319,7 +4608,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\xb2\x10\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\xde\x10\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x1f\n" +
@@ -4339,7 +4628,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x05first\x18\x04 \x01(\x04B\x04\xa0\xbb\x18\x00R\x05first\x12\x1e\n" +
 	"\atrimmed\x18\x0e \x01(\x04B\x04\xa0\xbb\x18\x00R\atrimmed\x12\x1a\n" +
 	"\x05bytes\x18\t \x01(\x04B\x04\xa0\xbb\x18\x00R\x05bytes\x12(\n" +
-	"\fhidden_bytes\x18\xf0\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vhiddenBytes\x12\"\n" +
+	"\fhidden_bytes\x18\xf0\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vhiddenBytes\x12*\n" +
+	"\rprivate_bytes\x18\xa4\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\fprivateBytes\x12\"\n" +
 	"\theld_from\x18\xac\x02 \x01(\x04B\x04\xa0\xbb\x18\x00R\bheldFrom\x12\x16\n" +
 	"\x03ver\x18\x10 \x01(\x04B\x04\xa0\xbb\x18\x00R\x03ver\x12 \n" +
 	"\bmentions\x18\v \x03(\x04B\x04\xa0\xbb\x18\x00R\bmentions\x12\x1e\n" +
@@ -4399,7 +4689,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x04Bots\x12$\n" +
 	"\x04list\x18\x01 \x03(\v2\x10.muster.chat.BotR\x04list\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x15\n" +
-	"\x06due_at\x18\x03 \x01(\x03R\x05dueAt\"\xb4\x02\n" +
+	"\x06due_at\x18\x03 \x01(\x03R\x05dueAt\"\x88\x03\n" +
 	"\x03Bot\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
@@ -4413,7 +4703,12 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\blease_ms\x18\n" +
 	" \x01(\x03R\aleaseMs\x12\x16\n" +
 	"\x06answer\x18\v \x01(\x04R\x06answer\x12\x14\n" +
-	"\x05ended\x18\f \x01(\tR\x05ended\"\xbd\x01\n" +
+	"\x05ended\x18\f \x01(\tR\x05ended\x12\x14\n" +
+	"\x05extra\x18\r \x01(\bR\x05extra\x12\x1d\n" +
+	"\n" +
+	"last_asker\x18\x0e \x01(\x06R\tlastAsker\x12\x1d\n" +
+	"\n" +
+	"next_asker\x18\x0f \x01(\x06R\tnextAsker\"\x80\x02\n" +
 	"\aBotTask\x12\x1c\n" +
 	"\tquestions\x18\x01 \x03(\x04R\tquestions\x12\x16\n" +
 	"\x06thread\x18\x02 \x01(\x04R\x06thread\x12\x17\n" +
@@ -4421,9 +4716,13 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x03key\x18\x04 \x01(\tR\x03key\x12\x1a\n" +
 	"\bfailures\x18\x05 \x01(\rR\bfailures\x12\x19\n" +
 	"\bretry_at\x18\x06 \x01(\x03R\aretryAt\x12\x1a\n" +
-	"\banswered\x18\a \x01(\bR\banswered\"\"\n" +
+	"\banswered\x18\a \x01(\bR\banswered\x12\x16\n" +
+	"\x06single\x18\b \x01(\bR\x06single\x12)\n" +
+	"\x04line\x18\t \x01(\v2\x15.muster.chat.QuestionR\x04line\"P\n" +
 	"\bQuestion\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\x04R\x06offset\"5\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x14\n" +
+	"\x05asker\x18\x02 \x01(\x06R\x05asker\x12\x16\n" +
+	"\x06thread\x18\x03 \x01(\x04R\x06thread\"5\n" +
 	"\vLastMessage\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\"\xf5\x01\n" +
@@ -4468,7 +4767,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x05named\x18\x01 \x03(\x04R\x05named\x12\x1c\n" +
 	"\tanonymous\x18\x02 \x03(\x04R\tanonymous\"!\n" +
 	"\aLateRef\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\x04R\x06offset\"\xf0\r\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\"\xd0\x0f\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x1c\n" +
@@ -4493,7 +4792,10 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"last_named\x18\x0f \x01(\x04B\x04\xa0\xbb\x18\x00R\tlastNamed\x12#\n" +
 	"\n" +
-	"erase_from\x18K \x01(\x04B\x04\xa0\xbb\x18\x00R\teraseFrom\x125\n" +
+	"erase_from\x18K \x01(\x04B\x04\xa0\xbb\x18\x00R\teraseFrom\x12*\n" +
+	"\rerase_answers\x18\xa4\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\feraseAnswers\x12*\n" +
+	"\rprivate_bytes\x18\xa5\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\fprivateBytes\x12(\n" +
+	"\fprivate_from\x18\xa6\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\vprivateFrom\x125\n" +
 	"\aremoval\x18\xe6\x01 \x01(\v2\x14.muster.chat.RemovalB\x04\xa0\xbb\x18\x00R\aremoval\x12\x1e\n" +
 	"\aentries\x18\x12 \x01(\x04B\x04\xa0\xbb\x18\x00R\aentries\x12\x18\n" +
 	"\x04skip\x18\x13 \x01(\x04B\x04\xa0\xbb\x18\x00R\x04skip\x12(\n" +
@@ -4519,7 +4821,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\areactor\x18\x9c\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\areactor\x12(\n" +
 	"\fsent_replies\x18\xfa\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vsentReplies\x12,\n" +
 	"\x0eunread_replies\x18\xfb\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\runreadReplies\x12,\n" +
-	"\x0ereply_mentions\x18\xfc\x01 \x03(\x04B\x04\xa0\xbb\x18\x00R\rreplyMentions\x12(\n" +
+	"\x0ereply_mentions\x18\xfc\x01 \x03(\x04B\x04\xa0\xbb\x18\x00R\rreplyMentions\x12.\n" +
+	"\x0funread_mentions\x18\xa7\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\x0eunreadMentions\x12,\n" +
+	"\x0efollowed_reply\x18\xa8\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\rfollowedReply\x12(\n" +
 	"\freplies_read\x18\xfd\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vrepliesRead\x120\n" +
 	"\x10replies_notified\x18\xfe\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\x0frepliesNotified\x124\n" +
 	"\x12replies_unreported\x18\xff\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\x11repliesUnreported\x12\x12\n" +
@@ -4550,7 +4854,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\aauthors\x18\x01 \x03(\v2#.muster.chat.DocumentAuthors.AuthorR\aauthors\x1a4\n" +
 	"\x06Author\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\x06R\x04user\x12\x16\n" +
-	"\x06values\x18\x02 \x03(\x06R\x06values\"\xa5\a\n" +
+	"\x06values\x18\x02 \x03(\x06R\x06values\"\xe8\b\n" +
 	"\x05Entry\x120\n" +
 	"\amessage\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\amessage\x12\x1f\n" +
 	"\bonly_for\x18\x03 \x01(\tB\x04\xa0\xbb\x18\x00R\aonlyFor\x12#\n" +
@@ -4579,7 +4883,12 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	" \x01(\rB\x04\xa0\xbb\x18\x00R\acharged\x12(\n" +
 	"\x03gap\x18\v \x01(\v2\x10.muster.chat.GapB\x04\xa0\xbb\x18\x00R\x03gap\x12$\n" +
 	"\n" +
-	"follows_at\x18\xc8\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\tfollowsAt\"1\n" +
+	"follows_at\x18\xc8\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\tfollowsAt\x12\x1b\n" +
+	"\x05payer\x18\xa4\x03 \x01(\rB\x04\xa0\xbb\x18\x00R\x05payer\x12#\n" +
+	"\tunreached\x18\xa5\x03 \x03(\tB\x04\xa0\xbb\x18\x00R\tunreached\x12*\n" +
+	"\rprivate_bytes\x18\xa6\x03 \x01(\rB\x04\xa0\xbb\x18\x00R\fprivateBytes\x12#\n" +
+	"\tscheduled\x18\xa7\x03 \x01(\bB\x04\xa0\xbb\x18\x00R\tscheduled\x12.\n" +
+	"\x0fdeleted_replies\x18\xa8\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\x0edeletedReplies\"1\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\rR\x06member\"\xa8\x02\n" +
@@ -4595,7 +4904,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x06passed\x18\b \x01(\x04R\x06passed\x12\x1a\n" +
 	"\breplaced\x18\t \x01(\x04R\breplaced\x12?\n" +
 	"\x0ebefore_replies\x18\n" +
-	" \x01(\v2\x18.muster.chat.LastMessageR\rbeforeReplies\"\x80\x04\n" +
+	" \x01(\v2\x18.muster.chat.LastMessageR\rbeforeReplies\"\xa9\x04\n" +
 	"\x04View\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\rR\x06member\x12!\n" +
 	"\fhidden_count\x18\x02 \x01(\x04R\vhiddenCount\x120\n" +
@@ -4613,7 +4922,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x05bytes\x18\f \x01(\rR\x05bytes\x12\x1a\n" +
 	"\breplaced\x18\r \x01(\rR\breplaced\x12\"\n" +
 	"\rlast_reply_at\x18\x0e \x01(\x04R\vlastReplyAt\x12\"\n" +
-	"\fparticipants\x18\x0f \x03(\tR\fparticipants\"S\n" +
+	"\fparticipants\x18\x0f \x03(\tR\fparticipants\x12'\n" +
+	"\x0fdeleted_replies\x18\x10 \x01(\x04R\x0edeletedReplies\"S\n" +
 	"\x10PrivateReactions\x12+\n" +
 	"\x06counts\x18\x01 \x03(\v2\x13.muster.v1.ReactionR\x06counts\x12\x12\n" +
 	"\x04keys\x18\x02 \x03(\tR\x04keys\"\"\n" +
@@ -4634,19 +4944,22 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\tpositions\x18\x02 \x03(\rR\tpositions\x12\x18\n" +
 	"\aauthors\x18\x03 \x03(\rR\aauthors\"#\n" +
 	"\tThreadRef\x12\x16\n" +
-	"\x06parent\x18\x01 \x01(\x04R\x06parent\"C\n" +
+	"\x06parent\x18\x01 \x01(\x04R\x06parent\"]\n" +
 	"\x0eThreadPosition\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x12\n" +
-	"\x04read\x18\x02 \x01(\x04R\x04read\"#\n" +
+	"\x04read\x18\x02 \x01(\x04R\x04read\x12\x18\n" +
+	"\areceipt\x18\x03 \x01(\x04R\areceipt\"#\n" +
 	"\rTopLevelBlock\x12\x12\n" +
 	"\x04bits\x18\x01 \x01(\x06R\x04bits\"\"\n" +
 	"\bWaypoint\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\x04R\x06offset\"_\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\"\xa9\x01\n" +
 	"\rRecentReplies\x12\x18\n" +
 	"\aoffsets\x18\x01 \x03(\x04R\aoffsets\x12\x18\n" +
 	"\adropped\x18\x02 \x01(\x04R\adropped\x12\x1a\n" +
-	"\bimported\x18\x03 \x01(\x04R\bimported\"\xd5\x01\n" +
+	"\bimported\x18\x03 \x01(\x04R\bimported\x12\x1a\n" +
+	"\bremovals\x18\x04 \x01(\x04R\bremovals\x12,\n" +
+	"\aremnant\x18\x05 \x01(\v2\x12.muster.chat.EntryR\aremnant\"\x9d\x02\n" +
 	"\bFollower\x12\x16\n" +
 	"\x06member\x18\b \x01(\rR\x06member\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x04R\x02at\x12\x1e\n" +
@@ -4658,12 +4971,20 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x04read\x18\x05 \x01(\x04R\x04read\x12\x1a\n" +
 	"\bsilenced\x18\x06 \x03(\x04R\bsilenced\x12\x1d\n" +
 	"\n" +
-	"last_reply\x18\a \x01(\x04R\tlastReply\"_\n" +
+	"last_reply\x18\a \x01(\x04R\tlastReply\x12*\n" +
+	"\x04kept\x18\t \x03(\v2\x16.muster.chat.KeptReplyR\x04kept\x12\x1a\n" +
+	"\bremovals\x18\n" +
+	" \x01(\x04R\bremovals\"U\n" +
+	"\tKeptReply\x12\x16\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x16\n" +
+	"\x06author\x18\x02 \x01(\rR\x06author\x12\x18\n" +
+	"\amention\x18\x03 \x01(\bR\amention\"{\n" +
 	"\fUnreadThread\x12\x16\n" +
 	"\x06parent\x18\x01 \x01(\x04R\x06parent\x12\x18\n" +
 	"\aoffsets\x18\x02 \x03(\x04R\aoffsets\x12\x1d\n" +
 	"\n" +
-	"last_reply\x18\x03 \x01(\x04R\tlastReply\"`\n" +
+	"last_reply\x18\x03 \x01(\x04R\tlastReply\x12\x1a\n" +
+	"\bmentions\x18\x04 \x03(\x04R\bmentions\"`\n" +
 	"\rPendingThread\x12\x16\n" +
 	"\x06edited\x18\x01 \x03(\x04R\x06edited\x12\x1a\n" +
 	"\bretracts\x18\x02 \x01(\bR\bretracts\x12\x1b\n" +
@@ -4676,11 +4997,12 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\aends_at\x18\x02 \x01(\x03R\x06endsAt\x12\x16\n" +
 	"\x06author\x18( \x01(\rR\x06author\x12\x19\n" +
 	"\aoutcome\x18\xf2\x02 \x01(\tR\aoutcome\x12&\n" +
-	"\x0eneeds_approval\x18\xf3\x02 \x01(\bR\rneedsApproval\"0\n" +
+	"\x0eneeds_approval\x18\xf3\x02 \x01(\bR\rneedsApproval\"K\n" +
 	"\n" +
 	"StreamTail\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x0e\n" +
-	"\x02at\x18\x02 \x01(\x03R\x02at\"\xf1\x01\n" +
+	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x19\n" +
+	"\bnew_body\x18\x03 \x01(\bR\anewBody\"\x8b\x02\n" +
 	"\x05Round\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05fresh\x18\x02 \x01(\x04R\x05fresh\x12\x18\n" +
@@ -4691,7 +5013,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"correct_at\x18\xe2\x01 \x01(\x03R\tcorrectAt\x12$\n" +
 	"\rcorrects_only\x18\xe3\x01 \x01(\bR\fcorrectsOnly\x12\x18\n" +
-	"\athrough\x18\x05 \x01(\x04R\athrough\"\xd5\x04\n" +
+	"\athrough\x18\x05 \x01(\x04R\athrough\x12\x18\n" +
+	"\areplies\x18\x06 \x03(\x04R\areplies\"\xd5\x04\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -4737,7 +5060,7 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_chat_schema_schema_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
+var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(Creation)(0),                     // 0: muster.chat.Creation
 	(*Head)(nil),                      // 1: muster.chat.Head
@@ -4774,59 +5097,63 @@ var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(*Waypoint)(nil),                  // 32: muster.chat.Waypoint
 	(*RecentReplies)(nil),             // 33: muster.chat.RecentReplies
 	(*Follower)(nil),                  // 34: muster.chat.Follower
-	(*UnreadThread)(nil),              // 35: muster.chat.UnreadThread
-	(*PendingThread)(nil),             // 36: muster.chat.PendingThread
-	(*Pin)(nil),                       // 37: muster.chat.Pin
-	(*Stream)(nil),                    // 38: muster.chat.Stream
-	(*StreamTail)(nil),                // 39: muster.chat.StreamTail
-	(*Round)(nil),                     // 40: muster.chat.Round
-	(*Message)(nil),                   // 41: muster.chat.Message
-	(*Scheduled)(nil),                 // 42: muster.chat.Scheduled
-	(*DocumentAuthors_Author)(nil),    // 43: muster.chat.DocumentAuthors.Author
-	(*wire.RoomMessage)(nil),          // 44: muster.v1.RoomMessage
-	(*wire.Reaction)(nil),             // 45: muster.v1.Reaction
-	(*wire.ScheduledMessage)(nil),     // 46: muster.v1.ScheduledMessage
-	(*descriptorpb.FieldOptions)(nil), // 47: google.protobuf.FieldOptions
+	(*KeptReply)(nil),                 // 35: muster.chat.KeptReply
+	(*UnreadThread)(nil),              // 36: muster.chat.UnreadThread
+	(*PendingThread)(nil),             // 37: muster.chat.PendingThread
+	(*Pin)(nil),                       // 38: muster.chat.Pin
+	(*Stream)(nil),                    // 39: muster.chat.Stream
+	(*StreamTail)(nil),                // 40: muster.chat.StreamTail
+	(*Round)(nil),                     // 41: muster.chat.Round
+	(*Message)(nil),                   // 42: muster.chat.Message
+	(*Scheduled)(nil),                 // 43: muster.chat.Scheduled
+	(*DocumentAuthors_Author)(nil),    // 44: muster.chat.DocumentAuthors.Author
+	(*wire.RoomMessage)(nil),          // 45: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),             // 46: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil),     // 47: muster.v1.ScheduledMessage
+	(*descriptorpb.FieldOptions)(nil), // 48: google.protobuf.FieldOptions
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	38, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	37, // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	39, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	38, // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
 	21, // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
 	8,  // 3: muster.chat.Head.search:type_name -> muster.chat.SearchIndex
-	40, // 4: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	40, // 5: muster.chat.Head.round:type_name -> muster.chat.Round
+	41, // 4: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	41, // 5: muster.chat.Head.round:type_name -> muster.chat.Round
 	26, // 6: muster.chat.Head.deletions:type_name -> muster.chat.Deletion
 	2,  // 7: muster.chat.Head.threads:type_name -> muster.chat.ThreadState
 	3,  // 8: muster.chat.Head.bots:type_name -> muster.chat.Bots
 	9,  // 9: muster.chat.Head.imported:type_name -> muster.chat.Imported
 	7,  // 10: muster.chat.ThreadState.last:type_name -> muster.chat.LastMessage
-	36, // 11: muster.chat.ThreadState.pass:type_name -> muster.chat.PendingThread
+	37, // 11: muster.chat.ThreadState.pass:type_name -> muster.chat.PendingThread
 	4,  // 12: muster.chat.Bots.list:type_name -> muster.chat.Bot
 	5,  // 13: muster.chat.Bot.task:type_name -> muster.chat.BotTask
-	10, // 14: muster.chat.Imported.room:type_name -> muster.chat.ImportedRoom
-	17, // 15: muster.chat.Member.removal:type_name -> muster.chat.Removal
-	16, // 16: muster.chat.Member.silenced:type_name -> muster.chat.Silenced
-	11, // 17: muster.chat.Member.imported:type_name -> muster.chat.ImportedMember
-	15, // 18: muster.chat.Member.mark:type_name -> muster.chat.Mark
-	43, // 19: muster.chat.DocumentAuthors.authors:type_name -> muster.chat.DocumentAuthors.Author
-	44, // 20: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
-	22, // 21: muster.chat.Entry.views:type_name -> muster.chat.View
-	12, // 22: muster.chat.Entry.imported_reactions:type_name -> muster.chat.ImportedReactions
-	20, // 23: muster.chat.Entry.gap:type_name -> muster.chat.Gap
-	7,  // 24: muster.chat.PrivateLog.before_replies:type_name -> muster.chat.LastMessage
-	44, // 25: muster.chat.View.content:type_name -> muster.v1.RoomMessage
-	23, // 26: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
-	45, // 27: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
-	42, // 28: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	42, // 29: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
-	0,  // 30: muster.chat.Message.created:type_name -> muster.chat.Creation
-	46, // 31: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	47, // 32: muster.chat.exported:extendee -> google.protobuf.FieldOptions
-	33, // [33:33] is the sub-list for method output_type
-	33, // [33:33] is the sub-list for method input_type
-	33, // [33:33] is the sub-list for extension type_name
-	32, // [32:33] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	6,  // 14: muster.chat.BotTask.line:type_name -> muster.chat.Question
+	10, // 15: muster.chat.Imported.room:type_name -> muster.chat.ImportedRoom
+	17, // 16: muster.chat.Member.removal:type_name -> muster.chat.Removal
+	16, // 17: muster.chat.Member.silenced:type_name -> muster.chat.Silenced
+	11, // 18: muster.chat.Member.imported:type_name -> muster.chat.ImportedMember
+	15, // 19: muster.chat.Member.mark:type_name -> muster.chat.Mark
+	44, // 20: muster.chat.DocumentAuthors.authors:type_name -> muster.chat.DocumentAuthors.Author
+	45, // 21: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	22, // 22: muster.chat.Entry.views:type_name -> muster.chat.View
+	12, // 23: muster.chat.Entry.imported_reactions:type_name -> muster.chat.ImportedReactions
+	20, // 24: muster.chat.Entry.gap:type_name -> muster.chat.Gap
+	7,  // 25: muster.chat.PrivateLog.before_replies:type_name -> muster.chat.LastMessage
+	45, // 26: muster.chat.View.content:type_name -> muster.v1.RoomMessage
+	23, // 27: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
+	46, // 28: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
+	19, // 29: muster.chat.RecentReplies.remnant:type_name -> muster.chat.Entry
+	35, // 30: muster.chat.Follower.kept:type_name -> muster.chat.KeptReply
+	43, // 31: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	43, // 32: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	0,  // 33: muster.chat.Message.created:type_name -> muster.chat.Creation
+	47, // 34: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	48, // 35: muster.chat.exported:extendee -> google.protobuf.FieldOptions
+	36, // [36:36] is the sub-list for method output_type
+	36, // [36:36] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	35, // [35:36] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_schema_schema_proto_init() }
@@ -4834,7 +5161,7 @@ func file_actors_chat_schema_schema_proto_init() {
 	if File_actors_chat_schema_schema_proto != nil {
 		return
 	}
-	file_actors_chat_schema_schema_proto_msgTypes[40].OneofWrappers = []any{
+	file_actors_chat_schema_schema_proto_msgTypes[41].OneofWrappers = []any{
 		(*Message_Member)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_Erased)(nil),
@@ -4850,7 +5177,7 @@ func file_actors_chat_schema_schema_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   43,
+			NumMessages:   44,
 			NumExtensions: 1,
 			NumServices:   0,
 		},

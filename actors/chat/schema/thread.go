@@ -1,6 +1,11 @@
 package schema
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+
+	"muster/clients/wire"
+)
 
 // MaxParticipants is the number of users that a message lists as having replied to it.
 const MaxParticipants = 5
@@ -69,39 +74,72 @@ func (e *Entry) IsWaypoint() bool {
 	return e.Message.ReplyNumber != 0 && e.Message.ReplyNumber%WaypointEvery == 0
 }
 
-// NoteLastReply updates a message's summary of its thread for the reply that LinkReply has just added.
-func (e *Entry) NoteLastReply(reply *Entry) {
-	e.eachSummary(reply, func(lastAt *uint64, users *[]string) {
-		*lastAt = reply.Message.At
-		if from := reply.Message.From; from != "" && len(*users) < MaxParticipants && !slices.Contains(*users, from) {
-			*users = append(*users, from)
-		}
-	})
+// Summary points to what a message shows of its thread to the member with a number, or to all others if that is 0.
+type Summary struct {
+	Member       uint32
+	LastReply    uint64
+	LastAt       *uint64
+	Deleted      *uint64
+	Participants *[]string
 }
 
-// NoteEarlierReply updates that summary for a reply that precedes all that it covers.
-func (e *Entry) NoteEarlierReply(reply *Entry) {
-	e.eachSummary(reply, func(lastAt *uint64, users *[]string) {
-		if *lastAt == 0 {
-			*lastAt = reply.Message.At
-		}
-		if from := reply.Message.From; from != "" {
-			all := slices.Insert(without(*users, from), 0, from)
-			*users = all[:min(len(all), MaxParticipants)]
-		}
-	})
-}
-
-// eachSummary visits the summaries of those who see a reply.
-func (e *Entry) eachSummary(reply *Entry, visit func(lastAt *uint64, users *[]string)) {
-	if reply.OnlyFor == "" {
-		visit(&e.LastReplyAt, &e.Participants)
+// Summaries returns the summaries of those who see a reply, or all if that is nil.
+func (e *Entry) Summaries(reply *Entry) (all []Summary) {
+	shared := !reply.HasAudience()
+	if shared {
+		all = append(all, Summary{0, e.LastReply, &e.LastReplyAt, &e.DeletedReplies, &e.Participants})
 	}
 	for _, v := range e.Views {
-		if v.LastReply != 0 && (reply.OnlyFor == "" || reply.ViewOf(v.Member).GetReplyNumber() != 0) {
-			visit(&v.LastReplyAt, &v.Participants)
+		if v.LastReply != 0 && (shared || reply.ViewOf(v.Member).GetReplyNumber() != 0) {
+			all = append(all, Summary{v.Member, v.LastReply, &v.LastReplyAt, &v.DeletedReplies, &v.Participants})
 		}
 	}
+	return all
+}
+
+// AddLast updates the summary for a reply that follows all that it covers.
+func (s Summary) AddLast(reply *wire.RoomMessage) {
+	if reply.Deleted {
+		*s.Deleted++
+		return
+	}
+	*s.LastAt = reply.At
+	s.AddParticipant(reply.From)
+}
+
+// AddParticipant appends a user if there is room.
+func (s Summary) AddParticipant(user string) {
+	if users := *s.Participants; user != "" && len(users) < MaxParticipants && !slices.Contains(users, user) {
+		*s.Participants = append(users, user)
+	}
+}
+
+// AddEarlier updates the summary for a reply that precedes all that it covers.
+func (s Summary) AddEarlier(reply *wire.RoomMessage) {
+	if reply.Deleted {
+		*s.Deleted++
+		return
+	}
+	*s.LastAt = cmp.Or(*s.LastAt, reply.At)
+	if reply.From != "" {
+		all := slices.Insert(without(*s.Participants, reply.From), 0, reply.From)
+		*s.Participants = all[:min(len(all), MaxParticipants)]
+	}
+}
+
+// ToRemnant returns what a thread needs of its parent: links and counts, but no content and no user. e may be nil.
+func (e *Entry) ToRemnant() *Entry {
+	if e == nil {
+		return nil
+	}
+	m := &wire.RoomMessage{Room: e.Message.Room, Offset: e.Message.Offset, Replies: e.Message.Replies}
+	remnant := &Entry{Message: m, LastReply: e.LastReply, DeletedReplies: e.DeletedReplies}
+	for _, v := range e.Views {
+		remnant.Views = append(remnant.Views, &View{
+			Member: v.Member, Replies: v.Replies, LastReply: v.LastReply, DeletedReplies: v.DeletedReplies,
+		})
+	}
+	return remnant
 }
 
 // RemoveParticipant removes a user from a message's summaries, and reports whether they were in any.

@@ -83,6 +83,7 @@ func (e *Entry) ApplyView(member uint32) {
 	}
 	if v.LastReply != 0 {
 		m.Replies, e.LastReply, e.LastReplyAt, e.Participants = v.Replies, v.LastReply, v.LastReplyAt, v.Participants
+		e.DeletedReplies = v.DeletedReplies
 	}
 	if v.ReplyNumber != 0 {
 		m.ReplyNumber, e.PreviousReply = v.ReplyNumber, v.PreviousReply
@@ -106,6 +107,7 @@ func (e *Entry) LinkReply(reply *Entry, onlyFor uint32) {
 	} else if v := e.EnsureView(onlyFor); v.LastReply == 0 {
 		v.Replies, v.LastReply = e.Message.Replies, e.LastReply
 		v.LastReplyAt, v.Participants = e.LastReplyAt, slices.Clone(e.Participants)
+		v.DeletedReplies = e.DeletedReplies
 	}
 	for _, v := range e.Views {
 		if v.Member == onlyFor || onlyFor == 0 && v.LastReply != 0 {

@@ -11,28 +11,24 @@ import (
 	"muster/clients/wire"
 )
 
-// MaxRecent is the most offsets that schema.RecentReplies has.
-const MaxRecent = repliesPerThread
-
-// AddRecent adds a new thread-only reply.
-func AddRecent(recent *schema.RecentReplies, offset uint64) {
-	if recent.Offsets = append(recent.Offsets, offset); len(recent.Offsets) > MaxRecent {
-		recent.Dropped, recent.Offsets = recent.Offsets[0], recent.Offsets[1:]
-	}
-}
-
 // ReadUpTo returns the offset up to which no reply is unread for a member, whichever thread it is in. An imported
 // member's Since is their first message.
 func ReadUpTo(m *schema.Member) uint64 { return max(max(m.Since, 1)-1, m.Cleared, m.RepliesRead) }
 
-// Unread returns the offsets of a member's unread replies in a thread. f may be nil.
-func Unread(recent *schema.RecentReplies, f *schema.Follower, m *schema.Member) (offsets []uint64) {
+// Unread returns the offsets of a member's unread replies in a thread, ascending. f may be nil.
+func Unread(h *schema.Head, recent *schema.RecentReplies, f *schema.Follower, m *schema.Member) (offsets []uint64) {
 	if !f.Follows(m) {
 		return nil
 	}
-	read := max(f.Read, ReadUpTo(m))
+	expired := max(h.First, h.PrivateLogOf(m.Number).GetFirst(), 1) - 1
+	read := max(f.Read, ReadUpTo(m), expired)
 	if !f.Imported {
 		read = max(read, recent.Imported)
+	}
+	for _, kept := range f.Kept {
+		if kept.Offset > read && kept.Offset <= recent.Dropped {
+			offsets = append(offsets, kept.Offset)
+		}
 	}
 	for _, at := range recent.Offsets {
 		if at > read && !slices.Contains(f.Silenced, at) {
@@ -74,9 +70,11 @@ func (r *Reader) countFollowed(t *wire.RoomThread, parent *schema.Entry) {
 	if f.AppliesTo(r.Member) {
 		t.Following, t.Read = f.Follows(r.Member), min(max(t.Read, f.Read), parent.LastReply)
 	}
-	for _, at := range Unread(core.Read[schema.RecentReplies](r.Rows, schema.RecentRow(t.Offset)), f, r.Member) {
+	recent := core.Read[schema.RecentReplies](r.Rows, schema.RecentRow(t.Offset))
+	DropDeleted(r.Rows, recent, f)
+	for _, at := range Unread(r.Head, recent, f, r.Member) {
 		t.Unread++
-		if slices.Contains(r.Member.ReplyMentions, at) {
+		if Mentions(f, at) || slices.Contains(r.Member.ReplyMentions, at) {
 			t.Mentions++
 		}
 	}

@@ -12,7 +12,7 @@
 //
 //	TopLevelBlock, Waypoint  let history skip replies, and enter a thread in the middle
 //	Entry.Participants       with Entry.LastReplyAt, the summary that a parent shows
-//	RecentReplies            the replies of a thread that can be unread
+//	RecentReplies            the replies of a thread that can be unread, and the remnant of an expired parent
 //	Follower                 whether a member follows a thread, and how far they have read it
 //	UnreadThread             a cache of Unread, whose sum is Member.UnreadReplies
 //
@@ -115,7 +115,7 @@ func (r *Reader) threadsFrom(latest uint64) iter.Seq2[uint64, *schema.ThreadRef]
 // parent returns a message with the caller's view applied, or nil unless they may read its last reply. They need
 // not be allowed to read the message itself.
 func (r *Reader) parent(offset uint64) *schema.Entry {
-	if e := r.View(offset); e != nil && e.LastReply >= r.first() {
+	if e := r.Root(offset); e != nil && e.LastReply >= r.first() {
 		return e
 	}
 	return nil
@@ -144,7 +144,7 @@ func (r *Reader) Thread(offset, read uint64) *wire.RoomThread {
 
 // ThreadOrMessage is Thread, but also accepts a message without replies that the caller may read.
 func (r *Reader) ThreadOrMessage(offset uint64) *wire.RoomThread {
-	e := r.View(offset)
+	e := r.Root(offset)
 	if e != nil && (e.LastReply >= r.first() || e.IsMessage() && offset >= r.Floor && !r.Hidden(e)) {
 		return r.describe(e, 0)
 	}
@@ -158,7 +158,10 @@ func (r *Reader) describe(parent *schema.Entry, read uint64) *wire.RoomThread {
 	if parent.LastReply != 0 {
 		t.Last = schema.Preview(r.View(parent.LastReply).GetMessage())
 	}
-	if offset >= r.Floor && !r.Hidden(parent) {
+	if r.Threads {
+		t.DeletedReplies = parent.DeletedReplies
+	}
+	if parent.IsMessage() && offset >= r.Floor && !r.Hidden(parent) {
 		t.Message = r.Present(schema.ReadEntry(r.Rows, offset))
 	}
 	if !r.Member.IsMember() {
@@ -173,12 +176,12 @@ func (r *Reader) describe(parent *schema.Entry, read uint64) *wire.RoomThread {
 		r.countFollowed(t, parent)
 		return t
 	}
-	for at, n := parent.LastReply, 0; at > t.Read && n < repliesPerThread; n++ {
-		reply := r.View(at) // retained, because it is newer than its parent
+	for at, n := parent.LastReply, 0; at > t.Read && at >= r.first() && n < repliesPerThread; n++ {
+		reply := r.View(at)
 		r.examined++
-		if reply.Message.From == r.User {
+		if own := reply.Message.From == r.User; own && !reply.Scheduled {
 			t.Read = at
-		} else if !reply.Message.Deleted {
+		} else if !own && !reply.Message.Deleted {
 			t.Unread++
 		}
 		at = reply.PreviousReply

@@ -27,10 +27,13 @@ func Mentions(head *schema.Head, m *schema.Member) (n uint64) {
 	return n
 }
 
-// AppendRecent appends an offset and keeps the latest 100, which is enough for a client to display "many".
+// MaxRecent is enough for a client to display "many".
+const MaxRecent = 100
+
+// AppendRecent appends an offset and keeps the latest MaxRecent.
 func AppendRecent(offsets []uint64, offset uint64) []uint64 {
 	offsets = append(offsets, offset)
-	return offsets[max(len(offsets)-100, 0):]
+	return offsets[max(len(offsets)-MaxRecent, 0):]
 }
 
 // MarkRead advances a member's read position and reports whether it moved.

@@ -12,5 +12,6 @@
 //	deleted.go  the count without deleted messages, and with marked ones
 //	silenced.go the messages of authors whom a member has blocked
 //	rounds.go   push rounds
+//	followed.go replies that are also shown in the room
 //	reported.go what has been reported to absent members
 package unread

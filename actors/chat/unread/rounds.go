@@ -1,6 +1,7 @@
 package unread
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -30,9 +31,13 @@ func planRound(head *schema.Head, at int64) *schema.Round {
 }
 
 // PlanMessage plans a round for the message that was just appended.
-func PlanMessage(head *schema.Head, now int64) {
-	if r := planRound(head, now+roundDelay); r.Fresh == 0 {
-		r.Fresh = head.Offset
+func PlanMessage(head *schema.Head, now int64, m *wire.RoomMessage) {
+	r := planRound(head, now+roundDelay)
+	if r.Fresh == 0 {
+		r.Fresh = m.Offset
+	}
+	if m.InRoom {
+		r.Replies = KeepNewest(r.Replies, m.Offset)
 	}
 }
 
@@ -159,6 +164,7 @@ func (s *Scanner) Report(user string, m *schema.Member, upTo uint64, round *sche
 	if u.Last = s.lastMessage(user, m, m.Read, upTo); u.Last != nil {
 		u.Count, u.Urgent, u.Title = Count(s.Head, m), s.lastMention(user, m, m.Read, upTo), s.Title
 		u.Finished = s.lastFinished(user, m, round)
+		u.Followed = s.followedReply(user, m, m.Read, upTo)
 		u.Hidden = u.Count - min(u.Count, countUndeleted(s.Head, m, s.Rows))
 	}
 	m.Notified, m.FollowsRounds = u.Last.GetOffset(), false
@@ -168,7 +174,8 @@ func (s *Scanner) Report(user string, m *schema.Member, upTo uint64, round *sche
 // lastMessage returns the last message in (after, upTo] that a member should be notified of, or nil.
 func (s *Scanner) lastMessage(user string, m *schema.Member, after, upTo uint64) *notify.Teaser {
 	if s.MentionsOnly {
-		return s.lastMention(user, m, after, upTo)
+		mention := s.lastMention(user, m, after, upTo)
+		return cmp.Or(s.followedReply(user, m, max(after, mention.GetOffset()), upTo), mention)
 	}
 	for at, n := upTo, 0; at > after && n < lookBack; {
 		switch e, t := s.entry(at), s.teaser(user, m, at); {
@@ -180,7 +187,7 @@ func (s *Scanner) lastMessage(user string, m *schema.Member, after, upTo uint64)
 			at = e.SkipUncounted(s.Head.First, s.entry)
 		}
 	}
-	return nil
+	return s.lastMention(user, m, after, upTo) // however many blocked or deleted messages follow it
 }
 
 // lastMention returns the last message in (after, upTo] that mentions a member, or nil.
@@ -204,7 +211,8 @@ func (s *Scanner) lastFinished(user string, m *schema.Member, round *schema.Roun
 		if at <= m.Read {
 			continue
 		}
-		if t := s.teaser(user, m, at); t != nil && (t.Mention || !s.MentionsOnly && !last.GetMention()) {
+		t := s.teaser(user, m, at)
+		if t != nil && (t.Mention || (t.Followed || !s.MentionsOnly) && !last.GetMention()) {
 			last = t
 		}
 	}
@@ -247,7 +255,9 @@ func (s *Scanner) teaser(user string, to *schema.Member, offset uint64) *notify.
 	if len(to.Silenced) > 0 && isSilenced(to, s.numberOf(m.From), offset) {
 		return nil
 	}
-	return NewTeaser(m, slices.Contains(m.Mentions, user) || slices.Contains(m.Mentions, schema.MentionAll))
+	t := NewTeaser(m, slices.Contains(m.Mentions, user) || slices.Contains(m.Mentions, schema.MentionAll))
+	t.Followed = offset == to.FollowedReply
+	return t
 }
 
 // AwaitsEnd reports whether a message is an open stream without a preview, which has nothing to show until it ends.

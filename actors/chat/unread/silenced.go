@@ -26,6 +26,18 @@ func Silence(head *schema.Head, m *schema.Member, author uint32, sent uint64, me
 	}
 }
 
+// KeepMention moves a mention of everyone, which a silenced one has displaced from the head, to a member's own list.
+func KeepMention(m *schema.Member, offset uint64) {
+	if offset <= m.Read || slices.Contains(m.SilencedMentions, offset) {
+		return
+	}
+	if i, own := slices.BinarySearch(m.Mentions, offset); own {
+		m.Mentions = slices.Delete(m.Mentions, i, i+1)
+	} else if len(m.Mentions) < MaxRecent {
+		m.Mentions = slices.Insert(m.Mentions, i, offset)
+	}
+}
+
 // isSilenced reports whether the message of an author at an offset is silenced for a member.
 func isSilenced(m *schema.Member, author uint32, offset uint64) bool {
 	return slices.ContainsFunc(m.Silenced, func(r *schema.Silenced) bool {

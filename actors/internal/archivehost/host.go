@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/bots"
 	"muster/actors/chat"
 	"muster/actors/chat/archive"
 	"muster/actors/core"
@@ -28,11 +29,12 @@ const profilesPerPage = 32
 type host struct {
 	shard    *shard.Shard
 	erasures *erasurehost.Host
+	bots     bots.Roster
 }
 
 // Register adds exports to a shard.
-func Register(s *shard.Shard, erasures *erasurehost.Host) {
-	s.On.Query.Add(host{s, erasures}.answerQuery)
+func Register(s *shard.Shard, erasures *erasurehost.Host, roster bots.Roster) {
+	s.On.Query.Add(host{s, erasures, roster}.answerQuery)
 }
 
 func (h host) answerQuery(q *shard.Query, now time.Time) bool {
@@ -47,7 +49,7 @@ func (h host) answerQuery(q *shard.Query, now time.Time) bool {
 			return true
 		}
 		rows := h.shard.Storage.Rows(core.Actor{Kind: chat.RoomKind, Key: q.Key(m.Room)})
-		exported, r := archive.Export(rows, m.Room, m.User, m.After, now.UnixMilli())
+		exported, r := archive.Export(rows, m.Room, m.User, m.After, now.UnixMilli(), h.bots.Of(q.Ask.App)...)
 		page = exported
 		q.SetCode(link.Code(r.Code), r.Message)
 	case m.User != "":

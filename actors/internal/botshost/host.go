@@ -76,22 +76,22 @@ func (h *host) start(start shard.Start, _ time.Time) {
 // loadQueues adds the rooms in the index to the queues, longest wait first.
 func (h *host) loadQueues() {
 	type work struct {
-		room  core.Key
-		bot   string
+		room core.Key
+		bots.Work
 		since int64
 	}
 	var all []work
 	for _, k := range h.shard.Storage.ScanIndex(row.AllBotWork(), row.ParseBotWork) {
 		for _, bot := range h.rooms.Peek(k).Head().Bots.GetList() {
 			if bot.ReadyAt != 0 {
-				all = append(all, work{k, bot.User, bot.ReadyAt})
+				all = append(all, work{k, bots.Work{Bot: bot.User, Asker: bot.NextAsker}, bot.ReadyAt})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b work) int { return cmp.Compare(a.since, b.since) })
 	announced := map[core.Key]bool{}
 	for _, w := range all {
-		if bot := (core.Key{App: w.room.App, ID: w.bot}); h.queues.add(w.room, w.bot) && !announced[bot] {
+		if bot := (core.Key{App: w.room.App, ID: w.Bot}); h.queues.add(w.room, w.Work) && !announced[bot] {
 			announced[bot] = true
 			h.broadcast(&link.BotNews{App: bot.App, Ready: bot.ID})
 		}
@@ -130,9 +130,9 @@ func (h *host) publish(c *roomhost.Change) {
 		return
 	}
 	h.queues.keepOnly(c.Room, e.Ready)
-	for _, bot := range e.Ready {
-		if h.queues.add(c.Room, bot) || bot == e.Tried {
-			h.broadcast(&link.BotNews{App: c.Room.App, Ready: bot})
+	for _, work := range e.Ready {
+		if h.queues.add(c.Room, work) || work.Bot == e.Tried {
+			h.broadcast(&link.BotNews{App: c.Room.App, Ready: work.Bot, Asker: work.Asker})
 		}
 	}
 	for _, lease := range e.Ended {
@@ -162,6 +162,8 @@ func (h *host) answerQuery(q *shard.Query, _ time.Time) bool {
 		room, active := h.rooms.Active(q.Key(id)).(*roomhost.Room)
 		return active && bots.ReadySince(room.Room, m.Bot) == 0
 	}
-	q.Answer.BotRooms, q.Answer.More = h.queues.offer(q.Key(m.Bot), int(min(m.Limit, wire.MaxBotLeases)), isClaimed)
+	first := askerKey{q.Ask.App, bots.Work{Bot: m.Bot, Asker: m.Asker}}
+	q.Answer.BotRooms, q.Answer.BotAskers = h.queues.offer(first, int(min(m.Limit, wire.MaxBotLeases)), isClaimed)
+	q.Answer.More = len(q.Answer.BotAskers) > 0
 	return true
 }

@@ -1,66 +1,82 @@
 package botshost
 
 import (
-	"cmp"
 	"container/list"
 	"maps"
 	"slices"
 	"sync/atomic"
 
+	"muster/actors/bots"
 	"muster/actors/core"
+	"muster/actors/link"
 )
 
-// queues holds, for each bot, the rooms of a shard in which its work can be claimed.
+// queues holds, for each bot and asker, the rooms of a shard in which work can be claimed. No list is ever empty.
 type queues struct {
-	byBot  map[core.Key]*list.List // of room IDs; never empty
-	byRoom map[core.Key][]place
-	size   *atomic.Int64 // a gauge that all shards share
+	byBot   map[core.Key]*list.List // of *line, in the order of their turns
+	byAsker map[askerKey]*list.Element
+	byRoom  map[core.Key][]place
+	size    *atomic.Int64 // a gauge that all shards share
 }
 
-// place is where a room is in a bot's queue.
+type askerKey struct {
+	app string
+	bots.Work
+}
+
+// line is the rooms in which one asker waits for a bot.
+type line struct {
+	asker uint64
+	rooms list.List // of IDs
+}
+
+// place is where a room is in a line.
 type place struct {
-	bot string
-	at  *list.Element
+	work bots.Work
+	at   *list.Element
 }
 
 func (q *queues) clear() {
-	for _, rooms := range q.byBot {
-		q.size.Add(-int64(rooms.Len()))
+	for _, places := range q.byRoom {
+		q.size.Add(-int64(len(places)))
 	}
-	q.byBot, q.byRoom = nil, nil
+	*q = queues{size: q.size}
 }
 
-// add appends a room to a bot's queue, and reports whether it was missing.
-func (q *queues) add(room core.Key, bot string) bool {
-	if slices.ContainsFunc(q.byRoom[room], func(p place) bool { return p.bot == bot }) {
+// add appends a room to its asker's line, and reports whether the bot's queue lacked it.
+func (q *queues) add(room core.Key, work bots.Work) bool {
+	if slices.ContainsFunc(q.byRoom[room], func(p place) bool { return p.work.Bot == work.Bot }) {
 		return false
 	}
 	if q.byBot == nil {
-		q.byBot, q.byRoom = map[core.Key]*list.List{}, map[core.Key][]place{}
+		q.byBot = map[core.Key]*list.List{}
+		q.byAsker = map[askerKey]*list.Element{}
+		q.byRoom = map[core.Key][]place{}
 	}
-	key := core.Key{App: room.App, ID: bot}
-	if q.byBot[key] == nil {
-		q.byBot[key] = list.New()
+	bot := core.Key{App: room.App, ID: work.Bot}
+	if q.byBot[bot] == nil {
+		q.byBot[bot] = list.New()
 	}
-	q.byRoom[room] = append(q.byRoom[room], place{bot, q.byBot[key].PushBack(room.ID)})
+	key := askerKey{room.App, work}
+	if q.byAsker[key] == nil {
+		q.byAsker[key] = q.byBot[bot].PushBack(&line{asker: work.Asker})
+	}
+	at := q.byAsker[key].Value.(*line).rooms.PushBack(room.ID)
+	q.byRoom[room] = append(q.byRoom[room], place{work, at})
 	q.size.Add(1)
 	return true
 }
 
-// keepOnly removes a room from the queues of all but some bots.
-func (q *queues) keepOnly(room core.Key, bots []string) {
-	kept := slices.DeleteFunc(q.byRoom[room], func(p place) bool {
-		if slices.Contains(bots, p.bot) {
-			return false
+// keepOnly removes a room from all but some lines.
+func (q *queues) keepOnly(room core.Key, ready []bots.Work) {
+	var kept []place
+	for _, p := range q.byRoom[room] {
+		if slices.Contains(ready, p.work) {
+			kept = append(kept, p)
+		} else {
+			q.remove(room.App, p)
 		}
-		key := core.Key{App: room.App, ID: p.bot}
-		q.byBot[key].Remove(p.at)
-		if q.byBot[key].Len() == 0 {
-			delete(q.byBot, key)
-		}
-		q.size.Add(-1)
-		return true
-	})
+	}
 	if len(kept) == 0 {
 		delete(q.byRoom, room)
 	} else {
@@ -68,28 +84,56 @@ func (q *queues) keepOnly(room core.Key, bots []string) {
 	}
 }
 
-// offer returns the first rooms of a bot's queue that are not skipped, and whether it has more. They move to the back,
-// so that concurrent workers get different rooms, and a room that fails holds up no other.
-func (q *queues) offer(bot core.Key, limit int, skip func(room string) bool) (rooms []string, more bool) {
-	queue := q.byBot[bot]
-	if queue == nil {
-		return nil, false
+func (q *queues) remove(app string, p place) {
+	q.size.Add(-1)
+	key := askerKey{app, p.work}
+	rooms := &q.byAsker[key].Value.(*line).rooms
+	rooms.Remove(p.at)
+	if rooms.Len() > 0 {
+		return
 	}
-	for range queue.Len() {
-		if room := queue.Front().Value.(string); !skip(room) {
-			if len(rooms) == limit {
-				return rooms, true
-			}
-			rooms = append(rooms, room)
+	bot := core.Key{App: app, ID: p.work.Bot}
+	q.byBot[bot].Remove(q.byAsker[key])
+	delete(q.byAsker, key)
+	if q.byBot[bot].Len() == 0 {
+		delete(q.byBot, bot)
+	}
+}
+
+// offer returns rooms that are not skipped, one for each asker in turn, and some of the askers who have more. What it
+// offers moves to the back, so that concurrent workers get different rooms, and a room that fails holds up no other.
+func (q *queues) offer(first askerKey, limit int, skip func(room string) bool) (rooms []string, waiting []uint64) {
+	lines := q.byBot[core.Key{App: first.app, ID: first.Bot}]
+	if lines == nil {
+		return nil, nil
+	}
+	if at := q.byAsker[first]; at != nil {
+		lines.MoveToFront(at)
+	}
+	available := func(l *line) *list.Element {
+		at := l.rooms.Front()
+		for at != nil && (slices.Contains(rooms, at.Value.(string)) || skip(at.Value.(string))) {
+			at = at.Next()
 		}
-		queue.MoveToBack(queue.Front())
+		return at
 	}
-	return rooms, false
+	for exhausted := 0; len(rooms) < limit && exhausted < lines.Len(); {
+		l := lines.Front().Value.(*line)
+		lines.MoveToBack(lines.Front())
+		exhausted++
+		if at := available(l); at != nil {
+			rooms = append(rooms, at.Value.(string))
+			l.rooms.MoveToBack(at)
+			exhausted = 0
+		}
+	}
+	for at := lines.Front(); at != nil && len(waiting) < link.MaxBotAskers; at = at.Next() {
+		if l := at.Value.(*line); available(l) != nil {
+			waiting = append(waiting, l.asker)
+		}
+	}
+	return rooms, waiting
 }
 
 // bots returns the bots that have work, sorted.
-func (q *queues) bots() []core.Key {
-	return slices.SortedFunc(maps.Keys(q.byBot), func(a, b core.Key) int {
-		return cmp.Or(cmp.Compare(a.App, b.App), cmp.Compare(a.ID, b.ID))
-	})
-}
+func (q *queues) bots() []core.Key { return slices.SortedFunc(maps.Keys(q.byBot), core.Key.Compare) }

@@ -1866,6 +1866,8 @@ namespace Muster {
 		public bool Existed;
 		/// <summary>The bots that are answering, or have yet to answer a message. `room.stop` stops them. A `stale` push for `room.get` reports each change.</summary>
 		public List<string> Working = new List<string>();
+		/// <summary>The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes.</summary>
+		public List<ulong> Questions = new List<ulong>();
 
 		public static RoomState FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomState {
 			Room = Codec.String(json["room"]),
@@ -1888,6 +1890,7 @@ namespace Muster {
 			ClosedFinal = Codec.Bool(json["closed_final"]),
 			Existed = Codec.Bool(json["existed"]),
 			Working = Codec.List(json["working"], v => Codec.String(v)),
+			Questions = Codec.List(json["questions"], v => Codec.Uint64(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1911,6 +1914,7 @@ namespace Muster {
 			Codec.Put(json, "closed_final", ClosedFinal);
 			Codec.Put(json, "existed", Existed);
 			Codec.Put(json, "working", Working);
+			Codec.Put(json, "questions", Questions);
 			return json;
 		}
 	}
@@ -2014,6 +2018,10 @@ namespace Muster {
 		public bool? Threads;
 		/// <summary>Which messages wake the bots among the members: `mentions` (the default) or `all`. In a room of two members, all messages do.</summary>
 		public string Wake = "";
+		/// <summary>If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows.</summary>
+		public bool? WakeOnReply;
+		/// <summary>If false, only your backend and the game server can send messages with `only`. Defaults to true.</summary>
+		public bool? PrivateMessages;
 
 		public static RoomSettings FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomSettings {
 			Send = Codec.String(json["send"]),
@@ -2028,6 +2036,8 @@ namespace Muster {
 			Lobby = Muster.LobbySettings.FromJson(json["lobby"]),
 			Threads = json["threads"].IsNull ? (bool?)null : Codec.Bool(json["threads"]),
 			Wake = Codec.String(json["wake"]),
+			WakeOnReply = json["wake_on_reply"].IsNull ? (bool?)null : Codec.Bool(json["wake_on_reply"]),
+			PrivateMessages = json["private_messages"].IsNull ? (bool?)null : Codec.Bool(json["private_messages"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2043,6 +2053,8 @@ namespace Muster {
 			Codec.Put(json, "lobby", Lobby);
 			Codec.Put(json, "threads", Threads);
 			Codec.Put(json, "wake", Wake);
+			Codec.Put(json, "wake_on_reply", WakeOnReply);
+			Codec.Put(json, "private_messages", PrivateMessages);
 			return json;
 		}
 	}
@@ -4345,6 +4357,10 @@ namespace Muster {
 		public bool Banned;
 		/// <summary>If true, list the users who have asked to join instead. Only moderators can see them.</summary>
 		public bool Asking;
+		/// <summary>Search for members: each word must be part of their name or start their ID, whatever its case and accents. At most 256 bytes. Cannot be combined with `banned`, `asking` or `users`.</summary>
+		public string Query = "";
+		/// <summary>List only these users. At most 1,000.</summary>
+		public List<string> Users = new List<string>();
 
 		internal override string Method => "room.members";
 		internal override Repeat Repeat => Repeat.Never;
@@ -4355,6 +4371,8 @@ namespace Muster {
 			Limit = Codec.Uint32(json["limit"]),
 			Banned = Codec.Bool(json["banned"]),
 			Asking = Codec.Bool(json["asking"]),
+			Query = Codec.String(json["query"]),
+			Users = Codec.List(json["users"], v => Codec.String(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4363,6 +4381,8 @@ namespace Muster {
 			Codec.Put(json, "limit", Limit);
 			Codec.Put(json, "banned", Banned);
 			Codec.Put(json, "asking", Asking);
+			Codec.Put(json, "query", Query);
+			Codec.Put(json, "users", Users);
 			return json;
 		}
 	}
@@ -4373,15 +4393,19 @@ namespace Muster {
 		public List<RoomMember> Members = new List<RoomMember>();
 		/// <summary>The cursor to pass as `after` for the next page. Absent if there are no more members.</summary>
 		public string Next = "";
+		/// <summary>With `users`: an opaque value that changes whenever somebody joins the room.</summary>
+		public string Version = "";
 
 		public static RoomMembersReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomMembersReply {
 			Members = Codec.List(json["members"], v => Muster.RoomMember.FromJson(v)),
 			Next = Codec.String(json["next"]),
+			Version = Codec.String(json["version"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "members", Members);
 			Codec.Put(json, "next", Next);
+			Codec.Put(json, "version", Version);
 			return json;
 		}
 	}
@@ -4892,7 +4916,7 @@ namespace Muster {
 	public sealed class Report : Request<ReportReply> {
 		/// <summary>The room of the message. In a report of a user, optionally the room in which the abuse happened. Without `offset` and `user`, the room itself is reported, with its document.</summary>
 		public string Room = "";
-		/// <summary>The offset of the message to report. Omit it to report `user` or `room`.</summary>
+		/// <summary>The offset of the message or move to report. Omit it to report `user` or `room`.</summary>
 		public ulong Offset;
 		/// <summary>The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
@@ -5529,7 +5553,7 @@ namespace Muster {
 		public string Room = "";
 		/// <summary>The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.</summary>
 		public ulong Offset;
-		/// <summary>The message that started the thread. Absent if `history` hides it from the user.</summary>
+		/// <summary>The message that started the thread. Absent if it has expired, or `history` hides it from the user.</summary>
 		public RoomMessage Message;
 		/// <summary>The number of replies, including deleted ones.</summary>
 		public ulong Replies;
@@ -5537,12 +5561,14 @@ namespace Muster {
 		public RoomMessage Last;
 		/// <summary>The offset up to which the user has read the thread. Replying to a thread also reads it.</summary>
 		public ulong Read;
-		/// <summary>The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with the setting `threads`, only those with `thread_only` count, and only for a follower.</summary>
+		/// <summary>The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with the setting `threads`, earlier mentions count too, but only replies with `thread_only`, and only for a follower.</summary>
 		public ulong Unread;
 		/// <summary>True if the user follows the thread. Set only in a room with the setting `threads`.</summary>
 		public bool Following;
 		/// <summary>For a follower, how many of the unread replies mention them.</summary>
 		public ulong Mentions;
+		/// <summary>In a room with the setting `threads`, how many of the replies are deleted or have expired.</summary>
+		public ulong DeletedReplies;
 
 		public static RoomThread FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomThread {
 			Room = Codec.String(json["room"]),
@@ -5554,6 +5580,7 @@ namespace Muster {
 			Unread = Codec.Uint64(json["unread"]),
 			Following = Codec.Bool(json["following"]),
 			Mentions = Codec.Uint64(json["mentions"]),
+			DeletedReplies = Codec.Uint64(json["deleted_replies"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -5566,6 +5593,7 @@ namespace Muster {
 			Codec.Put(json, "unread", Unread);
 			Codec.Put(json, "following", Following);
 			Codec.Put(json, "mentions", Mentions);
+			Codec.Put(json, "deleted_replies", DeletedReplies);
 			return json;
 		}
 	}
@@ -5757,7 +5785,7 @@ namespace Muster {
 		public bool End;
 		/// <summary>With `end`: how the stream ended. The default is `done`. If it has already ended in another way, the request fails with `EXPIRED`.</summary>
 		public string Outcome = "";
-		/// <summary>With `end`: the message's final content, any JSON value of at most 16 KiB. By default it keeps its body.</summary>
+		/// <summary>With `end` or `checkpoint`: the message's new content, any JSON value of at most 16 KiB. By default it keeps its body.</summary>
 		public JsonValue Body = JsonValue.Null;
 		/// <summary>With `end`: the message's final preview, at most 256 characters. By default it keeps its preview.</summary>
 		public string Preview = "";
@@ -5771,6 +5799,8 @@ namespace Muster {
 		public ulong Term;
 		/// <summary>With `term` and `end`: also end the lease in the same write, as `bot.done` does.</summary>
 		public BotResult Done;
+		/// <summary>Store `body` although the stream goes on, so that the message keeps it if it is stopped.</summary>
+		public bool Checkpoint;
 
 		internal override string Method => "append";
 		internal override Repeat Repeat => Repeat.AsItIs;
@@ -5789,6 +5819,7 @@ namespace Muster {
 			ClientId = Codec.String(json["client_id"]),
 			Term = Codec.Uint64(json["term"]),
 			Done = Muster.BotResult.FromJson(json["done"]),
+			Checkpoint = Codec.Bool(json["checkpoint"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -5805,6 +5836,7 @@ namespace Muster {
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "term", Term);
 			Codec.Put(json, "done", Done);
+			Codec.Put(json, "checkpoint", Checkpoint);
 			return json;
 		}
 	}
@@ -5828,7 +5860,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>BotClaim leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. A room has at most one lease for each bot at a time.</summary>
+	/// <summary>BotClaim leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. Without `per_question`, a room has at most one lease for each bot at a time.</summary>
 	public sealed class BotClaim : Request<BotClaimReply> {
 		/// <summary>The bot's user ID, as in the setting `--bots`.</summary>
 		public string Bot = "";
@@ -5842,6 +5874,10 @@ namespace Muster {
 		public string Room = "";
 		/// <summary>An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases expire.</summary>
 		public string ClientId = "";
+		/// <summary>Lease each question by itself. A room's threads are then answered side by side, and so are the questions of different users outside threads.</summary>
+		public bool PerQuestion;
+		/// <summary>How many earlier messages each lease has in its `context`. At most 100. By default there is no context.</summary>
+		public uint Context;
 
 		internal override string Method => "bot.claim";
 		internal override Repeat Repeat => Repeat.Never;
@@ -5853,6 +5889,8 @@ namespace Muster {
 			LeaseMs = Codec.Uint32(json["lease_ms"]),
 			Room = Codec.String(json["room"]),
 			ClientId = Codec.String(json["client_id"]),
+			PerQuestion = Codec.Bool(json["per_question"]),
+			Context = Codec.Uint32(json["context"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -5862,6 +5900,8 @@ namespace Muster {
 			Codec.Put(json, "lease_ms", LeaseMs);
 			Codec.Put(json, "room", Room);
 			Codec.Put(json, "client_id", ClientId);
+			Codec.Put(json, "per_question", PerQuestion);
+			Codec.Put(json, "context", Context);
 			return json;
 		}
 	}
@@ -5895,7 +5935,7 @@ namespace Muster {
 		public uint Attempt;
 		/// <summary>How long the lease lasts unless it is renewed, in milliseconds.</summary>
 		public uint LeaseMs;
-		/// <summary>The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages that did not wake the bot are left out, so read `history` for the context. Absent if only `wake_at` is due.</summary>
+		/// <summary>The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages that did not wake the bot are left out; see `context`. Absent if only `wake_at` is due.</summary>
 		public List<RoomMessage> Messages = new List<RoomMessage>();
 		/// <summary>The offset of the first of those messages.</summary>
 		public ulong First;
@@ -5905,6 +5945,10 @@ namespace Muster {
 		public ulong Thread;
 		/// <summary>The time at which the bot asked to be woken, if that has come, in Unix milliseconds.</summary>
 		public ulong WakeAt;
+		/// <summary>If the claim has asked for it, the conversation for your model: the parent of the thread, the messages that precede the questions in their thread or room, the bot's answers to those, and finally `messages`. It has only what all readers of the answer may read.</summary>
+		public List<RoomMessage> Context = new List<RoomMessage>();
+		/// <summary>True if the cluster supports `checkpoint` in `append`.</summary>
+		public bool Checkpoints;
 
 		public static BotLease FromJson(JsonValue json) => !Codec.Has(json) ? null : new BotLease {
 			Room = Codec.String(json["room"]),
@@ -5918,6 +5962,8 @@ namespace Muster {
 			Last = Codec.Uint64(json["last"]),
 			Thread = Codec.Uint64(json["thread"]),
 			WakeAt = Codec.Uint64(json["wake_at"]),
+			Context = Codec.List(json["context"], v => Muster.RoomMessage.FromJson(v)),
+			Checkpoints = Codec.Bool(json["checkpoints"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -5932,6 +5978,8 @@ namespace Muster {
 			Codec.Put(json, "last", Last);
 			Codec.Put(json, "thread", Thread);
 			Codec.Put(json, "wake_at", WakeAt);
+			Codec.Put(json, "context", Context);
+			Codec.Put(json, "checkpoints", Checkpoints);
 			return json;
 		}
 	}
@@ -6054,6 +6102,8 @@ namespace Muster {
 		public ulong Offset;
 		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
 		public string ClientId = "";
+		/// <summary>Stop only the question at this offset, or the one whose open answer has it. Only its author, a moderator or your backend can do that.</summary>
+		public ulong Question;
 
 		internal override string Method => "room.stop";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -6064,6 +6114,7 @@ namespace Muster {
 			Bot = Codec.String(json["bot"]),
 			Offset = Codec.Uint64(json["offset"]),
 			ClientId = Codec.String(json["client_id"]),
+			Question = Codec.Uint64(json["question"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -6072,6 +6123,7 @@ namespace Muster {
 			Codec.Put(json, "bot", Bot);
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "client_id", ClientId);
+			Codec.Put(json, "question", Question);
 			return json;
 		}
 	}
@@ -6086,12 +6138,15 @@ namespace Muster {
 		public ulong At;
 		/// <summary>The appended text.</summary>
 		public string Text = "";
+		/// <summary>The message's new body, if its writer has stored a checkpoint since the last chunk.</summary>
+		public JsonValue Body = JsonValue.Null;
 
 		public static AppendPush FromJson(JsonValue json) => !Codec.Has(json) ? null : new AppendPush {
 			Room = Codec.String(json["room"]),
 			Offset = Codec.Uint64(json["offset"]),
 			At = Codec.Uint64(json["at"]),
 			Text = Codec.String(json["text"]),
+			Body = json["body"],
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -6099,6 +6154,7 @@ namespace Muster {
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "at", At);
 			Codec.Put(json, "text", Text);
+			Codec.Put(json, "body", Body);
 			return json;
 		}
 	}
@@ -6944,8 +7000,10 @@ namespace Muster {
 		public bool Ended;
 		/// <summary>True on a join request event: the user in `from` asks to join the room.</summary>
 		public bool Asks;
-		/// <summary>The number of replies that the message has received.</summary>
+		/// <summary>The number of replies that the message has received, including deleted ones.</summary>
 		public ulong Replies;
+		/// <summary>In a room with the setting `threads`, how many of those are deleted. Subtract it from `replies` for display.</summary>
+		public ulong DeletedReplies;
 		/// <summary>For a reply, the number of replies to the parent message up to and including this one.</summary>
 		public ulong ReplyNumber;
 		/// <summary>True if this reply is also shown in the room.</summary>
@@ -6954,7 +7012,7 @@ namespace Muster {
 		public bool ThreadOnly;
 		/// <summary>In a room with the setting `threads`, when the latest reply to this message was sent, in Unix milliseconds.</summary>
 		public ulong LastReplyAt;
-		/// <summary>In a room with the setting `threads`, the first five users who replied to this message.</summary>
+		/// <summary>In a room with the setting `threads`, the first five users with a reply to this message that is not deleted.</summary>
 		public List<string> Participants = new List<string>();
 		/// <summary>The message's reactions, one for each key.</summary>
 		public List<Reaction> Reactions = new List<Reaction>();
@@ -7001,6 +7059,7 @@ namespace Muster {
 			Ended = Codec.Bool(json["ended"]),
 			Asks = Codec.Bool(json["asks"]),
 			Replies = Codec.Uint64(json["replies"]),
+			DeletedReplies = Codec.Uint64(json["deleted_replies"]),
 			ReplyNumber = Codec.Uint64(json["reply_number"]),
 			InRoom = Codec.Bool(json["in_room"]),
 			ThreadOnly = Codec.Bool(json["thread_only"]),
@@ -7041,6 +7100,7 @@ namespace Muster {
 			Codec.Put(json, "ended", Ended);
 			Codec.Put(json, "asks", Asks);
 			Codec.Put(json, "replies", Replies);
+			Codec.Put(json, "deleted_replies", DeletedReplies);
 			Codec.Put(json, "reply_number", ReplyNumber);
 			Codec.Put(json, "in_room", InRoom);
 			Codec.Put(json, "thread_only", ThreadOnly);

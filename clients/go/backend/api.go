@@ -645,7 +645,7 @@ func (c *Client) Members(ctx context.Context, room string, r MembersRequest) (Ro
 	return ask[RoomMembersReply](ctx, c, call{
 		method: "GET", path: "/v1/rooms/{room}/members",
 		args:   []any{room},
-		query:  map[string]any{"after": r.After, "limit": r.Limit, "banned": r.Banned, "asking": r.Asking},
+		query:  map[string]any{"after": r.After, "limit": r.Limit, "banned": r.Banned, "asking": r.Asking, "query": r.Query, "users": r.Users},
 		asUser: true,
 	})
 }
@@ -1438,6 +1438,9 @@ type AddMembersReply struct {
 	MutedUntil int64 `json:"muted_until,omitzero"`
 	// For a lobby, the user's position on the waitlist. 1 means that the user is next.
 	Place int64 `json:"place,omitzero"`
+	// The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports
+	// changes.
+	Questions []int64 `json:"questions,omitzero"`
 	// One result for each user in the request.
 	Results []Result `json:"results,omitzero"`
 	// The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. One of member,
@@ -1500,8 +1503,11 @@ type AppendRequest struct {
 	// The position of the chunk in the text, in UTF-8 bytes. Bytes that are already stored are skipped, so you can
 	// safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
 	At int64 `json:"at,omitzero"`
-	// With `end`: the message's final content, any JSON value of at most 16 KiB. By default it keeps its body.
+	// With `end` or `checkpoint`: the message's new content, any JSON value of at most 16 KiB. By default it keeps
+	// its body.
 	Body any `json:"body,omitzero"`
+	// Store `body` although the stream goes on, so that the message keeps it if it is stopped.
+	Checkpoint bool `json:"checkpoint,omitzero"`
 	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
 	// rejection.
 	ClientID string `json:"client_id,omitzero"`
@@ -1575,6 +1581,12 @@ type BotLease struct {
 	Attempt int64 `json:"attempt"`
 	// The bot's user ID. Pass it as the query parameter `user` with each write.
 	Bot string `json:"bot"`
+	// True if the cluster supports `checkpoint` in `append`.
+	Checkpoints bool `json:"checkpoints,omitzero"`
+	// If the claim has asked for it, the conversation for your model: the parent of the thread, the messages that
+	// precede the questions in their thread or room, the bot's answers to those, and finally `messages`. It has
+	// only what all readers of the answer may read.
+	Context []RoomMessage `json:"context,omitzero"`
 	// The offset of the first of those messages.
 	First int64 `json:"first,omitzero"`
 	// Identifies the work, and is the same in every attempt. Derive the idempotency keys of your tools from it.
@@ -1584,8 +1596,7 @@ type BotLease struct {
 	// How long the lease lasts unless it is renewed, in milliseconds.
 	LeaseMs int64 `json:"lease_ms"`
 	// The messages to answer, oldest first, with their current content: at most 32, all from the same thread.
-	// Messages that did not wake the bot are left out, so read `history` for the context. Absent if only `wake_at`
-	// is due.
+	// Messages that did not wake the bot are left out; see `context`. Absent if only `wake_at` is due.
 	Messages []RoomMessage `json:"messages,omitzero"`
 	// The room ID.
 	Room string `json:"room"`
@@ -1648,12 +1659,17 @@ type ClaimBotWorkRequest struct {
 	// An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases
 	// expire.
 	ClientID string `json:"client_id,omitzero"`
+	// How many earlier messages each lease has in its `context`. At most 100. By default there is no context.
+	Context int64 `json:"context,omitzero"`
 	// How long each lease lasts unless it is renewed, in milliseconds: 1,000 to 600,000. Defaults to 15,000. If
 	// your worker dies, another takes over after this time.
 	LeaseMs int64 `json:"lease_ms,omitzero"`
 	// The maximum number of leases to return. At most 100; defaults to 1. Ask only for as many as you can start
 	// now.
 	Limit int64 `json:"limit,omitzero"`
+	// Lease each question by itself. A room's threads are then answered side by side, and so are the questions of
+	// different users outside threads.
+	PerQuestion bool `json:"per_question,omitzero"`
 	// Lease only this room, without waiting, for example in a function that a webhook has started.
 	Room string `json:"room,omitzero"`
 	// How long to wait if there is no work, in milliseconds. At most 60,000; defaults to 10,000.
@@ -3154,6 +3170,10 @@ type MembersRequest struct {
 	Banned bool `json:"-"`
 	// If true, list the users who have asked to join instead.
 	Asking bool `json:"-"`
+	// Search for members: each word must be part of their name or start their ID.
+	Query string `json:"-"`
+	// List only these users, separated by commas.
+	Users []string `json:"-"`
 }
 
 type Move struct {
@@ -3809,6 +3829,9 @@ type RemoveMembersReply struct {
 	MutedUntil int64 `json:"muted_until,omitzero"`
 	// For a lobby, the user's position on the waitlist. 1 means that the user is next.
 	Place int64 `json:"place,omitzero"`
+	// The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports
+	// changes.
+	Questions []int64 `json:"questions,omitzero"`
 	// One result for each user in the request.
 	Results []Result `json:"results,omitzero"`
 	// The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. One of member,
@@ -3942,7 +3965,7 @@ type ReportRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// The reporter's own explanation. At most 1,000 characters.
 	Comment string `json:"comment,omitzero"`
-	// The offset of the message to report. Omit it to report `user` or `room`.
+	// The offset of the message or move to report. Omit it to report `user` or `room`.
 	Offset int64 `json:"offset,omitzero"`
 	// With `offset`, the key of a reaction to report instead of the message.
 	Reaction string `json:"reaction,omitzero"`
@@ -4103,6 +4126,8 @@ type RoomMembersReply struct {
 	Members []RoomMember `json:"members"`
 	// The cursor to pass as `after` for the next page. Absent if there are no more members.
 	Next string `json:"next,omitzero"`
+	// With `users`: an opaque value that changes whenever somebody joins the room.
+	Version string `json:"version,omitzero"`
 }
 
 // RoomMessage is an entry in a room's log. It is either a message or an event, such as an edit or a membership
@@ -4123,6 +4148,8 @@ type RoomMessage struct {
 	Count int64 `json:"count,omitzero"`
 	// True if the message was deleted. It then has no body.
 	Deleted bool `json:"deleted,omitzero"`
+	// In a room with the setting `threads`, how many of those are deleted. Subtract it from `replies` for display.
+	DeletedReplies int64 `json:"deleted_replies,omitzero"`
 	// When the message was last edited or deleted, in Unix milliseconds.
 	EditedAt int64 `json:"edited_at,omitzero"`
 	// Set on an edit or delete event: the offset of the affected message. The event's `body` and `deleted` have
@@ -4171,7 +4198,7 @@ type RoomMessage struct {
 	// someone stopped it or its author lost the right to send, or `abandoned` if its writer disappeared. Absent
 	// while the message is open, and once it is deleted. One of done, failed, stopped, abandoned.
 	Outcome string `json:"outcome,omitzero"`
-	// In a room with the setting `threads`, the first five users who replied to this message.
+	// In a room with the setting `threads`, the first five users with a reply to this message that is not deleted.
 	Participants []string `json:"participants,omitzero"`
 	// True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has
 	// no `from` if your backend made the change, or if a pinned message was deleted, erased or expired.
@@ -4185,7 +4212,7 @@ type RoomMessage struct {
 	// Set if the room has changed in a way that no entry describes, for example because a user was erased. It can
 	// appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins.
 	Reload *Reload `json:"reload,omitzero"`
-	// The number of replies that the message has received.
+	// The number of replies that the message has received, including deleted ones.
 	Replies int64 `json:"replies,omitzero"`
 	// For a reply, the number of replies to the parent message up to and including this one.
 	ReplyNumber int64 `json:"reply_number,omitzero"`
@@ -4229,6 +4256,8 @@ type RoomSettings struct {
 	// The maximum number of members, up to 100,000. Defaults to 10,000. Only your backend can raise it above the
 	// default.
 	MaxMembers *int64 `json:"max_members,omitzero"`
+	// If false, only your backend and the game server can send messages with `only`. Defaults to true.
+	PrivateMessages *bool `json:"private_messages,omitzero"`
 	// Who may send messages: `members` (the default), `moderators` or `everyone`. One of members, moderators,
 	// everyone.
 	Send string `json:"send,omitzero"`
@@ -4241,6 +4270,9 @@ type RoomSettings struct {
 	// Which messages wake the bots among the members: `mentions` (the default) or `all`. In a room of two members,
 	// all messages do. One of mentions, all.
 	Wake string `json:"wake,omitzero"`
+	// If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot
+	// follows.
+	WakeOnReply *bool `json:"wake_on_reply,omitzero"`
 }
 
 // RoomState is the state of a persistent room, as the requesting user may see it.
@@ -4277,6 +4309,9 @@ type RoomState struct {
 	MutedUntil int64 `json:"muted_until,omitzero"`
 	// For a lobby, the user's position on the waitlist. 1 means that the user is next.
 	Place int64 `json:"place,omitzero"`
+	// The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports
+	// changes.
+	Questions []int64 `json:"questions,omitzero"`
 	// The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. One of member,
 	// moderator, owner.
 	Role string `json:"role,omitzero"`
@@ -4322,13 +4357,15 @@ type RoomSummary struct {
 
 // RoomThread is one member's view of a message and its replies.
 type RoomThread struct {
+	// In a room with the setting `threads`, how many of the replies are deleted or have expired.
+	DeletedReplies int64 `json:"deleted_replies,omitzero"`
 	// True if the user follows the thread. Set only in a room with the setting `threads`.
 	Following bool `json:"following,omitzero"`
 	// The latest reply, without its body. Absent if there is none.
 	Last *RoomMessage `json:"last,omitzero"`
 	// For a follower, how many of the unread replies mention them.
 	Mentions int64 `json:"mentions,omitzero"`
-	// The message that started the thread. Absent if `history` hides it from the user.
+	// The message that started the thread. Absent if it has expired, or `history` hides it from the user.
 	Message *RoomMessage `json:"message,omitzero"`
 	// The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.
 	Offset int64 `json:"offset"`
@@ -4339,7 +4376,8 @@ type RoomThread struct {
 	// The room ID.
 	Room string `json:"room"`
 	// The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room
-	// with the setting `threads`, only those with `thread_only` count, and only for a follower.
+	// with the setting `threads`, earlier mentions count too, but only replies with `thread_only`, and only for a
+	// follower.
 	Unread int64 `json:"unread,omitzero"`
 }
 
@@ -4877,6 +4915,9 @@ type StopBotsRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// Stop only the work on messages up to this offset, so that a delayed request does not stop a later answer.
 	Offset int64 `json:"offset,omitzero"`
+	// Stop only the question at this offset, or the one whose open answer has it. Only its author, a moderator or
+	// your backend can do that.
+	Question int64 `json:"question,omitzero"`
 }
 
 type StopCheckDoc struct {

@@ -23,10 +23,13 @@ type BotHandler func(ctx context.Context, lease BotLease, answer *Answer) error
 
 // BotOptions configures [Client.RunBot].
 type BotOptions struct {
-	Concurrency int           // the number of rooms that the worker answers at a time; default 16
+	Concurrency int           // the number of leases that the worker answers at a time; default 16
 	Lease       time.Duration // how soon another worker takes over if this one dies; 1 s to 10 min, default 15 s
 	Grace       time.Duration // how long running handlers may continue after a shutdown begins; default 10 s
 	OnError     func(error)   // receives the errors that the worker survives, concurrently; by default they are logged
+
+	PerQuestion bool // gives each question a lease of its own, so a room's threads and users are answered side by side
+	Context     int  // the number of earlier messages in each lease's Context, up to 100
 }
 
 // ErrShutdown is the cause of a handler's context if the worker's grace period has ended.
@@ -57,7 +60,7 @@ type worker struct {
 }
 
 // RunBot answers the messages that wake a bot, which must be listed in the server's bots setting. Run it in as many
-// processes as you like: only one answers in a room at a time, and another takes over if that one dies.
+// processes as you like: only one answers a message at a time, and another takes over if that one dies.
 //
 // When ctx ends, RunBot claims no more work, lets running handlers finish within the grace period, gives the rest back
 // to other workers and returns nil. It outlasts outages of Muster, and returns an error only if Muster rejects its
@@ -97,6 +100,7 @@ func (w *worker) claimLeases(ctx, handlers context.Context) error {
 		reply, err := w.client.withoutUserRights().ClaimBotWork(ctx, w.bot, ClaimBotWorkRequest{
 			Limit:  int64(min(cap(w.busy)-len(w.busy), maxClaim)),
 			WaitMs: new(claimWait.Milliseconds()), LeaseMs: w.Lease.Milliseconds(),
+			PerQuestion: w.PerQuestion, Context: int64(w.Context),
 		})
 		for _, lease := range reply.Leases {
 			w.busy <- struct{}{}

@@ -13,6 +13,13 @@ interface AnswerBody {
   parts?: (Part & {
     at: number;
   })[];
+  /** The provider's metadata for the blocks of text that end at these positions. */
+  texts?: {
+    at: number;
+    providerMetadata: unknown;
+  }[];
+  /** Why the model stopped, such as `stop` or `length`. */
+  finishReason?: string;
 }
 /** The body of a question. A later question with the same `id` replaces it, and its author's later ones. */
 interface QuestionBody {
@@ -24,23 +31,28 @@ interface ChatMessage {
   id: string;
   role: "user" | "assistant";
   parts: UIValue[];
-  metadata: Pick<wire.RoomMessage, "offset" | "from" | "open" | "outcome">;
+  metadata: Pick<wire.RoomMessage, "offset" | "from" | "open" | "outcome"> & Pick<AnswerBody, "finishReason">;
 }
 /** The fields of a log entry that {@link toUIMessages} reads. */
-type ChatEntry = Partial<Pick<wire.RoomMessage, "offset" | "from" | "body" | "text" | "open" | "outcome" | "edits">>;
+type ChatEntry = Partial<Pick<wire.RoomMessage, "offset" | "from" | "body" | "text" | "open" | "outcome" | "edits" | "only" | "files">>;
+/** Options for {@link toUIMessages}. */
+interface ConvertOptions {
+  finished?: boolean;
+  until?: number | undefined;
+  /** The URLs of attachments, by ID. A file without one becomes a text that names it. */
+  urls?: Record<string, string>;
+}
 /**
  * Converts a room's entries, oldest first, for `useChat` or `convertToModelMessages`. Each answer follows its
  * questions. It leaves out failed answers that were attempted again, and what a regenerated or edited question has
  * replaced. For a prompt, set `finished`, which leaves out all failed answers, and set `until` to the job's `last`,
- * which ends the list with that question.
+ * which ends the list with that question. Private messages are always left out, because answers are public.
  */
-export declare function toUIMessages(entries: readonly ChatEntry[], bot: string, { finished, until }?: {
-  finished?: boolean;
-  until?: number | undefined;
-}): ChatMessage[];
+export declare function toUIMessages(entries: readonly ChatEntry[], bot: string, { finished, until, urls }?: ConvertOptions): ChatMessage[];
 /** What {@link writeAnswer} needs of the answer that `runBot` passes to its handler. */
 interface AnswerWriter {
   write(text: string): void;
+  checkpoint?(): void;
   body: unknown;
 }
 /**
@@ -61,8 +73,13 @@ export declare class MusterChatTransport {
   #private;
   /** A resumed answer starts from its beginning. */
   readonly resumeStreamIsReplay = true;
-  constructor(muster: Muster<UIValue>, { bot }: {
+  /**
+   * `useChat` aborts its request both for its `stop` and when its component unmounts. With `stopOnAbort: false`,
+   * neither stops the answer, and your stop button calls {@link MusterChatTransport#stop}.
+   */
+  constructor(muster: Muster<UIValue>, { bot, stopOnAbort }: {
     bot: string;
+    stopOnAbort?: boolean;
   });
   /** Returns a room's latest messages, for the option `messages` of `useChat`. */
   loadMessages(room: string): Promise<ChatMessage[]>;
@@ -74,9 +91,11 @@ export declare class MusterChatTransport {
       parts: UIValue[];
     }[];
   }): Promise<ReadableStream<UIValue>>;
+  /** Stops the answer that a room's chat is waiting for, if the question is the user's own. */
+  stop(room: string): Promise<void>;
   /** Follows the answer that is being written, or returns null if there is none. */
   reconnectToStream(request: ChatRequest): Promise<ReadableStream<UIValue> | null>;
   /** Leaves the rooms that the transport has entered and no longer follows. */
   close(except?: string): void;
 }
-export type { AnswerBody, AnswerWriter, ChatEntry, ChatMessage, QuestionBody };
+export type { AnswerBody, AnswerWriter, ChatEntry, ChatMessage, ConvertOptions, QuestionBody };

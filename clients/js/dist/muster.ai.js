@@ -2,13 +2,35 @@
 const MAX_PARTS_BYTES = 14e3;
 async function writeAnswer(answer, result) {
 	const parts = [];
+	const texts = [];
+	let textMetadata;
 	let at = 0;
+	const store = (fields) => {
+		answer.body = {
+			...answer.body,
+			...fields
+		};
+	};
+	const fittingParts = () => shorten(parts, MAX_PARTS_BYTES - sizeOf(texts));
 	for await (const event of result.stream) {
 		if (event.type === "error") throw event.error;
 		if (event.type === "abort") throw new Error("the model call was aborted");
+		if (event.type === "finish" && at + parts.length > 0) store({ finishReason: event.finishReason });
 		if (event.type === "text-delta" && event.text) {
 			answer.write(event.text);
 			at += event.text.length;
+		}
+		if (event.type === "text-start") textMetadata = void 0;
+		if (event.type.startsWith("text-")) textMetadata = event.providerMetadata ?? textMetadata;
+		if (event.type === "text-end" && textMetadata && at > 0 && sizeOf([texts, textMetadata]) <= MAX_PARTS_BYTES / 2) {
+			texts.push({
+				at,
+				providerMetadata: textMetadata
+			});
+			store({
+				texts,
+				parts: fittingParts()
+			});
 		}
 		const part = toPart(event);
 		if (!part || part.type === "step-start" && at + parts.length === 0) continue;
@@ -18,14 +40,13 @@ async function writeAnswer(answer, result) {
 			...part,
 			at
 		});
-		answer.body = {
-			...answer.body,
-			parts: shorten(parts)
-		};
+		store({ parts: fittingParts() });
+		if (event.type === "tool-result" || event.type === "tool-error") answer.checkpoint?.();
 	}
 }
 function toPart(event) {
 	const { toolCallId, toolName, input, output, id: sourceId, url, title, mediaType, filename } = event;
+	const { providerExecuted, providerMetadata } = event;
 	const tool = {
 		...event.dynamic ? {
 			type: "dynamic-tool",
@@ -38,12 +59,15 @@ function toPart(event) {
 		case "tool-call": return {
 			...tool,
 			state: "input-available",
-			input
+			input,
+			providerExecuted,
+			callProviderMetadata: providerMetadata
 		};
 		case "tool-result": return {
 			...tool,
 			state: "output-available",
-			output: output ?? null
+			output: output ?? null,
+			resultProviderMetadata: providerMetadata
 		};
 		case "tool-error": return {
 			...tool,
@@ -56,25 +80,26 @@ function toPart(event) {
 			url,
 			title,
 			mediaType,
-			filename
+			filename,
+			providerMetadata
 		};
 	}
 }
 const sizeOf = (value) => new TextEncoder().encode(JSON.stringify(value)).length;
-function shorten(all) {
+function shorten(all, maxBytes) {
 	const [parts, omitted] = [all.map((part) => ({ ...part })), { omitted: true }];
 	const values = parts.flatMap((part) => ["input", "output"].map((key) => ({
 		part,
 		key,
 		size: sizeOf(part[key])
 	})));
-	let excess = sizeOf(parts) - MAX_PARTS_BYTES;
+	let excess = sizeOf(parts) - maxBytes;
 	for (const { part, key, size } of values.sort((a, b) => b.size - a.size)) {
 		if (excess <= 0 || size <= sizeOf(omitted)) break;
 		part[key] = omitted;
 		excess -= size - sizeOf(omitted);
 	}
-	let room = MAX_PARTS_BYTES;
+	let room = maxBytes;
 	return parts.filter((part) => {
 		const size = sizeOf(part) + 1;
 		if (size > room) return false;
@@ -88,13 +113,13 @@ function questionsOf({ body }) {
 	const offsets = body?.answers_to;
 	return Array.isArray(offsets) ? offsets : void 0;
 }
-function toUIMessages(entries, bot, { finished = false, until = 1e400 } = {}) {
+function toUIMessages(entries, bot, { finished = false, until = 1e400, urls = {} } = {}) {
 	let list = [];
 	const replaced = /* @__PURE__ */ new Set();
 	let asked = 0;
 	for (const entry of entries) {
 		const { offset, from, open, outcome } = entry;
-		if (!offset || entry.edits || entry.body === void 0) continue;
+		if (!offset || entry.edits || entry.only || entry.body === void 0) continue;
 		const metadata = {
 			offset,
 			from,
@@ -112,6 +137,9 @@ function toUIMessages(entries, bot, { finished = false, until = 1e400 } = {}) {
 				parts: partsOf(entry),
 				metadata
 			};
+			const { finishReason } = Object(entry.body);
+			if (finishReason) message.metadata.finishReason = finishReason;
+			message.parts.push(...filesOf(entry, urls));
 			list.push({
 				message,
 				questions,
@@ -126,13 +154,16 @@ function toUIMessages(entries, bot, { finished = false, until = 1e400 } = {}) {
 				for (const p of list) if (isOwn(p) && p.at >= earlier.at) replaced.add(p.at);
 				list = list.filter((p) => !(isOwn(p) && replaced.has(p.at)));
 			}
+			const id = typeof given === "string" && (!earlier || replaces) ? given : `message-${offset}`;
+			const parts = filesOf(entry, urls);
+			if (textOf(entry) || !parts.length) parts.unshift({
+				type: "text",
+				text: textOf(entry)
+			});
 			const message = {
-				id: typeof given === "string" && (!earlier || replaces) ? given : `message-${offset}`,
+				id,
 				role: "user",
-				parts: [{
-					type: "text",
-					text: textOf(entry)
-				}],
+				parts,
 				metadata
 			};
 			list.push({
@@ -149,6 +180,20 @@ function textOf({ text, body }) {
 	const inBody = typeof body === "string" ? body : body?.text;
 	return text ?? (typeof inBody === "string" ? inBody : "");
 }
+function filesOf({ files = [] }, urls) {
+	return files.map(({ id, name, type }) => {
+		const url = urls[id];
+		return url ? {
+			type: "file",
+			url,
+			filename: name,
+			mediaType: type
+		} : {
+			type: "text",
+			text: `[File: ${name}]`
+		};
+	});
+}
 function partsOf(entry) {
 	const [text, parts, stored] = [
 		textOf(entry),
@@ -156,13 +201,18 @@ function partsOf(entry) {
 		entry.body?.parts
 	];
 	let from = 0;
+	const { texts } = Object(entry.body);
 	const addText = (to) => {
-		const piece = text.slice(from, to);
-		if (piece) parts.push({
-			type: "text",
-			text: piece
-		});
-		from += piece.length;
+		const blocks = Array.isArray(texts) ? texts.filter((block) => block?.at <= to) : [];
+		for (const { at, ...metadata } of [...blocks, { at: to }]) {
+			const piece = text.slice(from, at);
+			if (piece) parts.push({
+				...metadata,
+				type: "text",
+				text: piece
+			});
+			from += piece.length;
+		}
 	};
 	for (const { at, ...part } of Array.isArray(stored) ? stored : []) {
 		addText(at);
@@ -197,7 +247,7 @@ var ChunkEncoder = class {
 			id: "text",
 			delta: String(now.text).slice(String(last.text).length)
 		});
-		this.#shown = shown.slice();
+		this.#shown = parts.slice(0, shown.length);
 		for (const part of parts.slice(shown.length)) {
 			this.#endText();
 			this.#shown.push(part);
@@ -209,6 +259,7 @@ var ChunkEncoder = class {
 		this.#endText();
 		this.#send({
 			type: "finish",
+			finishReason: metadata.finishReason,
 			messageMetadata: {
 				...metadata,
 				open: false
@@ -216,9 +267,11 @@ var ChunkEncoder = class {
 		});
 	}
 	#endText() {
-		if (this.#shown?.at(-1)?.type === "text") this.#send({
+		const last = this.#shown?.at(-1);
+		if (last?.type === "text") this.#send({
 			type: "text-end",
-			id: "text"
+			id: "text",
+			providerMetadata: last.providerMetadata
 		});
 	}
 };
@@ -244,12 +297,14 @@ function toChunks(part) {
 		type: "tool-input-available",
 		...call,
 		toolName,
-		input
+		input,
+		providerMetadata: part.callProviderMetadata
 	}];
 	if (state === "output-available") chunks.push({
 		type: "tool-output-available",
 		...call,
-		output
+		output,
+		providerMetadata: part.resultProviderMetadata
 	});
 	if (state === "output-error") chunks.push({
 		type: "tool-output-error",
@@ -266,10 +321,13 @@ var MusterChatTransport = class {
 	resumeStreamIsReplay = true;
 	#muster;
 	#bot;
+	#stopOnAbort;
+	#own = /* @__PURE__ */ new Map();
 	#entered = /* @__PURE__ */ new Set();
 	#following = /* @__PURE__ */ new Map();
 	#unfinished = /* @__PURE__ */ new Set();
-	constructor(muster, { bot }) {
+	constructor(muster, { bot, stopOnAbort = true }) {
+		this.#stopOnAbort = stopOnAbort;
 		this.#muster = muster;
 		this.#bot = bot;
 	}
@@ -288,24 +346,37 @@ var MusterChatTransport = class {
 			mentions: [this.#bot],
 			preview: [...text].slice(0, MAX_PREVIEW).join("")
 		};
-		const sending = this.#muster.send(request.chatId, {
+		const asked = this.#muster.send(request.chatId, {
 			...request.body,
 			text,
 			id: question.id
-		}, how);
-		return this.#follow(request, sending.then((sent) => sent.offset ?? 0));
+		}, how).then((sent) => sent.offset ?? 0);
+		return this.#follow(request, asked, true);
+	}
+	async stop(room) {
+		await this.#stopQuestion(room, await this.#own.get(room));
+	}
+	async #stopQuestion(room, question) {
+		if (question) await this.#muster.commands.roomStop({
+			room,
+			bot: this.#bot,
+			question,
+			offset: question
+		});
 	}
 	async reconnectToStream(request) {
 		const room = request.chatId;
 		this.#following.delete(room);
 		await this.#enter(room);
-		const { working } = await this.#muster.commands.roomGet({ room });
+		const { working, questions } = await this.#muster.commands.roomGet({ room });
 		if (request.abortSignal?.aborted || this.#following.has(room)) return null;
 		if (!this.#unfinished.delete(room) && !working?.includes(this.#bot)) return null;
 		const others = this.#muster.messages(room).filter((m) => m.offset && m.from !== this.#bot && !m.deleted);
 		const mention = others.filter((m) => m.mentions?.includes(this.#bot)).at(-1)?.offset;
-		const question = mention && !isFinal(this.#findAnswer(room, mention)) ? mention : others.at(-1)?.offset;
-		return this.#follow(request, Promise.resolve(question ?? 0));
+		const latest = mention && !isFinal(this.#findAnswer(room, mention)) ? mention : others.at(-1)?.offset;
+		const question = questions?.at(-1) ?? latest ?? 0;
+		const own = !!questions?.length || others.some((m) => m.offset === question && m.from === this.#muster.user);
+		return this.#follow(request, Promise.resolve(question), own);
 	}
 	close(except) {
 		for (const room of this.#entered) {
@@ -325,18 +396,14 @@ var MusterChatTransport = class {
 			await new Promise((resolve) => muster.addEventListener("status", resolve, { once: true }));
 		}
 	}
-	#follow({ chatId: room, abortSignal }, asked) {
+	#follow({ chatId: room, abortSignal }, asked, own) {
 		const listening = new AbortController();
 		const { signal } = listening;
 		this.#following.set(room, signal);
+		this.#own.set(room, own ? asked : Promise.resolve(0));
 		const stop = async () => {
-			const offset = await asked;
-			if (!this.#following.has(room)) return;
-			await this.#muster.commands.roomStop({
-				room,
-				bot: this.#bot,
-				offset
-			});
+			const question = await asked;
+			if (own && this.#stopOnAbort && this.#following.has(room)) await this.#stopQuestion(room, question);
 		};
 		const onAbort = () => {
 			listening.abort();
@@ -387,6 +454,7 @@ var MusterChatTransport = class {
 		let [stateChanged, wake] = [true, () => {}];
 		let shown;
 		let idleAt = 1e400;
+		let wasListed = false;
 		const onStale = ({ detail }) => {
 			stateChanged ||= detail.what === "state" && detail.room === room;
 		};
@@ -421,7 +489,10 @@ var MusterChatTransport = class {
 				const state = await muster.commands.roomGet({ room }).catch((cause) => {
 					if (!cause.retryable) throw cause;
 				});
-				if (state) idleAt = state.working?.includes(this.#bot) ? 1e400 : state.head ?? 0;
+				const listed = !!state?.questions?.includes(question);
+				wasListed ||= listed;
+				const pending = wasListed ? listed : state?.working?.includes(this.#bot);
+				if (state) idleAt = pending ? 1e400 : state.head ?? 0;
 			} else await new Promise((resolve) => {
 				wake = resolve;
 			});

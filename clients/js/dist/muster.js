@@ -2987,7 +2987,8 @@ var MessageWindow = class {
 		const text = item && appended(item.message.text ?? "", chunk);
 		if (item && text) item.message = {
 			...item.message,
-			text
+			text,
+			body: chunk.body ?? item.message.body
 		};
 		else this.#stale.add(chunk.offset);
 	}

@@ -612,7 +612,9 @@ var Operations = class {
 				"after",
 				"limit",
 				"banned",
-				"asking"
+				"asking",
+				"query",
+				"users"
 			],
 			asUser: true
 		}, request, options);
@@ -1406,6 +1408,7 @@ var AnswerStream = class {
 	#signal;
 	#opening;
 	#unsent = "";
+	#unsentBody;
 	#outcome;
 	#offset = 0;
 	#length = 0;
@@ -1428,16 +1431,26 @@ var AnswerStream = class {
 		this.#unsent += text;
 		this.#changed();
 	};
+	checkpoint = () => {
+		if (!this.#lease.checkpoints) return;
+		if (this.#opening) this.#unsentBody = this.#withQuestions(this.body);
+		this.write("");
+	};
 	end(outcome) {
 		this.#outcome = outcome;
 		this.#changed();
 	}
 	async stream(worker) {
 		for (;;) {
-			await this.#until(() => this.#offset ? this.#sendable() !== "" : !!this.#opening);
+			await this.#until(() => this.#offset ? this.#sendable() !== "" || !!this.#unsentBody : !!this.#opening);
 			if (this.#outcome) return this.#finish(worker);
 			const started = Date.now();
-			await this.#sendChunk(this.#sendable(), this.#signal);
+			const checkpoint = this.#unsentBody ? {
+				checkpoint: true,
+				body: this.#unsentBody
+			} : void 0;
+			this.#unsentBody = void 0;
+			await this.#sendChunk(this.#sendable(), this.#signal, checkpoint);
 			await this.#until(() => false, Math.min(chunkMs, started + chunkMs - Date.now()));
 		}
 	}
@@ -1521,16 +1534,16 @@ var AnswerStream = class {
 			...done
 		}, { signal });
 	}
-	async #sendChunk(chunk, signal, last) {
+	async #sendChunk(chunk, signal, fields) {
 		const opening = this.#opening;
 		if (!opening) return;
 		const { room, term } = this.#lease;
 		this.#unsent = this.#unsent.slice(chunk.length);
 		this.#offset ||= (await this.#outwait(() => this.#api.send(room, opening, { signal }))).offset ?? 0;
-		if (!chunk && !last) return;
+		if (!chunk && !fields) return;
 		const text = chunk.replaceAll(/\p{Surrogate}/gu, "�");
 		const request = {
-			...last,
+			...fields,
 			at: this.#length,
 			text,
 			term
@@ -1571,6 +1584,7 @@ var BotWorker = class {
 		this.#bot = bot;
 		this.#handle = handle;
 		this.#options = {
+			...options,
 			concurrency,
 			leaseMs,
 			graceMs,
@@ -1594,7 +1608,7 @@ var BotWorker = class {
 		}
 	}
 	async #claimLeases() {
-		const { concurrency, leaseMs, onError, signal } = this.#options;
+		const { concurrency, leaseMs, onError, signal, perQuestion, context } = this.#options;
 		const limit = Math.min(concurrency - this.#running.size, maxClaim);
 		if (limit <= 0) return new Promise((resolve) => {
 			this.#slotFreed = resolve;
@@ -1603,7 +1617,9 @@ var BotWorker = class {
 			const request = {
 				limit,
 				wait_ms: claimWaitMs,
-				lease_ms: leaseMs
+				lease_ms: leaseMs,
+				per_question: perQuestion,
+				context
 			};
 			const { leases = [] } = await this.#api.withoutUserRights().claimBotWork(this.#bot, request, { signal });
 			this.#accepted = true;

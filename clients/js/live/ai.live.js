@@ -78,12 +78,14 @@ function Probe({ options, probe }) {
 }
 
 /** Opens a room as a page would. `shown()` describes the messages of useChat. */
-async function openPage(t, user, room) {
+async function openPage(t, user, room, more = {}) {
   const muster = await connected(t, user);
-  const transport = new MusterChatTransport(muster, { bot });
+  const transport = new MusterChatTransport(muster, { bot, ...more });
   const options = { id: room, transport, messages: await transport.loadMessages(room), resume: true };
   const [root, page] = [createRoot(window.document.createElement("div")), { muster }];
-  t.after(() => root.unmount());
+  page.transport = transport;
+  page.leave = () => root.unmount();
+  t.after(page.leave);
   root.render(h(StrictMode, null, h(Probe, { options, probe: page })));
   await until(() => muster.sent("room.get").length); // strict mode has stopped the chat once, and then resumed it
   await settled(muster);
@@ -175,6 +177,57 @@ describe("useChat", { concurrency: true }, () => {
     assert.equal(await reply(3, "again"), "B,b,A");
     await page.settles("A | again");
     await (await openPage(t, "ai-bob", room)).settles("B | b | A | again");
+  });
+
+  test("leaving a page stops no answer, and a stop keeps the finished tool calls", async (t) => {
+    const { room, page, call } = await ask(t, "ai-leave", "Weather?", ["ai-visitor"]);
+    (await call(0)).say("Wait.");
+    await until(page.shown, "Weather? | Wait.");
+    const open = async (user, options) => {
+      const other = await openPage(t, user, room, options);
+      await until(() => other.chat.status !== "ready");
+      return other;
+    };
+    for (const other of [await open("ai-visitor"), await open("ai-leave", { stopOnAbort: false })]) {
+      other.leave();
+      await settled(other.muster);
+      assert.deepEqual(other.muster.sent("room.stop"), []);
+    }
+    (await call(0)).callTool("a", {});
+    (await call(1)).say("Sun");
+    const shown = 'Weather? | Wait.+tool-weather="☀"+Sun';
+    await until(page.shown, shown);
+    await page.transport.stop(room);
+    await page.settles(shown);
+    await (await openPage(t, "ai-leave", room)).settles(shown);
+  });
+
+  test("the provider's metadata and the finish reason reach the page and the next prompt", async (t) => {
+    const { page, call } = await ask(t, "ai-metadata", "Weather?");
+    const providerMetadata = { acme: { signature: "abc" } };
+    (await call(0)).send({ type: "tool-call", toolCallId: "a", toolName: "weather", input: "{}", providerMetadata });
+    (await call(0)).end("tool-calls");
+    (await call(1)).say("Sun");
+    (await call(1)).send({ type: "text-end", id: "t", providerMetadata });
+    (await call(1)).end("length");
+    await page.settles('Weather? | tool-weather="☀"+Sun');
+    const { metadata, parts } = page.chat.messages[1];
+    assert.equal(metadata.finishReason, "length");
+    assert.deepEqual([parts[0].callProviderMetadata, parts[1].providerMetadata], [providerMetadata, providerMetadata]);
+    page.chat.sendMessage({ text: "Go on" });
+    const answers = (await call(2)).prompt.filter((m) => m.role === "assistant");
+    assert.deepEqual(answers.map((m) => m.content[0].providerOptions), [providerMetadata, providerMetadata]);
+    (await call(2)).end();
+  });
+
+  test("a prompt has a message with only a file, and no private message", () => {
+    const entries = [
+      { offset: 1, from: "ann", body: { text: "secret" }, only: { users: [bot] } },
+      { offset: 2, from: "bob", body: {}, files: [{ id: "f", name: "cat.png", type: "image/png" }] },
+    ];
+    const parts = (urls) => toUIMessages(entries, bot, { urls }).flatMap((m) => m.parts);
+    assert.deepEqual(parts({}), [{ type: "text", text: "[File: cat.png]" }]);
+    assert.deepEqual(parts({ f: "/f" }), [{ type: "file", url: "/f", filename: "cat.png", mediaType: "image/png" }]);
   });
 
   test("five failures, a deleted answer and a removed bot are errors", async (t) => {

@@ -263,7 +263,7 @@ export class MessageWindow {
     const item = this.#find(chunk.offset);
     if (item && !item.message.open) return;
     const text = item && appended(item.message.text ?? "", chunk);
-    if (item && text) item.message = { ...item.message, text };
+    if (item && text) item.message = { ...item.message, text, body: chunk.body ?? item.message.body };
     else this.#stale.add(chunk.offset);
   }
   /** Removes the entries that the user can no longer read, and returns whether that has changed anything. */

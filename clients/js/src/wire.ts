@@ -753,6 +753,8 @@ export interface RoomState {
   existed?: boolean;
   /** The bots that are answering, or have yet to answer a message. `room.stop` stops them. A `stale` push for `room.get` reports each change. */
   working?: string[];
+  /** The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes. */
+  questions?: number[];
 }
 
 /** RoomDocument is custom data stored with a room. Each part is a JSON object with its own readers. */
@@ -813,6 +815,10 @@ export interface RoomSettings {
   threads?: boolean;
   /** Which messages wake the bots among the members: `mentions` (the default) or `all`. In a room of two members, all messages do. */
   wake?: "mentions" | "all";
+  /** If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows. */
+  wake_on_reply?: boolean;
+  /** If false, only your backend and the game server can send messages with `only`. Defaults to true. */
+  private_messages?: boolean;
 }
 
 /** LobbySettings holds the rules of a lobby. An omitted setting keeps its current or default value. */
@@ -1834,6 +1840,10 @@ export interface RoomMembers {
   banned?: boolean;
   /** If true, list the users who have asked to join instead. Only moderators can see them. */
   asking?: boolean;
+  /** Search for members: each word must be part of their name or start their ID, whatever its case and accents. At most 256 bytes. Cannot be combined with `banned`, `asking` or `users`. */
+  query?: string;
+  /** List only these users. At most 1,000. */
+  users?: string[];
 }
 
 /** RoomMembersReply is one page of a room's members. */
@@ -1842,6 +1852,8 @@ export interface RoomMembersReply {
   members: RoomMember[];
   /** The cursor to pass as `after` for the next page. Absent if there are no more members. */
   next?: string;
+  /** With `users`: an opaque value that changes whenever somebody joins the room. */
+  version?: string;
 }
 
 /** RoomMember describes a user's membership of a room. */
@@ -2066,7 +2078,7 @@ export interface DeleteAllReply {
 export interface Report {
   /** The room of the message. In a report of a user, optionally the room in which the abuse happened. Without `offset` and `user`, the room itself is reported, with its document. */
   room?: string;
-  /** The offset of the message to report. Omit it to report `user` or `room`. */
+  /** The offset of the message or move to report. Omit it to report `user` or `room`. */
   offset?: number;
   /** The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`. */
   user?: string;
@@ -2336,7 +2348,7 @@ export interface RoomThread {
   room: string;
   /** The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies. */
   offset: number;
-  /** The message that started the thread. Absent if `history` hides it from the user. */
+  /** The message that started the thread. Absent if it has expired, or `history` hides it from the user. */
   message?: RoomMessage;
   /** The number of replies, including deleted ones. */
   replies?: number;
@@ -2344,12 +2356,14 @@ export interface RoomThread {
   last?: RoomMessage;
   /** The offset up to which the user has read the thread. Replying to a thread also reads it. */
   read?: number;
-  /** The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with the setting `threads`, only those with `thread_only` count, and only for a follower. */
+  /** The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with the setting `threads`, earlier mentions count too, but only replies with `thread_only`, and only for a follower. */
   unread?: number;
   /** True if the user follows the thread. Set only in a room with the setting `threads`. */
   following?: boolean;
   /** For a follower, how many of the unread replies mention them. */
   mentions?: number;
+  /** In a room with the setting `threads`, how many of the replies are deleted or have expired. */
+  deleted_replies?: number;
 }
 
 /** Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing. */
@@ -2436,7 +2450,7 @@ export interface Append {
   end?: boolean;
   /** With `end`: how the stream ended. The default is `done`. If it has already ended in another way, the request fails with `EXPIRED`. */
   outcome?: "done" | "failed" | "stopped" | "abandoned";
-  /** With `end`: the message's final content, any JSON value of at most 16 KiB. By default it keeps its body. */
+  /** With `end` or `checkpoint`: the message's new content, any JSON value of at most 16 KiB. By default it keeps its body. */
   body?: unknown;
   /** With `end`: the message's final preview, at most 256 characters. By default it keeps its preview. */
   preview?: string;
@@ -2450,6 +2464,8 @@ export interface Append {
   term?: number;
   /** With `term` and `end`: also end the lease in the same write, as `bot.done` does. */
   done?: BotResult;
+  /** Store `body` although the stream goes on, so that the message keeps it if it is stopped. */
+  checkpoint?: boolean;
 }
 
 /** AppendReply confirms that a chunk of a streamed message is stored. */
@@ -2460,7 +2476,7 @@ export interface AppendReply {
   outcome?: "done" | "failed" | "stopped" | "abandoned";
 }
 
-/** BotClaim leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. A room has at most one lease for each bot at a time. */
+/** BotClaim leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. Without `per_question`, a room has at most one lease for each bot at a time. */
 export interface BotClaim {
   /** The bot's user ID, as in the setting `--bots`. */
   bot: string;
@@ -2474,6 +2490,10 @@ export interface BotClaim {
   room?: string;
   /** An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases expire. */
   client_id?: string;
+  /** Lease each question by itself. A room's threads are then answered side by side, and so are the questions of different users outside threads. */
+  per_question?: boolean;
+  /** How many earlier messages each lease has in its `context`. At most 100. By default there is no context. */
+  context?: number;
 }
 
 /** BotClaimReply is the reply to `bot.claim`. */
@@ -2496,7 +2516,7 @@ export interface BotLease {
   attempt: number;
   /** How long the lease lasts unless it is renewed, in milliseconds. */
   lease_ms: number;
-  /** The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages that did not wake the bot are left out, so read `history` for the context. Absent if only `wake_at` is due. */
+  /** The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages that did not wake the bot are left out; see `context`. Absent if only `wake_at` is due. */
   messages?: RoomMessage[];
   /** The offset of the first of those messages. */
   first?: number;
@@ -2506,6 +2526,10 @@ export interface BotLease {
   thread?: number;
   /** The time at which the bot asked to be woken, if that has come, in Unix milliseconds. */
   wake_at?: number;
+  /** If the claim has asked for it, the conversation for your model: the parent of the thread, the messages that precede the questions in their thread or room, the bot's answers to those, and finally `messages`. It has only what all readers of the answer may read. */
+  context?: RoomMessage[];
+  /** True if the cluster supports `checkpoint` in `append`. */
+  checkpoints?: boolean;
 }
 
 /** BotRenew extends a lease by its `lease_ms`, and then waits. It fails with `EXPIRED` as soon as the lease ends. As for every request with the `term` of such a lease, the error's `data.reason` is `done`, `returned`, `stopped`, `expired`, `denied` (the bot can no longer send to the room) or `replaced` (there has been a later lease). */
@@ -2564,6 +2588,8 @@ export interface RoomStop {
   offset?: number;
   /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
   client_id?: string;
+  /** Stop only the question at this offset, or the one whose open answer has it. Only its author, a moderator or your backend can do that. */
+  question?: number;
 }
 
 /** AppendPush delivers a chunk of a streamed message in a room that the session has entered. If you miss a chunk, `history` returns the text so far. */
@@ -2576,6 +2602,8 @@ export interface AppendPush {
   at?: number;
   /** The appended text. */
   text: string;
+  /** The message's new body, if its writer has stored a checkpoint since the last chunk. */
+  body?: unknown;
 }
 
 /** Scheduled lists the user's scheduled messages, which were sent with `due` and have not been posted yet. With `client_id`, it first updates or cancels one of them. */
@@ -2969,8 +2997,10 @@ export interface RoomMessage {
   ended?: boolean;
   /** True on a join request event: the user in `from` asks to join the room. */
   asks?: boolean;
-  /** The number of replies that the message has received. */
+  /** The number of replies that the message has received, including deleted ones. */
   replies?: number;
+  /** In a room with the setting `threads`, how many of those are deleted. Subtract it from `replies` for display. */
+  deleted_replies?: number;
   /** For a reply, the number of replies to the parent message up to and including this one. */
   reply_number?: number;
   /** True if this reply is also shown in the room. */
@@ -2979,7 +3009,7 @@ export interface RoomMessage {
   thread_only?: boolean;
   /** In a room with the setting `threads`, when the latest reply to this message was sent, in Unix milliseconds. */
   last_reply_at?: number;
-  /** In a room with the setting `threads`, the first five users who replied to this message. */
+  /** In a room with the setting `threads`, the first five users with a reply to this message that is not deleted. */
   participants?: string[];
   /** The message's reactions, one for each key. */
   reactions?: Reaction[];

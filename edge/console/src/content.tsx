@@ -72,6 +72,7 @@ export function MessageContent({ message, files }: { message: Message; files?: F
     <>
       <pre dir="auto">{[body, message.text].filter(Boolean).join("\n")}</pre>
       {message.preview && message.preview !== body && <Labeled label="Preview" value={message.preview} />}
+      <Labeled label="Move" value={message.move} />
       {message.files && files && <Files files={message.files} from={files} />}
     </>
   );

@@ -26,7 +26,10 @@ func Run(ctx context.Context, api *backend.Client, onError func(error)) error {
 	if _, err := api.SetProfile(ctx, User, backend.SetProfileRequest{Name: name}); err != nil {
 		return err
 	}
-	options := backend.BotOptions{Grace: time.Nanosecond, OnError: onError} // nobody waits for a script
+	options := backend.BotOptions{
+		PerQuestion: true, OnError: onError,
+		Grace: time.Nanosecond, // nobody waits for a script
+	}
 	return api.RunBot(ctx, User, options, func(ctx context.Context, l backend.BotLease, a *backend.Answer) error {
 		return answer(ctx, api, l, a)
 	})

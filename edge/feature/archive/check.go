@@ -122,6 +122,7 @@ func (c Checker) Message(m *archive.Message) error {
 		require(m.ID > 0 && m.ID <= maxID, "id: must be a positive 63-bit integer"),
 		c.checkTime("at", m.At),
 		require(m.ReplyTo < m.ID, "reply_to: must be the ID of an earlier message"),
+		require(len(m.AnswersTo) <= archive.MaxQuestions, "answers_to: at most %d are allowed", archive.MaxQuestions),
 		require(m.ReplyTo != 0 || !m.InRoom, "in_room: requires reply_to"),
 		require(m.From == "" || !m.FromErased, "from_erased: cannot be used with from"),
 		require(len(m.Text) <= wire.MaxGrown, "text: must be at most %d bytes", wire.MaxGrown),

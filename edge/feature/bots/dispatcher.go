@@ -3,14 +3,15 @@
 //
 // Nothing polls. A shard tells all edge nodes when a bot gets work or a lease ends (link.BotNews), and repeats the
 // former whenever an edge node announces itself, which follows every lost message and every new leader. An edge node
-// keeps one bit for each bot and shard, so a waiting worker costs the same however many rooms there are. The bit may be
-// set in vain, but is cleared only when the shard has no other room to offer. The rooms decide who gets a lease.
+// keeps a few waiting askers for each bot and shard, so a worker costs the same however many rooms there are. They may
+// be outdated, but a shard has none only when it has no other room to offer. The rooms decide who gets a lease.
 package bots
 
 import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -42,9 +43,10 @@ type leaseKey struct {
 
 // queue is where the workers of one bot wait.
 type queue struct {
-	ready   [link.Shards]bool
-	next    uint32        // the shard to try first, so that a busy one starves no other
-	wake    chan struct{} // holds a token while a shard may be ready, so each change wakes one waiter
+	ready   [link.Shards][]uint64 // hashes of askers; 0 stands for an unknown one
+	served  uint64                // the last asker who had a turn
+	next    uint32                // the shard to try first, so that a busy one starves no other
+	wake    chan struct{}         // holds a token while a shard may be ready, so each change wakes one waiter
 	waiters int
 }
 
@@ -57,7 +59,7 @@ func New(call func(*link.Up) *link.Down) *Dispatcher {
 func (d *Dispatcher) Receive(m *link.Down) bool {
 	news := m.GetBotNews()
 	if news.GetReady() != "" {
-		d.markReady(botKey{news.App, news.Ready}, m.Shard)
+		d.markReady(botKey{news.App, news.Ready}, m.Shard, news.Asker)
 	}
 	if news.GetEnded() != 0 {
 		d.mu.Lock()
@@ -110,13 +112,13 @@ func (d *Dispatcher) Claim(r *Request) (leases []*wire.BotLease, err error) {
 	q := d.changeWaiters(key, 1)
 	defer d.changeWaiters(key, -1)
 	for overtime := 0; len(leases) == 0 && r.Gone.Err() == nil && overtime < link.Shards; {
-		shards := d.takeShards(q, r.Limit)
+		turns := d.takeTurns(q, r.Limit)
 		if r.Waiting.Err() != nil {
 			overtime++
 		}
 		switch {
-		case len(shards) > 0:
-			if leases, err = d.claimInShards(r, shards); err == nil || len(leases) > 0 {
+		case len(turns) > 0:
+			if leases, err = d.claimInShards(r, turns); err == nil || len(leases) > 0 {
 				err = nil
 				continue
 			}
@@ -138,20 +140,20 @@ func (d *Dispatcher) Claim(r *Request) (leases []*wire.BotLease, err error) {
 }
 
 // claimInShards divides a request's limit among some shards, and claims their rooms in parallel.
-func (d *Dispatcher) claimInShards(r *Request, shards []uint32) (leases []*wire.BotLease, failure error) {
+func (d *Dispatcher) claimInShards(r *Request, turns []turn) (leases []*wire.BotLease, failure error) {
 	var all sync.WaitGroup
 	var mu sync.Mutex
-	for i, shard := range shards {
+	for i, t := range turns {
 		collect := func(got []*wire.BotLease, err error) {
 			if err != nil {
-				d.markReady(botKey{r.App, r.Bot}, shard)
+				d.markReady(botKey{r.App, r.Bot}, t.shard, t.asker)
 			}
 			mu.Lock()
 			defer mu.Unlock()
 			leases, failure = append(leases, got...), cmp.Or(failure, err)
 		}
 		all.Go(func() {
-			rooms, err := d.listRooms(r, shard, (r.Limit+i)/len(shards))
+			rooms, err := d.listRooms(r, t, (r.Limit+i)/len(turns))
 			collect(nil, err)
 			for _, room := range rooms {
 				all.Go(func() { collect(r.Claim(room)) })
@@ -163,14 +165,15 @@ func (d *Dispatcher) claimInShards(r *Request, shards []uint32) (leases []*wire.
 }
 
 // listRooms asks a shard for rooms with work.
-func (d *Dispatcher) listRooms(r *Request, shard uint32, limit int) ([]string, error) {
-	ask := &link.Ask{App: r.App, What: &link.Ask_BotRooms{BotRooms: &link.BotRooms{Bot: r.Bot, Limit: uint32(limit)}}}
-	answer := d.call(&link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}}).GetAnswer()
+func (d *Dispatcher) listRooms(r *Request, t turn, limit int) ([]string, error) {
+	query := &link.BotRooms{Bot: r.Bot, Limit: uint32(limit), Asker: t.asker}
+	ask := &link.Ask{App: r.App, What: &link.Ask_BotRooms{BotRooms: query}}
+	answer := d.call(&link.Up{Shard: t.shard, Body: &link.Up_Ask{Ask: ask}}).GetAnswer()
 	if answer == nil || answer.Code != link.Code_OK {
 		return nil, ErrNoAnswer
 	}
 	if answer.More {
-		d.markReady(botKey{r.App, r.Bot}, shard)
+		d.markReady(botKey{r.App, r.Bot}, t.shard, answer.BotAskers...)
 	}
 	return answer.BotRooms, nil
 }
@@ -183,11 +186,18 @@ func (d *Dispatcher) queueOf(key botKey) *queue {
 	return d.queues[key]
 }
 
-func (d *Dispatcher) markReady(key botKey, shard uint32) {
+func (d *Dispatcher) markReady(key botKey, shard uint32, askers ...uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	q := d.queueOf(key)
-	q.ready[shard] = true
+	if len(askers) == 0 { // a core node of release 0.4
+		askers = []uint64{0}
+	}
+	for _, asker := range askers {
+		if len(q.ready[shard]) < link.MaxBotAskers && !slices.Contains(q.ready[shard], asker) {
+			q.ready[shard] = append(q.ready[shard], asker)
+		}
+	}
 	q.wakeIfReady()
 }
 
@@ -202,23 +212,50 @@ func (d *Dispatcher) changeWaiters(key botKey, by int) *queue {
 	return q
 }
 
-// takeShards returns up to limit ready shards. The caller must mark each of them again unless it claims all its rooms.
-func (d *Dispatcher) takeShards(q *queue, limit int) (shards []uint32) {
+// turn is a shard to claim in, and the asker whose room it should offer first.
+type turn struct {
+	shard uint32
+	asker uint64
+}
+
+// takeTurns returns up to limit ready shards. The caller must mark each of them again unless it claims all its rooms.
+func (d *Dispatcher) takeTurns(q *queue, limit int) (turns []turn) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for i := 0; i < link.Shards && len(shards) < limit; i++ {
-		if q.ready[q.next] {
-			q.ready[q.next], shards = false, append(shards, q.next)
+	for len(turns) < limit {
+		t, found := q.nextTurn()
+		if !found {
+			break
 		}
-		q.next = (q.next + 1) % link.Shards
+		q.ready[t.shard] = nil
+		if t.asker <= q.served { // a new cycle
+			q.next++
+		}
+		q.served = t.asker
+		turns = append(turns, t)
 	}
 	q.wakeIfReady()
-	return shards
+	return turns
+}
+
+// nextTurn serves askers in the cyclic order of their hashes, so each has one turn however many rooms they wait in.
+func (q *queue) nextTurn() (next turn, found bool) {
+	distance := func(asker uint64) uint64 { return asker - q.served - 1 }
+	for i := range uint32(link.Shards) {
+		shard := (q.next + i) % link.Shards
+		for _, asker := range q.ready[shard] {
+			if !found || distance(asker) < distance(next.asker) {
+				next = turn{shard, asker}
+				found = true
+			}
+		}
+	}
+	return next, found
 }
 
 // wakeIfReady wakes one waiter if a shard is ready, and reports whether one is.
 func (q *queue) wakeIfReady() bool {
-	if q.ready == [link.Shards]bool{} {
+	if !slices.ContainsFunc(q.ready[:], func(askers []uint64) bool { return askers != nil }) {
 		return false
 	}
 	select {

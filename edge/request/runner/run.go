@@ -61,6 +61,8 @@ func (r *Run) Start(from request.Caller, hook *Moderation) {
 		r.submitReport(from)
 	} else if r.Command.GetReportFiles() != nil {
 		r.signReportFiles(from)
+	} else if r.Command.GetRoomMembers().GetQuery() != "" {
+		r.searchMembers(from)
 	} else if hook.checksFinishedText(r.Command) {
 		hook.approveFinishedText(r, from, func() { r.submitModerated(hook) })
 	} else {

@@ -2304,6 +2304,7 @@ final class RoomState extends Message {
     this.closedFinal = false,
     this.existed = false,
     this.working = const [],
+    this.questions = const [],
   });
 
   factory RoomState.fromJson(Json json) => RoomState(
@@ -2327,6 +2328,7 @@ final class RoomState extends Message {
     closedFinal: readBool(json['closed_final']),
     existed: readBool(json['existed']),
     working: readList(json['working'], (v) => readString(v)),
+    questions: readList(json['questions'], (v) => readInt(v)),
   );
 
   /// The room ID.
@@ -2389,6 +2391,9 @@ final class RoomState extends Message {
   /// The bots that are answering, or have yet to answer a message. `room.stop` stops them. A `stale` push for `room.get` reports each change.
   final List<String> working;
 
+  /// The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes.
+  final List<int> questions;
+
   /// Returns a copy in which the given fields are replaced.
   RoomState copyWith({
     String? room,
@@ -2411,6 +2416,7 @@ final class RoomState extends Message {
     bool? closedFinal,
     bool? existed,
     List<String>? working,
+    List<int>? questions,
   }) => RoomState(
     room: room ?? this.room,
     epoch: epoch ?? this.epoch,
@@ -2432,6 +2438,7 @@ final class RoomState extends Message {
     closedFinal: closedFinal ?? this.closedFinal,
     existed: existed ?? this.existed,
     working: working ?? this.working,
+    questions: questions ?? this.questions,
   );
 
   @override
@@ -2456,6 +2463,7 @@ final class RoomState extends Message {
     if (closedFinal != false) 'closed_final': closedFinal,
     if (existed != false) 'existed': existed,
     if (working.isNotEmpty) 'working': [for (final v in working) v],
+    if (questions.isNotEmpty) 'questions': [for (final v in questions) v],
   };
 }
 
@@ -2609,6 +2617,8 @@ final class RoomSettings extends Message {
     this.lobby,
     this.threads,
     this.wake = '',
+    this.wakeOnReply,
+    this.privateMessages,
   });
 
   factory RoomSettings.fromJson(Json json) => RoomSettings(
@@ -2624,6 +2634,8 @@ final class RoomSettings extends Message {
     lobby: json['lobby'] == null ? null : LobbySettings.fromJson(readObject(json['lobby'])),
     threads: json['threads'] == null ? null : readBool(json['threads']),
     wake: readString(json['wake']),
+    wakeOnReply: json['wake_on_reply'] == null ? null : readBool(json['wake_on_reply']),
+    privateMessages: json['private_messages'] == null ? null : readBool(json['private_messages']),
   );
 
   /// Who may send messages: `members` (the default), `moderators` or `everyone`.
@@ -2662,6 +2674,12 @@ final class RoomSettings extends Message {
   /// Which messages wake the bots among the members: `mentions` (the default) or `all`. In a room of two members, all messages do.
   final String wake;
 
+  /// If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows.
+  final bool? wakeOnReply;
+
+  /// If false, only your backend and the game server can send messages with `only`. Defaults to true.
+  final bool? privateMessages;
+
   /// Returns a copy in which the given fields are replaced.
   RoomSettings copyWith({
     String? send,
@@ -2676,6 +2694,8 @@ final class RoomSettings extends Message {
     LobbySettings? lobby,
     bool? threads,
     String? wake,
+    bool? wakeOnReply,
+    bool? privateMessages,
   }) => RoomSettings(
     send: send ?? this.send,
     closed: closed ?? this.closed,
@@ -2689,6 +2709,8 @@ final class RoomSettings extends Message {
     lobby: lobby ?? this.lobby,
     threads: threads ?? this.threads,
     wake: wake ?? this.wake,
+    wakeOnReply: wakeOnReply ?? this.wakeOnReply,
+    privateMessages: privateMessages ?? this.privateMessages,
   );
 
   @override
@@ -2705,6 +2727,8 @@ final class RoomSettings extends Message {
     'lobby': ?lobby?.toJson(),
     'threads': ?threads,
     if (wake != '') 'wake': wake,
+    'wake_on_reply': ?wakeOnReply,
+    'private_messages': ?privateMessages,
   };
 }
 
@@ -6945,6 +6969,8 @@ final class RoomMembers extends Request<RoomMembersReply> {
     this.limit = 0,
     this.banned = false,
     this.asking = false,
+    this.query = '',
+    this.users = const [],
   });
 
   factory RoomMembers.fromJson(Json json) => RoomMembers(
@@ -6953,6 +6979,8 @@ final class RoomMembers extends Request<RoomMembersReply> {
     limit: readInt(json['limit']),
     banned: readBool(json['banned']),
     asking: readBool(json['asking']),
+    query: readString(json['query']),
+    users: readList(json['users'], (v) => readString(v)),
   );
 
   /// The room ID.
@@ -6970,6 +6998,12 @@ final class RoomMembers extends Request<RoomMembersReply> {
   /// If true, list the users who have asked to join instead. Only moderators can see them.
   final bool asking;
 
+  /// Search for members: each word must be part of their name or start their ID, whatever its case and accents. At most 256 bytes. Cannot be combined with `banned`, `asking` or `users`.
+  final String query;
+
+  /// List only these users. At most 1,000.
+  final List<String> users;
+
   @override
   RequestSpec<RoomMembersReply> get spec => const RequestSpec('room.members', RoomMembersReply.fromJson, Retry.never, inRoom: true);
 
@@ -6980,12 +7014,16 @@ final class RoomMembers extends Request<RoomMembersReply> {
     int? limit,
     bool? banned,
     bool? asking,
+    String? query,
+    List<String>? users,
   }) => RoomMembers(
     room: room ?? this.room,
     after: after ?? this.after,
     limit: limit ?? this.limit,
     banned: banned ?? this.banned,
     asking: asking ?? this.asking,
+    query: query ?? this.query,
+    users: users ?? this.users,
   );
 
   @override
@@ -6995,6 +7033,8 @@ final class RoomMembers extends Request<RoomMembersReply> {
     if (limit != 0) 'limit': limit,
     if (banned != false) 'banned': banned,
     if (asking != false) 'asking': asking,
+    if (query != '') 'query': query,
+    if (users.isNotEmpty) 'users': [for (final v in users) v],
   };
 }
 
@@ -7003,11 +7043,13 @@ final class RoomMembersReply extends Message {
   const RoomMembersReply({
     this.members = const [],
     this.next = '',
+    this.version = '',
   });
 
   factory RoomMembersReply.fromJson(Json json) => RoomMembersReply(
     members: readList(json['members'], (v) => RoomMember.fromJson(readObject(v))),
     next: readString(json['next']),
+    version: readString(json['version']),
   );
 
   /// The members on this page, sorted by user ID.
@@ -7016,19 +7058,25 @@ final class RoomMembersReply extends Message {
   /// The cursor to pass as `after` for the next page. Absent if there are no more members.
   final String next;
 
+  /// With `users`: an opaque value that changes whenever somebody joins the room.
+  final String version;
+
   /// Returns a copy in which the given fields are replaced.
   RoomMembersReply copyWith({
     List<RoomMember>? members,
     String? next,
+    String? version,
   }) => RoomMembersReply(
     members: members ?? this.members,
     next: next ?? this.next,
+    version: version ?? this.version,
   );
 
   @override
   Json toJson() => {
     if (members.isNotEmpty) 'members': [for (final v in members) v.toJson()],
     if (next != '') 'next': next,
+    if (version != '') 'version': version,
   };
 }
 
@@ -7981,7 +8029,7 @@ final class Report extends Request<ReportReply> {
   /// The room of the message. In a report of a user, optionally the room in which the abuse happened. Without `offset` and `user`, the room itself is reported, with its document.
   final String room;
 
-  /// The offset of the message to report. Omit it to report `user` or `room`.
+  /// The offset of the message or move to report. Omit it to report `user` or `room`.
   final int offset;
 
   /// The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`.
@@ -9115,6 +9163,7 @@ final class RoomThread extends Message {
     this.unread = 0,
     this.following = false,
     this.mentions = 0,
+    this.deletedReplies = 0,
   });
 
   factory RoomThread.fromJson(Json json) => RoomThread(
@@ -9127,6 +9176,7 @@ final class RoomThread extends Message {
     unread: readInt(json['unread']),
     following: readBool(json['following']),
     mentions: readInt(json['mentions']),
+    deletedReplies: readInt(json['deleted_replies']),
   );
 
   /// The room ID.
@@ -9135,7 +9185,7 @@ final class RoomThread extends Message {
   /// The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.
   final int offset;
 
-  /// The message that started the thread. Absent if `history` hides it from the user.
+  /// The message that started the thread. Absent if it has expired, or `history` hides it from the user.
   final RoomMessage? message;
 
   /// The number of replies, including deleted ones.
@@ -9147,7 +9197,7 @@ final class RoomThread extends Message {
   /// The offset up to which the user has read the thread. Replying to a thread also reads it.
   final int read;
 
-  /// The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with the setting `threads`, only those with `thread_only` count, and only for a follower.
+  /// The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with the setting `threads`, earlier mentions count too, but only replies with `thread_only`, and only for a follower.
   final int unread;
 
   /// True if the user follows the thread. Set only in a room with the setting `threads`.
@@ -9155,6 +9205,9 @@ final class RoomThread extends Message {
 
   /// For a follower, how many of the unread replies mention them.
   final int mentions;
+
+  /// In a room with the setting `threads`, how many of the replies are deleted or have expired.
+  final int deletedReplies;
 
   /// Returns a copy in which the given fields are replaced.
   RoomThread copyWith({
@@ -9167,6 +9220,7 @@ final class RoomThread extends Message {
     int? unread,
     bool? following,
     int? mentions,
+    int? deletedReplies,
   }) => RoomThread(
     room: room ?? this.room,
     offset: offset ?? this.offset,
@@ -9177,6 +9231,7 @@ final class RoomThread extends Message {
     unread: unread ?? this.unread,
     following: following ?? this.following,
     mentions: mentions ?? this.mentions,
+    deletedReplies: deletedReplies ?? this.deletedReplies,
   );
 
   @override
@@ -9190,6 +9245,7 @@ final class RoomThread extends Message {
     if (unread != 0) 'unread': unread,
     if (following != false) 'following': following,
     if (mentions != 0) 'mentions': mentions,
+    if (deletedReplies != 0) 'deleted_replies': deletedReplies,
   };
 }
 
@@ -9515,6 +9571,7 @@ final class Append extends Request<AppendReply> {
     this.clientId = '',
     this.term = 0,
     this.done,
+    this.checkpoint = false,
   });
 
   factory Append.fromJson(Json json) => Append(
@@ -9531,6 +9588,7 @@ final class Append extends Request<AppendReply> {
     clientId: readString(json['client_id']),
     term: readInt(json['term']),
     done: json['done'] == null ? null : BotResult.fromJson(readObject(json['done'])),
+    checkpoint: readBool(json['checkpoint']),
   );
 
   /// The room ID. For a direct room, you can set `user` instead.
@@ -9551,7 +9609,7 @@ final class Append extends Request<AppendReply> {
   /// With `end`: how the stream ended. The default is `done`. If it has already ended in another way, the request fails with `EXPIRED`.
   final String outcome;
 
-  /// With `end`: the message's final content, any JSON value of at most 16 KiB. By default it keeps its body.
+  /// With `end` or `checkpoint`: the message's new content, any JSON value of at most 16 KiB. By default it keeps its body.
   final Object? body;
 
   /// With `end`: the message's final preview, at most 256 characters. By default it keeps its preview.
@@ -9572,6 +9630,9 @@ final class Append extends Request<AppendReply> {
   /// With `term` and `end`: also end the lease in the same write, as `bot.done` does.
   final BotResult? done;
 
+  /// Store `body` although the stream goes on, so that the message keeps it if it is stopped.
+  final bool checkpoint;
+
   @override
   RequestSpec<AppendReply> get spec => const RequestSpec('append', AppendReply.fromJson, Retry.idempotent, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
@@ -9590,6 +9651,7 @@ final class Append extends Request<AppendReply> {
     String? clientId,
     int? term,
     BotResult? done,
+    bool? checkpoint,
   }) => Append(
     room: room ?? this.room,
     offset: offset ?? this.offset,
@@ -9604,6 +9666,7 @@ final class Append extends Request<AppendReply> {
     clientId: clientId ?? this.clientId,
     term: term ?? this.term,
     done: done ?? this.done,
+    checkpoint: checkpoint ?? this.checkpoint,
   );
 
   @override
@@ -9621,6 +9684,7 @@ final class Append extends Request<AppendReply> {
     if (clientId != '') 'client_id': clientId,
     if (term != 0) 'term': term,
     'done': ?done?.toJson(),
+    if (checkpoint != false) 'checkpoint': checkpoint,
   };
 }
 
@@ -9658,7 +9722,7 @@ final class AppendReply extends Message {
   };
 }
 
-/// Leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. A room has at most one lease for each bot at a time.
+/// Leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. Without `per_question`, a room has at most one lease for each bot at a time.
 final class BotClaim extends Request<BotClaimReply> {
   const BotClaim({
     this.bot = '',
@@ -9667,6 +9731,8 @@ final class BotClaim extends Request<BotClaimReply> {
     this.leaseMs = 0,
     this.room = '',
     this.clientId = '',
+    this.perQuestion = false,
+    this.context = 0,
   });
 
   factory BotClaim.fromJson(Json json) => BotClaim(
@@ -9676,6 +9742,8 @@ final class BotClaim extends Request<BotClaimReply> {
     leaseMs: readInt(json['lease_ms']),
     room: readString(json['room']),
     clientId: readString(json['client_id']),
+    perQuestion: readBool(json['per_question']),
+    context: readInt(json['context']),
   );
 
   /// The bot's user ID, as in the setting `--bots`.
@@ -9696,6 +9764,12 @@ final class BotClaim extends Request<BotClaimReply> {
   /// An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases expire.
   final String clientId;
 
+  /// Lease each question by itself. A room's threads are then answered side by side, and so are the questions of different users outside threads.
+  final bool perQuestion;
+
+  /// How many earlier messages each lease has in its `context`. At most 100. By default there is no context.
+  final int context;
+
   @override
   RequestSpec<BotClaimReply> get spec => const RequestSpec('bot.claim', BotClaimReply.fromJson, Retry.never, writes: true, inRoom: true, callable: false);
 
@@ -9707,6 +9781,8 @@ final class BotClaim extends Request<BotClaimReply> {
     int? leaseMs,
     String? room,
     String? clientId,
+    bool? perQuestion,
+    int? context,
   }) => BotClaim(
     bot: bot ?? this.bot,
     limit: limit ?? this.limit,
@@ -9714,6 +9790,8 @@ final class BotClaim extends Request<BotClaimReply> {
     leaseMs: leaseMs ?? this.leaseMs,
     room: room ?? this.room,
     clientId: clientId ?? this.clientId,
+    perQuestion: perQuestion ?? this.perQuestion,
+    context: context ?? this.context,
   );
 
   @override
@@ -9724,6 +9802,8 @@ final class BotClaim extends Request<BotClaimReply> {
     if (leaseMs != 0) 'lease_ms': leaseMs,
     if (room != '') 'room': room,
     if (clientId != '') 'client_id': clientId,
+    if (perQuestion != false) 'per_question': perQuestion,
+    if (context != 0) 'context': context,
   };
 }
 
@@ -9767,6 +9847,8 @@ final class BotLease extends Message {
     this.last = 0,
     this.thread = 0,
     this.wakeAt = 0,
+    this.context = const [],
+    this.checkpoints = false,
   });
 
   factory BotLease.fromJson(Json json) => BotLease(
@@ -9781,6 +9863,8 @@ final class BotLease extends Message {
     last: readInt(json['last']),
     thread: readInt(json['thread']),
     wakeAt: readInt(json['wake_at']),
+    context: readList(json['context'], (v) => RoomMessage.fromJson(readObject(v))),
+    checkpoints: readBool(json['checkpoints']),
   );
 
   /// The room ID.
@@ -9801,7 +9885,7 @@ final class BotLease extends Message {
   /// How long the lease lasts unless it is renewed, in milliseconds.
   final int leaseMs;
 
-  /// The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages that did not wake the bot are left out, so read `history` for the context. Absent if only `wake_at` is due.
+  /// The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages that did not wake the bot are left out; see `context`. Absent if only `wake_at` is due.
   final List<RoomMessage> messages;
 
   /// The offset of the first of those messages.
@@ -9816,6 +9900,12 @@ final class BotLease extends Message {
   /// The time at which the bot asked to be woken, if that has come, in Unix milliseconds.
   final int wakeAt;
 
+  /// If the claim has asked for it, the conversation for your model: the parent of the thread, the messages that precede the questions in their thread or room, the bot's answers to those, and finally `messages`. It has only what all readers of the answer may read.
+  final List<RoomMessage> context;
+
+  /// True if the cluster supports `checkpoint` in `append`.
+  final bool checkpoints;
+
   /// Returns a copy in which the given fields are replaced.
   BotLease copyWith({
     String? room,
@@ -9829,6 +9919,8 @@ final class BotLease extends Message {
     int? last,
     int? thread,
     int? wakeAt,
+    List<RoomMessage>? context,
+    bool? checkpoints,
   }) => BotLease(
     room: room ?? this.room,
     bot: bot ?? this.bot,
@@ -9841,6 +9933,8 @@ final class BotLease extends Message {
     last: last ?? this.last,
     thread: thread ?? this.thread,
     wakeAt: wakeAt ?? this.wakeAt,
+    context: context ?? this.context,
+    checkpoints: checkpoints ?? this.checkpoints,
   );
 
   @override
@@ -9856,6 +9950,8 @@ final class BotLease extends Message {
     if (last != 0) 'last': last,
     if (thread != 0) 'thread': thread,
     if (wakeAt != 0) 'wake_at': wakeAt,
+    if (context.isNotEmpty) 'context': [for (final v in context) v.toJson()],
+    if (checkpoints != false) 'checkpoints': checkpoints,
   };
 }
 
@@ -10057,6 +10153,7 @@ final class RoomStop extends Request<Empty> {
     this.bot = '',
     this.offset = 0,
     this.clientId = '',
+    this.question = 0,
   });
 
   factory RoomStop.fromJson(Json json) => RoomStop(
@@ -10065,6 +10162,7 @@ final class RoomStop extends Request<Empty> {
     bot: readString(json['bot']),
     offset: readInt(json['offset']),
     clientId: readString(json['client_id']),
+    question: readInt(json['question']),
   );
 
   /// The room ID. For a direct room, you can set `user` instead.
@@ -10082,6 +10180,9 @@ final class RoomStop extends Request<Empty> {
   /// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.
   final String clientId;
 
+  /// Stop only the question at this offset, or the one whose open answer has it. Only its author, a moderator or your backend can do that.
+  final int question;
+
   @override
   RequestSpec<Empty> get spec => const RequestSpec('room.stop', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.restart, offsets: ['offset']));
 
@@ -10092,12 +10193,14 @@ final class RoomStop extends Request<Empty> {
     String? bot,
     int? offset,
     String? clientId,
+    int? question,
   }) => RoomStop(
     room: room ?? this.room,
     user: user ?? this.user,
     bot: bot ?? this.bot,
     offset: offset ?? this.offset,
     clientId: clientId ?? this.clientId,
+    question: question ?? this.question,
   );
 
   @override
@@ -10107,6 +10210,7 @@ final class RoomStop extends Request<Empty> {
     if (bot != '') 'bot': bot,
     if (offset != 0) 'offset': offset,
     if (clientId != '') 'client_id': clientId,
+    if (question != 0) 'question': question,
   };
 }
 
@@ -10117,6 +10221,7 @@ final class AppendPush extends Message {
     this.offset = 0,
     this.at = 0,
     this.text = '',
+    this.body,
   });
 
   factory AppendPush.fromJson(Json json) => AppendPush(
@@ -10124,6 +10229,7 @@ final class AppendPush extends Message {
     offset: readInt(json['offset']),
     at: readInt(json['at']),
     text: readString(json['text']),
+    body: json['body'],
   );
 
   /// The room ID.
@@ -10138,17 +10244,22 @@ final class AppendPush extends Message {
   /// The appended text.
   final String text;
 
+  /// The message's new body, if its writer has stored a checkpoint since the last chunk.
+  final Object? body;
+
   /// Returns a copy in which the given fields are replaced.
   AppendPush copyWith({
     String? room,
     int? offset,
     int? at,
     String? text,
+    Object? body = unchanged,
   }) => AppendPush(
     room: room ?? this.room,
     offset: offset ?? this.offset,
     at: at ?? this.at,
     text: text ?? this.text,
+    body: identical(body, unchanged) ? this.body : body,
   );
 
   @override
@@ -10157,6 +10268,7 @@ final class AppendPush extends Message {
     if (offset != 0) 'offset': offset,
     if (at != 0) 'at': at,
     if (text != '') 'text': text,
+    'body': ?body,
   };
 }
 
@@ -11652,6 +11764,7 @@ final class RoomMessage extends Message {
     this.ended = false,
     this.asks = false,
     this.replies = 0,
+    this.deletedReplies = 0,
     this.replyNumber = 0,
     this.inRoom = false,
     this.threadOnly = false,
@@ -11692,6 +11805,7 @@ final class RoomMessage extends Message {
     ended: readBool(json['ended']),
     asks: readBool(json['asks']),
     replies: readInt(json['replies']),
+    deletedReplies: readInt(json['deleted_replies']),
     replyNumber: readInt(json['reply_number']),
     inRoom: readBool(json['in_room']),
     threadOnly: readBool(json['thread_only']),
@@ -11770,8 +11884,11 @@ final class RoomMessage extends Message {
   /// True on a join request event: the user in `from` asks to join the room.
   final bool asks;
 
-  /// The number of replies that the message has received.
+  /// The number of replies that the message has received, including deleted ones.
   final int replies;
+
+  /// In a room with the setting `threads`, how many of those are deleted. Subtract it from `replies` for display.
+  final int deletedReplies;
 
   /// For a reply, the number of replies to the parent message up to and including this one.
   final int replyNumber;
@@ -11785,7 +11902,7 @@ final class RoomMessage extends Message {
   /// In a room with the setting `threads`, when the latest reply to this message was sent, in Unix milliseconds.
   final int lastReplyAt;
 
-  /// In a room with the setting `threads`, the first five users who replied to this message.
+  /// In a room with the setting `threads`, the first five users with a reply to this message that is not deleted.
   final List<String> participants;
 
   /// The message's reactions, one for each key.
@@ -11844,6 +11961,7 @@ final class RoomMessage extends Message {
     bool? ended,
     bool? asks,
     int? replies,
+    int? deletedReplies,
     int? replyNumber,
     bool? inRoom,
     bool? threadOnly,
@@ -11882,6 +12000,7 @@ final class RoomMessage extends Message {
     ended: ended ?? this.ended,
     asks: asks ?? this.asks,
     replies: replies ?? this.replies,
+    deletedReplies: deletedReplies ?? this.deletedReplies,
     replyNumber: replyNumber ?? this.replyNumber,
     inRoom: inRoom ?? this.inRoom,
     threadOnly: threadOnly ?? this.threadOnly,
@@ -11923,6 +12042,7 @@ final class RoomMessage extends Message {
     if (ended != false) 'ended': ended,
     if (asks != false) 'asks': asks,
     if (replies != 0) 'replies': replies,
+    if (deletedReplies != 0) 'deleted_replies': deletedReplies,
     if (replyNumber != 0) 'reply_number': replyNumber,
     if (inRoom != false) 'in_room': inRoom,
     if (threadOnly != false) 'thread_only': threadOnly,

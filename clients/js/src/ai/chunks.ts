@@ -24,7 +24,7 @@ export class ChunkEncoder {
     } else if (grows && now.text !== last.text) {
       this.#send({ type: "text-delta", id: "text", delta: String(now.text).slice(String(last.text).length) });
     }
-    this.#shown = shown.slice();
+    this.#shown = parts.slice(0, shown.length);
     for (const part of parts.slice(shown.length)) {
       this.#endText();
       this.#shown.push(part);
@@ -36,11 +36,12 @@ export class ChunkEncoder {
   /** Sends the end of the answer that was last passed to update. */
   finish({ metadata }: ChatMessage): void {
     this.#endText();
-    this.#send({ type: "finish", messageMetadata: { ...metadata, open: false } });
+    this.#send({ type: "finish", finishReason: metadata.finishReason, messageMetadata: { ...metadata, open: false } });
   }
 
   #endText(): void {
-    if (this.#shown?.at(-1)?.type === "text") this.#send({ type: "text-end", id: "text" });
+    const last = this.#shown?.at(-1);
+    if (last?.type === "text") this.#send({ type: "text-end", id: "text", providerMetadata: last.providerMetadata });
   }
 }
 
@@ -56,8 +57,12 @@ function toChunks(part: Part): UIValue[] {
   const dynamic = type === "dynamic-tool";
   const toolName = dynamic ? part.toolName : type.slice("tool-".length);
   const call = { toolCallId, dynamic, providerExecuted: true }; // the worker runs the tool, so onToolCall must not
-  const chunks: UIValue[] = [{ type: "tool-input-available", ...call, toolName, input }];
-  if (state === "output-available") chunks.push({ type: "tool-output-available", ...call, output });
+  const chunks: UIValue[] = [
+    { type: "tool-input-available", ...call, toolName, input, providerMetadata: part.callProviderMetadata },
+  ];
+  if (state === "output-available") {
+    chunks.push({ type: "tool-output-available", ...call, output, providerMetadata: part.resultProviderMetadata });
+  }
   if (state === "output-error") chunks.push({ type: "tool-output-error", ...call, errorText });
   return chunks;
 }

@@ -22,6 +22,9 @@ export class MusterChatTransport {
 
   #muster: Muster;
   #bot: string;
+  #stopOnAbort: boolean;
+  /** By room: the offset of the question that the latest request follows, or 0 if it is another user's. */
+  #own = new Map<string, Promise<number>>();
   /** The rooms that this transport has entered. */
   #entered = new Set<string>();
   /** By room: the signal that ends the latest request's listeners. */
@@ -29,7 +32,12 @@ export class MusterChatTransport {
   /** The rooms for which loadMessages has returned a conversation without its last answer. */
   #unfinished = new Set<string>();
 
-  constructor(muster: Muster<UIValue>, { bot }: { bot: string }) {
+  /**
+   * `useChat` aborts its request both for its `stop` and when its component unmounts. With `stopOnAbort: false`,
+   * neither stops the answer, and your stop button calls {@link MusterChatTransport#stop}.
+   */
+  constructor(muster: Muster<UIValue>, { bot, stopOnAbort = true }: { bot: string; stopOnAbort?: boolean }) {
+    this.#stopOnAbort = stopOnAbort;
     this.#muster = muster;
     this.#bot = bot;
   }
@@ -54,7 +62,18 @@ export class MusterChatTransport {
     const text = question.parts.map((part) => part.text).join("\n");
     const how = { mentions: [this.#bot], preview: [...text].slice(0, MAX_PREVIEW).join("") };
     const sending = this.#muster.send(request.chatId, { ...request.body, text, id: question.id }, how);
-    return this.#follow(request, sending.then((sent) => sent.offset ?? 0));
+    const asked = sending.then((sent) => sent.offset ?? 0);
+    return this.#follow(request, asked, true);
+  }
+
+  /** Stops the answer that a room's chat is waiting for, if the question is the user's own. */
+  async stop(room: string): Promise<void> {
+    await this.#stopQuestion(room, await this.#own.get(room));
+  }
+
+  async #stopQuestion(room: string, question: number | undefined): Promise<void> {
+    // A server of release 0.4 knows only offset.
+    if (question) await this.#muster.commands.roomStop({ room, bot: this.#bot, question, offset: question });
   }
 
   /** Follows the answer that is being written, or returns null if there is none. */
@@ -62,14 +81,16 @@ export class MusterChatTransport {
     const room = request.chatId;
     this.#following.delete(room); // useChat has aborted its previous request, which must not stop the bot
     await this.#enter(room);
-    const { working } = await this.#muster.commands.roomGet({ room });
+    const { working, questions } = await this.#muster.commands.roomGet({ room });
     if (request.abortSignal?.aborted || this.#following.has(room)) return null; // or a question was sent meanwhile
     if (!this.#unfinished.delete(room) && !working?.includes(this.#bot)) return null;
     const others = this.#muster.messages(room).filter((m) => m.offset && m.from !== this.#bot && !m.deleted);
     // In a group, messages that are not for the bot can follow the question.
     const mention = others.filter((m) => m.mentions?.includes(this.#bot)).at(-1)?.offset;
-    const question = mention && !isFinal(this.#findAnswer(room, mention)) ? mention : others.at(-1)?.offset;
-    return this.#follow(request, Promise.resolve(question ?? 0));
+    const latest = mention && !isFinal(this.#findAnswer(room, mention)) ? mention : others.at(-1)?.offset;
+    const question = questions?.at(-1) ?? latest ?? 0;
+    const own = !!questions?.length || others.some((m) => m.offset === question && m.from === this.#muster.user);
+    return this.#follow(request, Promise.resolve(question), own);
   }
 
   /** Leaves the rooms that the transport has entered and no longer follows. */
@@ -94,15 +115,15 @@ export class MusterChatTransport {
     }
   }
 
-  /** Returns the chunks of the answer to the question at an offset. Aborting the request stops the bot. */
-  #follow({ chatId: room, abortSignal }: ChatRequest, asked: Promise<number>): ReadableStream<UIValue> {
+  /** Returns the chunks of the answer to the question at an offset. */
+  #follow({ chatId: room, abortSignal }: ChatRequest, asked: Promise<number>, own: boolean): ReadableStream<UIValue> {
     const listening = new AbortController();
     const { signal } = listening;
     this.#following.set(room, signal);
+    this.#own.set(room, own ? asked : Promise.resolve(0));
     const stop = async () => {
-      const offset = await asked;
-      if (!this.#following.has(room)) return;
-      await this.#muster.commands.roomStop({ room, bot: this.#bot, offset });
+      const question = await asked;
+      if (own && this.#stopOnAbort && this.#following.has(room)) await this.#stopQuestion(room, question);
     };
     const onAbort = () => {
       listening.abort();
@@ -160,7 +181,8 @@ export class MusterChatTransport {
     const [muster, encoder] = [this.#muster, new ChunkEncoder(send)];
     let [stateChanged, wake] = [true, () => {}];
     let shown: ChatMessage | undefined;
-    let idleAt = Infinity; // the end of the log when the bot had no work left
+    let idleAt = Infinity; // the end of the log when the bot was done with the question
+    let wasListed = false; // the room lists only the user's own questions
     const onStale = ({ detail }: { detail: { what: string; room?: string | undefined } }) => {
       stateChanged ||= detail.what === "state" && detail.room === room;
     };
@@ -185,7 +207,10 @@ export class MusterChatTransport {
         const state = await muster.commands.roomGet({ room }).catch((cause) => {
           if (!cause.retryable) throw cause; // otherwise, the event stale follows the next connect
         });
-        if (state) idleAt = state.working?.includes(this.#bot) ? Infinity : (state.head ?? 0);
+        const listed = !!state?.questions?.includes(question);
+        wasListed ||= listed;
+        const pending = wasListed ? listed : state?.working?.includes(this.#bot);
+        if (state) idleAt = pending ? Infinity : (state.head ?? 0);
       } else {
         await new Promise<void>((resolve) => {
           wake = resolve;

@@ -19,6 +19,8 @@ export interface Answer {
    * in the background. It throws once the job's signal has aborted.
    */
   write(text: string): void;
+  /** Stores `body` with the next chunk, so that readers see it and a stop keeps it. It opens the message. */
+  checkpoint?(): void;
   /** All text that was written. */
   readonly text: string;
   /**
@@ -51,6 +53,8 @@ export class AnswerStream implements Answer {
   /** The public fields at the first write. */
   #opening?: SendRequest;
   #unsent = "";
+  /** The body of a checkpoint that has yet to be sent. */
+  #unsentBody: unknown;
   /** Set once the handler has returned or thrown. */
   #outcome?: "done" | "failed";
   #offset = 0;
@@ -75,6 +79,12 @@ export class AnswerStream implements Answer {
     this.#changed();
   };
 
+  checkpoint = (): void => {
+    if (!this.#lease.checkpoints) return;
+    if (this.#opening) this.#unsentBody = this.#withQuestions(this.body);
+    this.write("");
+  };
+
   /** Reports that the handler has returned or thrown. */
   end(outcome: "done" | "failed"): void {
     this.#outcome = outcome;
@@ -87,10 +97,12 @@ export class AnswerStream implements Answer {
    */
   async stream(worker: AbortSignal): Promise<void> {
     for (;;) {
-      await this.#until(() => (this.#offset ? this.#sendable() !== "" : !!this.#opening));
+      await this.#until(() => (this.#offset ? this.#sendable() !== "" || !!this.#unsentBody : !!this.#opening));
       if (this.#outcome) return this.#finish(worker);
       const started = Date.now();
-      await this.#sendChunk(this.#sendable(), this.#signal);
+      const checkpoint = this.#unsentBody ? { checkpoint: true, body: this.#unsentBody } : undefined;
+      this.#unsentBody = undefined;
+      await this.#sendChunk(this.#sendable(), this.#signal, checkpoint);
       await this.#until(() => false, Math.min(chunkMs, started + chunkMs - Date.now()));
     }
   }
@@ -174,15 +186,15 @@ export class AnswerStream implements Answer {
   }
 
   /** Appends a prefix of the unsent text, and first opens the message if necessary. */
-  async #sendChunk(chunk: string, signal: AbortSignal, last?: AppendRequest): Promise<void> {
+  async #sendChunk(chunk: string, signal: AbortSignal, fields?: AppendRequest): Promise<void> {
     const opening = this.#opening;
     if (!opening) return;
     const { room, term } = this.#lease;
     this.#unsent = this.#unsent.slice(chunk.length);
     this.#offset ||= (await this.#outwait(() => this.#api.send(room, opening, { signal }))).offset ?? 0;
-    if (!chunk && !last) return; // the lease keeps the stream open
+    if (!chunk && !fields) return; // the lease keeps the stream open
     const text = chunk.replaceAll(/\p{Surrogate}/gu, "\ufffd"); // Muster accepts only valid Unicode
-    const request = { ...last, at: this.#length, text, term };
+    const request = { ...fields, at: this.#length, text, term };
     this.#length = (await this.#outwait(() => this.#api.append(room, this.#offset, request, { signal }))).length ?? 0;
   }
 }

@@ -467,7 +467,7 @@ export abstract class Operations {
 
   /** List a room's members. */
   members(room: string, request?: MembersRequest, options?: CallOptions): Promise<RoomMembersReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/members", args: [room], query: ["after", "limit", "banned", "asking"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/members", args: [room], query: ["after", "limit", "banned", "asking", "query", "users"], asUser: true }, request, options);
   }
 
   /** Add members or change their roles. */
@@ -995,6 +995,11 @@ export interface AddMembersReply {
   muted_until?: number;
   /** For a lobby, the user's position on the waitlist. 1 means that the user is next. */
   place?: number;
+  /**
+   * The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports
+   * changes.
+   */
+  questions?: number[];
   /** One result for each user in the request. */
   results?: Result[];
   /** The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. */
@@ -1068,8 +1073,13 @@ export interface AppendRequest {
    * safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
    */
   at?: number;
-  /** With `end`: the message's final content, any JSON value of at most 16 KiB. By default it keeps its body. */
+  /**
+   * With `end` or `checkpoint`: the message's new content, any JSON value of at most 16 KiB. By default it keeps
+   * its body.
+   */
   body?: unknown;
+  /** Store `body` although the stream goes on, so that the message keeps it if it is stopped. */
+  checkpoint?: boolean;
   /**
    * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
    * rejection.
@@ -1151,6 +1161,14 @@ export interface BotLease {
   attempt: number;
   /** The bot's user ID. Pass it as the query parameter `user` with each write. */
   bot: string;
+  /** True if the cluster supports `checkpoint` in `append`. */
+  checkpoints?: boolean;
+  /**
+   * If the claim has asked for it, the conversation for your model: the parent of the thread, the messages that
+   * precede the questions in their thread or room, the bot's answers to those, and finally `messages`. It has
+   * only what all readers of the answer may read.
+   */
+  context?: RoomMessage[];
   /** The offset of the first of those messages. */
   first?: number;
   /** Identifies the work, and is the same in every attempt. Derive the idempotency keys of your tools from it. */
@@ -1161,8 +1179,7 @@ export interface BotLease {
   lease_ms: number;
   /**
    * The messages to answer, oldest first, with their current content: at most 32, all from the same thread.
-   * Messages that did not wake the bot are left out, so read `history` for the context. Absent if only `wake_at`
-   * is due.
+   * Messages that did not wake the bot are left out; see `context`. Absent if only `wake_at` is due.
    */
   messages?: RoomMessage[];
   /** The room ID. */
@@ -1244,6 +1261,8 @@ export interface ClaimBotWorkRequest {
    * expire.
    */
   client_id?: string;
+  /** How many earlier messages each lease has in its `context`. At most 100. By default there is no context. */
+  context?: number;
   /**
    * How long each lease lasts unless it is renewed, in milliseconds: 1,000 to 600,000. Defaults to 15,000. If
    * your worker dies, another takes over after this time.
@@ -1254,6 +1273,11 @@ export interface ClaimBotWorkRequest {
    * now.
    */
   limit?: number;
+  /**
+   * Lease each question by itself. A room's threads are then answered side by side, and so are the questions of
+   * different users outside threads.
+   */
+  per_question?: boolean;
   /** Lease only this room, without waiting, for example in a function that a webhook has started. */
   room?: string;
   /** How long to wait if there is no work, in milliseconds. At most 60,000; defaults to 10,000. */
@@ -3029,6 +3053,10 @@ export interface MembersRequest {
   banned?: boolean;
   /** If true, list the users who have asked to join instead. */
   asking?: boolean;
+  /** Search for members: each word must be part of their name or start their ID. */
+  query?: string;
+  /** List only these users, separated by commas. */
+  users?: string[];
 }
 
 export interface Move {
@@ -3748,6 +3776,11 @@ export interface RemoveMembersReply {
   muted_until?: number;
   /** For a lobby, the user's position on the waitlist. 1 means that the user is next. */
   place?: number;
+  /**
+   * The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports
+   * changes.
+   */
+  questions?: number[];
   /** One result for each user in the request. */
   results?: Result[];
   /** The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. */
@@ -3900,7 +3933,7 @@ export interface ReportRequest {
   client_id?: string;
   /** The reporter's own explanation. At most 1,000 characters. */
   comment?: string;
-  /** The offset of the message to report. Omit it to report `user` or `room`. */
+  /** The offset of the message or move to report. Omit it to report `user` or `room`. */
   offset?: number;
   /** With `offset`, the key of a reaction to report instead of the message. */
   reaction?: string;
@@ -4076,6 +4109,8 @@ export interface RoomMembersReply {
   members: RoomMember[];
   /** The cursor to pass as `after` for the next page. Absent if there are no more members. */
   next?: string;
+  /** With `users`: an opaque value that changes whenever somebody joins the room. */
+  version?: string;
 }
 
 /**
@@ -4100,6 +4135,8 @@ export interface RoomMessage {
   count?: number;
   /** True if the message was deleted. It then has no body. */
   deleted?: boolean;
+  /** In a room with the setting `threads`, how many of those are deleted. Subtract it from `replies` for display. */
+  deleted_replies?: number;
   /** When the message was last edited or deleted, in Unix milliseconds. */
   edited_at?: number;
   /**
@@ -4170,7 +4207,7 @@ export interface RoomMessage {
    * while the message is open, and once it is deleted.
    */
   outcome?: "done" | "failed" | "stopped" | "abandoned";
-  /** In a room with the setting `threads`, the first five users who replied to this message. */
+  /** In a room with the setting `threads`, the first five users with a reply to this message that is not deleted. */
   participants?: string[];
   /**
    * True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has
@@ -4188,7 +4225,7 @@ export interface RoomMessage {
    * appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins.
    */
   reload?: Reload;
-  /** The number of replies that the message has received. */
+  /** The number of replies that the message has received, including deleted ones. */
   replies?: number;
   /** For a reply, the number of replies to the parent message up to and including this one. */
   reply_number?: number;
@@ -4251,6 +4288,8 @@ export interface RoomSettings {
    * default.
    */
   max_members?: number;
+  /** If false, only your backend and the game server can send messages with `only`. Defaults to true. */
+  private_messages?: boolean;
   /** Who may send messages: `members` (the default), `moderators` or `everyone`. */
   send?: "members" | "moderators" | "everyone";
   /**
@@ -4268,6 +4307,11 @@ export interface RoomSettings {
    * all messages do.
    */
   wake?: "mentions" | "all";
+  /**
+   * If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot
+   * follows.
+   */
+  wake_on_reply?: boolean;
 }
 
 /** RoomState is the state of a persistent room, as the requesting user may see it. */
@@ -4310,6 +4354,11 @@ export interface RoomState {
   muted_until?: number;
   /** For a lobby, the user's position on the waitlist. 1 means that the user is next. */
   place?: number;
+  /**
+   * The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports
+   * changes.
+   */
+  questions?: number[];
   /** The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. */
   role?: "member" | "moderator" | "owner";
   /** The room ID. */
@@ -4359,13 +4408,15 @@ export interface RoomSummary {
 
 /** RoomThread is one member's view of a message and its replies. */
 export interface RoomThread {
+  /** In a room with the setting `threads`, how many of the replies are deleted or have expired. */
+  deleted_replies?: number;
   /** True if the user follows the thread. Set only in a room with the setting `threads`. */
   following?: boolean;
   /** The latest reply, without its body. Absent if there is none. */
   last?: RoomMessage;
   /** For a follower, how many of the unread replies mention them. */
   mentions?: number;
-  /** The message that started the thread. Absent if `history` hides it from the user. */
+  /** The message that started the thread. Absent if it has expired, or `history` hides it from the user. */
   message?: RoomMessage;
   /** The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies. */
   offset: number;
@@ -4377,7 +4428,8 @@ export interface RoomThread {
   room: string;
   /**
    * The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room
-   * with the setting `threads`, only those with `thread_only` count, and only for a follower.
+   * with the setting `threads`, earlier mentions count too, but only replies with `thread_only`, and only for a
+   * follower.
    */
   unread?: number;
 }
@@ -5028,6 +5080,11 @@ export interface StopBotsRequest {
   client_id?: string;
   /** Stop only the work on messages up to this offset, so that a delayed request does not stop a later answer. */
   offset?: number;
+  /**
+   * Stop only the question at this offset, or the one whose open answer has it. Only its author, a moderator or
+   * your backend can do that.
+   */
+  question?: number;
 }
 
 export interface StopCheckDoc {

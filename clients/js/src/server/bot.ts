@@ -22,7 +22,11 @@ export type BotHandler = (job: BotJob, answer: Answer) => unknown;
 export interface BotOptions {
   /** Shuts the worker down. */
   signal?: AbortSignal;
-  /** The number of rooms that the worker answers at a time. Default: 16. */
+  /** Gives each question a job of its own. A room's threads and users are then answered side by side. */
+  perQuestion?: boolean;
+  /** The number of earlier messages in each job's `context`, up to 100. */
+  context?: number;
+  /** The number of jobs that the worker answers at a time. Default: 16. */
   concurrency?: number;
   /** How soon another worker takes over if this one dies, in milliseconds: 1,000 to 600,000. Default: 15,000. */
   leaseMs?: number;
@@ -60,7 +64,7 @@ export class BotWorker {
   #api: Caller;
   #bot: string;
   #handle: BotHandler;
-  #options: Required<Omit<BotOptions, "signal">> & BotOptions;
+  #options: Required<Omit<BotOptions, "signal" | "perQuestion" | "context">> & BotOptions;
   /** What aborts each running job at the end of the grace period, and the job's end. */
   #running = new Map<AbortController, Promise<void>>();
   #shutdown = new Abort("the worker is shutting down");
@@ -77,7 +81,7 @@ export class BotWorker {
     this.#api = api;
     this.#bot = bot;
     this.#handle = handle;
-    this.#options = { concurrency, leaseMs, graceMs, onError, signal };
+    this.#options = { ...options, concurrency, leaseMs, graceMs, onError, signal };
   }
 
   async run(): Promise<void> {
@@ -98,14 +102,14 @@ export class BotWorker {
 
   /** Claims leases for the free slots and starts their handlers, or waits for a free slot. */
   async #claimLeases(): Promise<void> {
-    const { concurrency, leaseMs, onError, signal } = this.#options;
+    const { concurrency, leaseMs, onError, signal, perQuestion, context } = this.#options;
     const limit = Math.min(concurrency - this.#running.size, maxClaim);
     if (limit <= 0)
       return new Promise((resolve) => {
         this.#slotFreed = resolve;
       });
     try {
-      const request = { limit, wait_ms: claimWaitMs, lease_ms: leaseMs };
+      const request = { limit, wait_ms: claimWaitMs, lease_ms: leaseMs, per_question: perQuestion, context };
       const { leases = [] } = await this.#api.withoutUserRights().claimBotWork(this.#bot, request, { signal });
       this.#accepted = true;
       for (const lease of leases) {

@@ -95,7 +95,7 @@ func (c command) validate() error {
 	case c.Owner != "EDGE" && len(c.routes) == 0:
 		return errors.New("the option (http) is missing; see Route in muster.proto")
 	}
-	return nil
+	return missing("reaches", c.Reaches == "" && (*c.Writes || c.Exposure != ""))
 }
 
 // writeNames writes Command.Name.

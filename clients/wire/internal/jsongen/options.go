@@ -33,6 +33,8 @@ type spec struct {
 	LastWins bool
 	Queue    queueRules
 	Pushes   string
+	Exposure string
+	Reaches  string
 	Replaces *struct{ Same []string }
 }
 

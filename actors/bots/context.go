@@ -1,0 +1,77 @@
+package bots
+
+import (
+	"cmp"
+	"slices"
+
+	"muster/actors/chat"
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
+	"muster/clients/wire"
+)
+
+const (
+	contextBytes = 256 << 10 // of the earlier messages, and again of the late answers
+	contextPages = 10        // a page can end short, for example in a run of private messages
+)
+
+// readContext returns BotLease.Context with up to n earlier messages.
+func (w *Step) readContext(s *chat.Step, lease *wire.BotLease, n int) (context []*wire.RoomMessage) {
+	if n == 0 {
+		return nil
+	}
+	head := w.room.Head()
+	reader := s.BotReader(lease.Bot)
+	floor := max(head.First, reader.Floor, s.FirstReadableByAll(lease.Messages))
+	scope := history.AllMessages
+	if lease.Thread != 0 {
+		scope = reader.Thread(lease.Thread)
+	} else if reader.Threads {
+		scope = reader.TopLevel(head.Threads)
+	}
+	// latest returns the last n accepted messages in a range of offsets.
+	latest := func(from, to uint64, accepts func(*wire.RoomMessage) bool) []*wire.RoomMessage {
+		filter := scope
+		filter.Keeps = func(e *schema.Entry) bool { return scope.Keeps(e) && belongsInContext(e) && accepts(e.Message) }
+		return readLatest(reader, filter, max(from, floor), to, n)
+	}
+	last := cmp.Or(lease.Last, head.Offset)
+	isEarlier := func(m *wire.RoomMessage) bool {
+		return !slices.ContainsFunc(lease.Messages, func(q *wire.RoomMessage) bool { return q.Offset == m.Offset })
+	}
+	isLateAnswer := func(m *wire.RoomMessage) bool {
+		questions := schema.AnswersTo(m.Body)
+		return m.From == lease.Bot && (len(questions) == 0 || slices.Max(questions) < lease.First)
+	}
+	return slices.Concat(
+		latest(lease.Thread, lease.Thread, isEarlier),
+		latest(lease.Thread+1, last, isEarlier),
+		latest(last+1, head.Offset, isLateAnswer),
+		lease.Messages,
+	)
+}
+
+// belongsInContext reports whether a message is complete, and not limited to some users.
+func belongsInContext(e *schema.Entry) bool {
+	m := e.Message
+	failed := m.Outcome == wire.OutcomeFailed || m.Outcome == wire.OutcomeAbandoned
+	return !e.HasAudience() && !m.Deleted && !m.Open && !failed
+}
+
+func readLatest(r history.Reader, f history.Filter, from, to uint64, n int) (messages []*wire.RoomMessage) {
+	size := history.PageSize{Entries: n, Bytes: contextBytes}
+	for range contextPages {
+		if to < from || size.Entries == 0 || size.Bytes <= 0 {
+			break
+		}
+		page := &wire.HistoryReply{First: from, Head: to}
+		r.ReadFilteredBefore(page, f, to+1, size)
+		for _, m := range page.Messages {
+			size.Entries--
+			size.Bytes -= history.Weight(m)
+		}
+		messages = append(page.Messages, messages...)
+		to = page.From - 1
+	}
+	return messages
+}

@@ -1,0 +1,237 @@
+package members
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/hub"
+	"muster/edge/request"
+)
+
+const (
+	keepFor    = 10 * time.Minute // after a roster's last use
+	maxRooms   = 1000
+	maxMembers = 1_000_000 // in all rosters
+
+	// A larger roster is updated in the background, at most once in updateEvery, so that no search waits for it.
+	smallRoster = 2000
+	updateEvery = 5 * time.Second
+
+	profilesPerRound = 4000 // about 60 for each shard
+)
+
+// Rosters holds the rosters of an edge node. It is safe for concurrent use.
+type Rosters struct {
+	call func(*link.Up) (*link.Down, error)
+
+	mu    sync.Mutex
+	rooms map[roomKey]*roster
+}
+
+type roomKey struct{ app, id string }
+
+// roster is the members of one room. Rosters.mu guards all fields but updating.
+type roster struct {
+	updating sync.Mutex
+	expiry   *time.Timer
+
+	members   []member        // sorted; replaced as a whole, never modified
+	version   string          // of the room when members was read; empty until then
+	renamed   map[string]bool // users whose profiles may have changed since; nil stands for all
+	loading   bool            // an update is reading members who are not listed yet
+	usedAt    time.Time
+	updatedAt time.Time
+}
+
+type member struct{ user, text string }
+
+func find(members []member, user string) (int, bool) {
+	return slices.BinarySearchFunc(members, user, func(m member, user string) int {
+		return strings.Compare(m.user, user)
+	})
+}
+
+// New returns empty Rosters. call sends a request to its shard and waits for the response.
+func New(call func(*link.Up) (*link.Down, error)) *Rosters {
+	return &Rosters{call: call, rooms: map[roomKey]*roster{}}
+}
+
+// Feature returns the hooks through which the rosters learn of changed profiles. It consumes no message.
+func (r *Rosters) Feature() hub.Feature { return hub.Feature{Receive: r.receive, Announce: r.announce} }
+
+func (r *Rosters) receive(m *link.Down) bool {
+	change := m.GetProfile()
+	if change.GetProfile() == nil {
+		return false
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for key, room := range r.rooms {
+		if key.app != change.App || room.renamed == nil {
+			continue
+		}
+		if _, listed := find(room.members, change.Profile.User); listed || room.loading {
+			room.renamed[change.Profile.User] = true
+		}
+	}
+	return false
+}
+
+// announce has all names read again, because changes may have been lost.
+func (r *Rosters) announce(a *hub.Announcement) {
+	if !a.Whole() {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, room := range r.rooms {
+		room.renamed = nil
+	}
+}
+
+func (room *roster) isCurrent(version string) bool {
+	return room.version == version && room.renamed != nil && len(room.renamed) == 0 && !room.loading
+}
+
+// current returns the members of a room that has a version.
+func (r *Rosters) current(key roomKey, version string) ([]member, *wire.Error) {
+	r.mu.Lock()
+	room := r.use(key)
+	if len(room.members) <= smallRoster {
+		r.mu.Unlock()
+		return r.update(key, room, version)
+	}
+	defer r.mu.Unlock()
+	if !room.isCurrent(version) && !room.loading && time.Since(room.updatedAt) >= updateEvery {
+		room.updatedAt = time.Now()
+		go func() { _, _ = r.update(key, room, version) }() // a later search tries again
+	}
+	return room.members, nil
+}
+
+// use returns a room's roster, which it adds if necessary. The caller holds the lock.
+func (r *Rosters) use(key roomKey) *roster {
+	room := r.rooms[key]
+	if room == nil {
+		r.evict()
+		room = &roster{expiry: time.AfterFunc(keepFor, func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			delete(r.rooms, key)
+		})}
+		r.rooms[key] = room
+	}
+	room.usedAt = time.Now()
+	room.expiry.Reset(keepFor)
+	return room
+}
+
+// evict drops the least recently used rosters beyond the limits. The caller holds the lock.
+func (r *Rosters) evict() {
+	latestFirst := func(a, b roomKey) int { return r.rooms[b].usedAt.Compare(r.rooms[a].usedAt) }
+	total := 0
+	for i, key := range slices.SortedFunc(maps.Keys(r.rooms), latestFirst) {
+		total += len(r.rooms[key].members)
+		if i >= maxRooms || total > maxMembers {
+			r.rooms[key].expiry.Stop()
+			delete(r.rooms, key)
+		}
+	}
+}
+
+// update brings a roster up to date, and returns its members.
+func (r *Rosters) update(key roomKey, room *roster, version string) ([]member, *wire.Error) {
+	room.updating.Lock()
+	defer room.updating.Unlock()
+	r.mu.Lock()
+	known, renamed := room.members, room.renamed
+	if room.isCurrent(version) {
+		r.mu.Unlock()
+		return known, nil
+	}
+	room.renamed = map[string]bool{}
+	room.loading = true
+	r.mu.Unlock()
+
+	members, err := r.load(key, func(user string) (string, bool) {
+		if i, found := find(known, user); found && renamed != nil && !renamed[user] {
+			return known[i].text, true
+		}
+		return "", false
+	})
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	room.loading = false
+	room.updatedAt = time.Now()
+	if err != nil {
+		room.renamed = nil
+		return nil, err
+	}
+	room.members = members
+	room.version = version
+	return members, nil
+}
+
+// load reads a room's members, and the names that are not cached.
+func (r *Rosters) load(key roomKey, cached func(user string) (text string, ok bool)) ([]member, *wire.Error) {
+	backend := request.Caller{App: key.app, Backend: true}
+	var members []member
+	var missing []string
+	for after, more := "", true; more; more = after != "" {
+		page, err := r.readMembers(backend, &wire.RoomMembers{Room: key.id, After: after, Limit: wire.MaxMembersPage})
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range page.Members {
+			text, ok := cached(m.User)
+			members = append(members, member{m.User, text})
+			if !ok {
+				missing = append(missing, m.User)
+			}
+		}
+		after = page.Next
+	}
+	for users := range slices.Chunk(missing, profilesPerRound) {
+		texts, err := r.readTexts(key.app, "", users)
+		if err != nil {
+			return nil, err
+		}
+		for _, user := range users {
+			i, _ := find(members, user)
+			members[i].text = texts[user]
+		}
+	}
+	return members, nil
+}
+
+func (r *Rosters) readMembers(from request.Caller, m *wire.RoomMembers) (*wire.RoomMembersReply, *wire.Error) {
+	c := &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}}
+	response, _ := r.call(request.Of(c).Messages(from, c)[0])
+	return response.GetResult().GetReply().GetRoomMembers(), request.SocketRefusal(response)
+}
+
+// readTexts returns the searchText of some users as a viewer sees them. The backend is the empty viewer.
+func (r *Rosters) readTexts(app, viewer string, users []string) (texts map[string]string, err *wire.Error) {
+	queries := request.ProfileQueries(app, viewer, users)
+	responses := make([]*link.Down, len(queries))
+	var all sync.WaitGroup
+	for i, up := range queries {
+		all.Go(func() { responses[i], _ = r.call(up) })
+	}
+	all.Wait()
+	texts = map[string]string{}
+	for _, response := range responses {
+		err = cmp.Or(err, request.SocketRefusal(response))
+		for _, p := range response.GetAnswer().GetProfiles() {
+			texts[p.User] = searchText(p)
+		}
+	}
+	return texts, err
+}
