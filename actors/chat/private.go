@@ -144,11 +144,12 @@ func (s *Step) countPrivate(e *schema.Entry, bytes uint32) {
 	if change == 0 {
 		return
 	}
+	isNew := e.PrivateBytes == 0 && !e.Message.Deleted
 	e.PrivateBytes = bytes
 	s.head.PrivateBytes += change
 	if user := e.Message.From; user != "" {
 		author := s.Member(user)
-		if author.PrivateBytes == 0 {
+		if author.PrivateBytes == 0 || isNew && e.Message.Offset < author.PrivateFrom { // as in an import
 			author.PrivateFrom = e.Message.Offset
 		}
 		author.PrivateBytes += change
