@@ -67,7 +67,7 @@ unpack proxies nginx haproxy caddy
 unpack prometheus prometheus
 
 # For what Debian does not have.
-conda() { # PACKAGE DIRECTORY PROGRAM
+conda() { # PACKAGES DIRECTORY PROGRAM
   [ ! -x "bin/$2/bin/$3" ] || return 0
   command -v micromamba >/dev/null 2>&1 || {
     echo "make test-more needs $1. Install micromamba, which then gets it from conda-forge," \
@@ -75,7 +75,8 @@ conda() { # PACKAGE DIRECTORY PROGRAM
     exit 1
   }
   rm -rf "bin/$2"
-  micromamba create --quiet --yes --prefix "$PWD/bin/$2" --override-channels --channel conda-forge "$1"
+  # shellcheck disable=SC2086 # a list of words
+  micromamba create --quiet --yes --prefix "$PWD/bin/$2" --override-channels --channel conda-forge $1
 }
 
 conda kubernetes-helm=4.2 helm helm
@@ -86,6 +87,7 @@ if [ "${1:-}" = control-plane ]; then # only `make test-release` needs it
 fi
 conda seaweedfs seaweedfs weed # the S3 server for the tests of attachments
 # One minor version, because each formats and analyzes a little differently.
+conda "python=3.11 ruff=0.16 mypy=2.3 pip pytest httpx pyjwt django" python ruff
 conda dart-sdk=3.12 dart dart
 # conda-forge's package lacks this file, without which `dart analyze` crashes.
 [ -s bin/dart/version ] || bin/dart/bin/dart --version | cut -d' ' -f4 >bin/dart/version

@@ -112,7 +112,7 @@ test:
 test-more:
 	@$(call lanes,prepare-more,)
 	@$(call lanes,test-system test-other-sdks test-needs-more test-last-release test-archive test-race,\
-	  compile-ahead test-site test-packages lint)
+	  compile-ahead test-site test-packages lint-python lint)
 
 ## test-release: what is too slow for every change, such as all seeds and upgrades from all releases
 test-release:
@@ -202,6 +202,10 @@ lint: vet
 	$(LESS_GC) $(GO) vet $(TAGS) $(BROWSER)
 	$(LESS_GC) $(GO) tool staticcheck $(TAGS) ./...
 
+lint-python:
+	cd clients/python && export PATH="$(CURDIR)/bin/python/bin:$$PATH" && ruff format --no-cache --check && \
+	  ruff check --no-cache && mypy --cache-dir=/dev/null
+
 test-system:
 	$(call systest,system) -p 2 -parallel 3 \
 	  -skip $(call named,$(REAL_CLUSTER) $(SLOW_SYSTEM) $(OLD_RELEASES)) $(SYSTEM)
@@ -227,11 +231,11 @@ test-site:
 	cd tools/site && npm test
 
 test-archive:
-	cd tools/release && $(call systest,archive) -run ServesTheDemo ./dist
+	cd tools/release && $(call systest,archive) -run 'ServesTheDemo|InstalledWheel' ./dist
 
 test-packages:
 	cd clients/js && npm run test:package
-	cd tools/release && $(call systest,packages) -timeout=2h -skip ServesTheDemo ./dist
+	cd tools/release && $(call systest,packages) -timeout=2h -skip 'ServesTheDemo|InstalledWheel' ./dist
 
 # The steps of `make test-release`. Each needs `make prepare-more` first.
 

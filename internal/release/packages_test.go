@@ -21,7 +21,8 @@ func TestPackagesHaveTheVersion(t *testing.T) {
 	for file, field := range map[string]*regexp.Regexp{
 		"package.json": npmVersion, "clients/js/package.json": npmVersion, "clients/js/package-lock.json": npmVersion,
 		"clients/csharp/package.json": npmVersion, "clients/dart/pubspec.yaml": dartVersion,
-		"deploy/chart/Chart.yaml": regexp.MustCompile(`(?m)^(version: |appVersion: ")[\d.]+`),
+		"clients/python/pyproject.toml": regexp.MustCompile(`(?m)^(version = ")[^"]*`),
+		"deploy/chart/Chart.yaml":       regexp.MustCompile(`(?m)^(version: |appVersion: ")[\d.]+`),
 	} {
 		path := filepath.Join("../..", file)
 		text, err := os.ReadFile(path)

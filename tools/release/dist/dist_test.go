@@ -106,7 +106,7 @@ func TestReleaseIsComplete(t *testing.T) {
 	want := `Muster.Client.V.nupkg THIRD_PARTY_NOTICES.txt com.muster.client-V.tgz compose.cluster.yaml compose.yaml
 		kubernetes.yaml muster-V-dart.tar.gz muster-V-go.tar.gz muster-V-linux-amd64.deb muster-V-linux-amd64.image.tar
 		muster-V-linux-amd64.tar.gz muster-V-macos-arm64.tar.gz muster-V-site.tar.gz muster-V-windows-amd64.zip
-		muster-V.cdx.json muster-V.tgz muster-client-V.tgz`
+		muster-V.cdx.json muster-V.tgz muster-client-V.tgz muster_backend-V-py3-none-any.whl`
 	if got := strings.Fields(strings.ReplaceAll(verified, ": OK", "")); !slices.Equal(got, strings.Fields(want)) {
 		t.Errorf("the release has %q", got)
 	}

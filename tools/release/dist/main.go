@@ -65,6 +65,7 @@ func (r *release) products() products {
 	for _, name := range []string{"compose.yaml", "compose.cluster.yaml", "kubernetes.yaml"} {
 		all[name] = func() ([]byte, error) { return r.manifest(name) }
 	}
+	all[r.wheelPrefix()+"-"+wheelTag+".whl"] = r.wheel
 	maps.Copy(all, r.csharpProducts())
 	for _, b := range r.binaries {
 		maps.Copy(all, server{r, b}.products())

@@ -63,7 +63,7 @@ type operationSpec struct {
 	Responses   map[string]content
 }
 
-// api is the parsed document, from which both languages are generated.
+// api is the parsed document, from which all languages are generated.
 type api struct {
 	components map[string]*schema
 	operations []*operation

@@ -1,4 +1,4 @@
-// Apigen generates the operations and types of the Go and TypeScript server SDKs from the OpenAPI document,
+// Apigen generates the operations and types of the Go, TypeScript and Python server SDKs from the OpenAPI document,
 // and the pages of docs/reference/api. Run it in the root of the repository.
 package main
 
@@ -46,7 +46,12 @@ func generate(root string) (map[string][]byte, error) {
 		return nil, err
 	}
 	code, err := a.golang()
-	files := map[string][]byte{"clients/go/backend/api.go": code, "clients/js/src/server/api.ts": a.typescript()}
+	files := map[string][]byte{
+		"clients/go/backend/api.go":            code,
+		"clients/js/src/server/api.ts":         a.typescript(),
+		"clients/python/muster/types.py":       a.pythonTypes(),
+		"clients/python/muster/_operations.py": a.pythonOperations(),
+	}
 	for name, page := range reference.Markdown() {
 		files["docs/reference/api/"+name] = page
 	}

@@ -1,0 +1,180 @@
+"""The clients of the HTTP API. They share all rules, and differ only in how they wait."""
+
+import asyncio
+import copy
+import random
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any, Generic, Self, TypeVar
+from uuid import UUID
+
+import httpx
+
+from muster._call import ApiError, Call, decode, id_text
+from muster._operations import AsyncOperations, Operations
+
+# In seconds. An attempt lasts just longer than the server's own timeout, so a frozen node leaves time for the next.
+ATTEMPT_TIMEOUT = 12.0
+FIRST_PAUSE = 0.05
+LAST_PAUSE = 2.0
+
+Http = TypeVar("Http", httpx.Client, httpx.AsyncClient)
+
+
+@dataclass
+class _Nodes:
+    urls: list[str]
+    current: int = 0
+
+
+class _Client(Generic[Http]):
+    _http_class: type[Http]
+
+    def __init__(
+        self,
+        urls: str | Sequence[str],
+        key: str,
+        *,
+        app: str | None = None,
+        timeout: float = 30,
+        retry: bool = True,
+        strict: bool = False,
+        http: Http | None = None,
+    ) -> None:
+        """Takes the API addresses of one or more nodes. `timeout` limits a call with all its retries, in seconds."""
+        urls = [urls] if isinstance(urls, str) else urls
+        if not urls or not all(url.startswith(("http://", "https://")) for url in urls):
+            raise ValueError("urls must have the form http://127.0.0.1:8001")
+        if not key:
+            raise ValueError("key is required")
+        self._nodes = _Nodes([url.rstrip("/") for url in urls])
+        self._headers = {"Authorization": f"Bearer {key.strip()}", "Content-Type": "application/json"}
+        if app:
+            self._headers["X-Muster-App"] = app
+        if strict:
+            self._headers["X-Muster-Strict"] = "true"
+        self._timeout = timeout
+        self._attempt_timeout = ATTEMPT_TIMEOUT
+        self._retry = retry
+        self._user: str | None = None
+        self._user_rights = False
+        # Each job of a bot holds a connection for its renewals, so the pool has no limit.
+        self._http: Http = http or self._http_class(limits=httpx.Limits(max_connections=None))
+
+    def as_user(self, user: str | int | UUID) -> Self:
+        """Returns a client that acts on behalf of a user in rooms, lobbies and pools. Its other calls fail."""
+        other = copy.copy(self)
+        other._user = id_text(user)
+        return other
+
+    def with_user_rights(self, enabled: bool = True) -> Self:
+        """Returns a client whose calls have the rights, quotas and moderation hook of the user that they act for."""
+        other = copy.copy(self)
+        other._user_rights = enabled
+        return other
+
+    def _for_lease(self, seconds: float) -> Self:
+        """Returns a client that retries for at least a lease, and leaves a frozen node in time to renew it."""
+        other = copy.copy(self)
+        other._retry = True
+        other._timeout = max(self._timeout, seconds)
+        other._attempt_timeout = min(max(seconds / 6, 1), ATTEMPT_TIMEOUT)
+        return other
+
+
+class _Attempts:
+    """The attempts of one call. All send the same client_id."""
+
+    def __init__(self, client: _Client[Any], call: Call) -> None:
+        if client._user is not None:
+            if not call.as_user:  # it would run with the backend's rights
+                raise ValueError(f"{call.method} {call.path} cannot be called on behalf of a user")
+            call.query["user"] = client._user
+        if client._user_rights:
+            call.query["rights"] = "user"
+        self._client = client
+        self._call = call
+        self._client_id = call.ensure_client_id()
+        self._long_poll: float = ((call.body or {}).get("wait_ms") or 0) / 1000
+        self._end = time.monotonic() + client._timeout + self._long_poll
+        self._pause = FIRST_PAUSE
+
+    def next_request(self) -> httpx.Request:
+        client = self._client
+        self._node = client._nodes.current
+        request: httpx.Request = client._http.build_request(
+            self._call.method,
+            client._nodes.urls[self._node] + self._call.target(),
+            headers=client._headers,
+            content=self._call.content(),
+            timeout=min(max(self._end - time.monotonic(), FIRST_PAUSE), client._attempt_timeout + self._long_poll),
+        )
+        return request
+
+    def pause_after(self, cause: ApiError | httpx.RequestError) -> float:
+        """Returns how long to wait before the next attempt, or raises the call's error."""
+        nodes = self._client._nodes
+        if isinstance(cause, ApiError):
+            error = cause
+        else:
+            message = f"{nodes.urls[self._node]}: {cause!r}"
+            error = ApiError({"name": "UNREACHABLE", "message": message, "retryable": True})
+        error.client_id = self._client_id
+        limited = error.name == "RATE_LIMITED"
+        if error.transient and not limited and nodes.current == self._node:  # concurrent calls advance it once
+            nodes.current = (self._node + 1) % len(nodes.urls)
+        safe = not self._call.once or limited or isinstance(cause, httpx.ConnectError | httpx.ConnectTimeout)
+        pause = error.retry_after_ms / 1000 + self._pause * random.uniform(0.5, 1)
+        if not (self._client._retry and error.transient and safe) or time.monotonic() + pause >= self._end:
+            raise error
+        self._pause = min(2 * self._pause, LAST_PAUSE)
+        return pause
+
+
+class Backend(_Client[httpx.Client], Operations):
+    """A client of Muster's HTTP API, which threads can share. It retries temporary failures on the next address."""
+
+    _http_class = httpx.Client
+
+    def _run(self, call: Call) -> Any:
+        attempts = _Attempts(self, call)
+        while True:
+            try:
+                return decode(self._http.send(attempts.next_request()))
+            except (ApiError, httpx.RequestError) as error:
+                time.sleep(attempts.pause_after(error))
+
+    def close(self) -> None:
+        """Closes the connections, which this client shares with those derived from it."""
+        self._http.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+class AsyncBackend(_Client[httpx.AsyncClient], AsyncOperations):
+    """Backend for asyncio. Use it in one event loop."""
+
+    _http_class = httpx.AsyncClient
+
+    async def _run(self, call: Call) -> Any:
+        attempts = _Attempts(self, call)
+        while True:
+            try:
+                return decode(await self._http.send(attempts.next_request()))
+            except (ApiError, httpx.RequestError) as error:
+                await asyncio.sleep(attempts.pause_after(error))
+
+    async def aclose(self) -> None:
+        """Closes the connections, which this client shares with those derived from it."""
+        await self._http.aclose()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.aclose()

@@ -1,0 +1,48 @@
+import httpx
+import pytest
+
+from muster import ApiError, Backend
+
+
+class LosesResponses(httpx.HTTPTransport):
+    """Loses the responses of the node at /lossy, after it has run the request."""
+
+    def handle_request(self, request):
+        if not request.url.path.startswith("/lossy"):
+            return super().handle_request(request)
+        request.url = request.url.copy_with(path=request.url.path.removeprefix("/lossy"))
+        super().handle_request(request).read()
+        raise httpx.ReadError("the connection was reset")
+
+
+@pytest.fixture
+def lossy(settings, api):
+    api.create_room(room="team:1")
+    urls = [settings["urls"] + "/lossy", settings["urls"]]
+    with Backend(**settings | {"urls": urls}, http=httpx.Client(transport=LosesResponses())) as client:
+        yield client
+
+
+def test_a_retry_goes_to_the_next_node_and_stores_the_message_once(api, lossy):
+    text = "я" * 8000
+    lossy.send("team:1", body=text)
+    assert [message["body"] for message in api.history("team:1", messages_only=True)["messages"]] == [text]
+
+
+def test_a_cast_is_not_repeated(lossy):
+    with pytest.raises(ApiError, match="UNREACHABLE"):
+        lossy.cast("team:1", body=1)
+
+
+def test_a_call_can_have_a_users_rights(api):
+    api.create_room(room="team:1", members=["7", "8", "9"], settings={"send": "moderators"})
+    assert [member["user"] for member in api.members("team:1", users=["7", "9"])["members"]] == ["7", "9"]
+    with pytest.raises(ApiError) as caught:
+        api.as_user(7).with_user_rights().send("team:1", body=1)
+    assert caught.value.name == "PERMISSION_DENIED"
+
+
+def test_a_mistake_never_acts_with_the_backends_rights(api):
+    for mistake in (lambda: api.as_user(None), lambda: api.history(".."), lambda: api.as_user(7).events()):
+        with pytest.raises(ValueError):
+            mistake()
