@@ -75,3 +75,12 @@ func TestExportAndErasureCoverTheBotsDirectAnswers(t *testing.T) {
 		expect("/v1/rooms/x:1/messages", true)
 	})
 }
+
+func TestClaimInOneRoomLeasesSeveralQuestions(t *testing.T) {
+	withBots(t, func(_ *testing.T, s *botScene) {
+		for _, user := range []string{"ann", "bob", "cat"} {
+			s.call("POST", "/v1/rooms/x:1/messages?user="+user, `{"body":1}`)
+		}
+		s.leases(s.claim(`{"room":"x:1","per_question":true,"limit":2}`), time.Second, 2)
+	})
+}

@@ -65,7 +65,11 @@ func (w *Step) chooseLane(s *chat.Step, bot *schema.Bot, single bool) *schema.Bo
 		return nil
 	}
 	// While other workers answer single questions, no task can have the room to itself.
-	task := w.formTask(s, bot, single || len(w.busyLanes(bot.User)) > 0)
+	single = single || len(w.busyLanes(bot.User)) > 0
+	task := w.formTask(s, bot, single)
+	for n := 1; single && task == nil && n < taskQuestions && w.nextQuestion(s, bot) != nil; n++ {
+		task = w.formTask(s, bot, true) // the last question was obsolete
+	}
 	if task == nil {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 const (
 	contextBytes = 256 << 10 // of the earlier messages, and again of the late answers
 	contextPages = 10        // a page can end short, for example in a run of private messages
+	firstReplies = 10        // of a question, among which its answer is looked for
 )
 
 // readContext returns BotLease.Context with up to n earlier messages.
@@ -43,12 +44,39 @@ func (w *Step) readContext(s *chat.Step, lease *wire.BotLease, n int) (context [
 		questions := schema.AnswersTo(m.Body)
 		return m.From == lease.Bot && (len(questions) == 0 || slices.Max(questions) < lease.First)
 	}
+	earlier := latest(lease.Thread+1, last, isEarlier)
+	if reader.Threads && lease.Thread == 0 {
+		earlier = withThreadedAnswers(reader, earlier, head.Offset)
+	}
 	return slices.Concat(
 		latest(lease.Thread, lease.Thread, isEarlier),
-		latest(lease.Thread+1, last, isEarlier),
+		earlier,
 		latest(last+1, head.Offset, isLateAnswer),
 		lease.Messages,
 	)
+}
+
+// withThreadedAnswers inserts the answers that a bot has given to some top-level messages in their threads.
+func withThreadedAnswers(bot history.Reader, messages []*wire.RoomMessage, head uint64) []*wire.RoomMessage {
+	bytes := 0
+	for i := len(messages) - 1; i >= 0 && bytes < contextBytes; i-- {
+		question := messages[i].Offset
+		if !slices.Contains(messages[i].Participants, bot.User) {
+			continue
+		}
+		thread := bot.Thread(question)
+		inThread := thread.Keeps
+		thread.Keeps = func(e *schema.Entry) bool { return inThread(e) && belongsInContext(e) }
+		page := &wire.HistoryReply{First: question, Head: head}
+		bot.ReadFilteredAfter(page, thread, question, history.PageSize{Entries: firstReplies, Bytes: contextBytes})
+		for _, m := range slices.Backward(page.Messages) {
+			if m.From == bot.User && !m.InRoom && slices.Contains(schema.AnswersTo(m.Body), question) {
+				messages = slices.Insert(messages, i+1, m)
+				bytes += history.Weight(m)
+			}
+		}
+	}
+	return messages
 }
 
 // belongsInContext reports whether a message is complete, and not limited to some users.

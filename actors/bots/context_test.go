@@ -54,3 +54,12 @@ func TestContextHasOnlyWhatAllReadersMayRead(t *testing.T) {
 	w.wantContext(w.ask("cat", 0))
 	w.wantContext(w.ask("stranger", 0))
 }
+
+func TestContextHasTheAnswersThatWentToThreads(t *testing.T) {
+	w := newGroup(t, "")
+	first := w.ask("bob", 0)
+	w.send("cat", `,"reply_to":%d`, first)
+	const send = `"send":{"body":{"answers_to":[%d]},"reply_to":%[1]d,"term":%d,"done":{}}`
+	answer := w.want(core.OK, "bot", send, first, w.claimOne().Term).Body.GetSend().Offset
+	w.wantContext(first, answer, w.ask("bob", 0))
+}

@@ -162,14 +162,21 @@ func TestReplyWakesTheBotInItsThreads(t *testing.T) {
 }
 
 func TestQuestionsOfBannedAndErasedUsersGoToNoWorker(t *testing.T) {
-	w := newGroup(t, "")
-	w.done(w.claim(w.ask("bob", 0)), `,"release":true`)
-	w.ask("bob", 0)
-	w.ask("cat", 0)
-	anns := w.ask("ann", 0)
-	w.want(core.OK, "ann", `"room.remove":{"users":["bob"],"ban":true}`)
-	w.step(&kernel.Input{From: "cat", Message: &schema.Message{What: &schema.Message_Erased{Erased: true}}})
-	w.claim(anns)
+	for _, perQuestion := range []bool{false, true} {
+		w := newGroup(t, "")
+		thread := w.send("ann", "")
+		w.done(w.claim(w.ask("bob", thread)), `,"release":true`)
+		w.ask("bob", thread)
+		w.ask("cat", thread)
+		anns := w.ask("ann", thread)
+		w.want(core.OK, "ann", `"room.remove":{"users":["bob"],"ban":true}`)
+		w.step(&kernel.Input{From: "cat", Message: &schema.Message{What: &schema.Message_Erased{Erased: true}}})
+		if perQuestion {
+			w.claimEach(anns)
+		} else {
+			w.claim(anns)
+		}
+	}
 }
 
 func TestAnswerCountsTowardsItsAskersQuota(t *testing.T) {

@@ -14,6 +14,9 @@ func init() {
 
 // handleCast publishes transient data to the room's occupants. It stores nothing.
 func (s *Step) handleCast(me *schema.Member, m *wire.Cast) kernel.Reply {
+	if named := m.To != "" || len(m.Only.GetUsers()) > 0; named && s.forbidsPrivate() { // a host still gets its input
+		return rejectPrivate()
+	}
 	cast := &wire.CastPush{Room: s.room.id, From: s.In.User, Key: m.Key, To: m.To, Only: m.Only, Body: m.Body}
 	if s.extended() && !s.Leased { // the lobby has checked it
 		cast.Term = m.Term

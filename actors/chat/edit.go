@@ -32,6 +32,8 @@ func (s *Step) handleEdit(me *schema.Member, m *wire.Edit) kernel.Reply {
 		return kernel.Reject(core.Denied, "only the author can edit a message")
 	case target.Message.Deleted:
 		return kernel.Reject(core.Ended, "the message was deleted")
+	case target.IsPrivate() && s.forbidsPrivate():
+		return rejectPrivate()
 	}
 	if r := CanSend(s, me); !r.OK() {
 		return r

@@ -48,8 +48,8 @@ func (s *Step) addressMessage(me *schema.Member, m *wire.Send) (*wire.Recipients
 	switch {
 	case !r.OK():
 		return nil, r
-	case !s.In.Backend && s.room.settings.PrivateMessages != nil && !*s.room.settings.PrivateMessages:
-		return nil, kernel.Reject(core.Denied, "send.only: the room does not allow private messages")
+	case s.forbidsPrivate():
+		return nil, rejectPrivate()
 	case m.Only.Owner && s.head.Owner == "":
 		return nil, kernel.Reject(core.NotMember, "send.only.owner: the room has no owner")
 	case len(users) > wire.MaxRecipients:
@@ -61,6 +61,16 @@ func (s *Step) addressMessage(me *schema.Member, m *wire.Send) (*wire.Recipients
 		}
 	}
 	return &wire.Recipients{Users: users, Type: m.Only.Type, Owner: m.Only.Owner}, kernel.Reply{}
+}
+
+// forbidsPrivate reports whether the setting private_messages stops the caller.
+func (s *Step) forbidsPrivate() bool {
+	allowed := s.room.settings.PrivateMessages
+	return !s.In.Backend && allowed != nil && !*allowed
+}
+
+func rejectPrivate() kernel.Reply {
+	return kernel.Reject(core.Denied, "the room does not allow private messages")
 }
 
 // checkPublicReply keeps a user who answers a private message, and forgets `only`, from showing the answer to everyone.

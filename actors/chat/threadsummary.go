@@ -92,6 +92,9 @@ func (s *Step) updateSummary(summary schema.Summary, authors []string, n int) {
 		at = reply.PreviousReply
 	}
 	complete := at == 0
+	if complete && !s.room.buildsThreadIndex() { // release 0.4 did not count them
+		*summary.Deleted = *seen.Deleted
+	}
 	if complete || *seen.LastAt != 0 {
 		*summary.LastAt = *seen.LastAt
 	}

@@ -145,6 +145,13 @@ func (n *Note) pending() *Teaser {
 	return finished
 }
 
+// reviveMention has an unread mention decided again if only the last push, which is being retracted, has stood for it.
+func (n *Note) reviveMention() {
+	if t := n.Unread.Urgent; t.GetMention() && n.DecidedBefore != nil && t.Offset > *n.DecidedBefore {
+		n.Decided = min(n.Decided, t.Offset-1)
+	}
+}
+
 // keepFinished carries a finished stream that still waits for a decision over to a newer report, which lists it only
 // once. It drops one that is obsolete or already shown.
 func (n *Note) keepFinished(old, report *Unread) {

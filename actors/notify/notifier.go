@@ -192,6 +192,9 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 	switch {
 	case n.Shown != 0 && obsolete(n.Shown) != "":
 		s.logDecision(about, n.Shown, cancelled, obsolete(n.Shown))
+		if obsolete(n.Shown) == "deleted" {
+			n.reviveMention()
+		}
 		s.retractShown(n, cancel(n.Shown))
 	case n.Shown == 0 && report.Count < old.GetCount() && obsolete(latest) != "":
 		s.badgeUpdate = cancel(latest)
@@ -229,6 +232,7 @@ func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *N
 		n.keepEarlier(t.Lobby)
 		n.Shown, n.ShownLobby, n.ShownEdited, n.PushedAt = t.Offset, t.Lobby, false, s.now
 		n.ShownMention = t.Mention
+		n.DecidedBefore = new(n.Decided)
 		if t.isCall() {
 			s.head.RangAt = s.now
 		}

@@ -8099,7 +8099,8 @@ type RoomSettings struct {
 	Wake string `protobuf:"bytes,390,opt,name=wake,proto3" json:"wake,omitempty"`
 	// If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows.
 	WakeOnReply *bool `protobuf:"varint,420,opt,name=wake_on_reply,json=wakeOnReply,proto3,oneof" json:"wake_on_reply,omitempty"`
-	// If false, only your backend and the game server can send messages with `only`. Defaults to true.
+	// If false, only your backend and the game server can send messages with `only`, or casts to named users.
+	// Defaults to true.
 	PrivateMessages *bool `protobuf:"varint,421,opt,name=private_messages,json=privateMessages,proto3,oneof" json:"private_messages,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache

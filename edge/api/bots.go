@@ -70,21 +70,28 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 	return claimBotReply{&wire.BotClaimReply{Leases: leases}}, err
 }
 
-// claimInRoom returns the lease that a room grants, if any.
-func (a *API) claimInRoom(ctx context.Context, m *wire.BotClaim) ([]*wire.BotLease, error) {
-	for {
-		r, err := a.sendCommand(ctx, "", claimCommand(m))
+// claimInRoom returns the leases that a room grants, one at a time.
+func (a *API) claimInRoom(ctx context.Context, m *wire.BotClaim) (leases []*wire.BotLease, err error) {
+	limit := 1
+	if m.PerQuestion {
+		limit = max(int(m.Limit), 1)
+	}
+	for len(leases) < limit && err == nil {
+		var r *wire.Reply
+		r, err = a.sendCommand(ctx, "", claimCommand(m))
 		if len(r.GetBotClaim().GetLeases()) == 0 {
-			return nil, err
+			break
 		}
-		lease, err := a.withoutBannedAskers(ctx, r.GetBotClaim().Leases[0])
-		if err != nil {
-			return nil, err
-		}
+		var lease *wire.BotLease
+		lease, err = a.withoutBannedAskers(ctx, r.GetBotClaim().Leases[0])
 		if lease != nil {
-			return []*wire.BotLease{lease}, nil
+			leases = append(leases, lease)
 		}
 	}
+	if len(leases) > 0 {
+		return leases, nil
+	}
+	return nil, err
 }
 
 func claimCommand(m *wire.BotClaim) *wire.Command {

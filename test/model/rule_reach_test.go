@@ -94,8 +94,10 @@ func whispersTurnedOff(r *run) {
 	s := r.newScene(object{})
 	s.ann.do("room.set", object{"settings": object{"private_messages": false}})
 	only := object{"users": []string{s.cat.id}}
-	if p := s.ann.try("send", object{"body": "psst", "only": only}); p.errorName() != "PERMISSION_DENIED" {
-		r.violate("reach/turned-off", "a private message gets %s", p.text)
+	for _, method := range []string{"send", "cast"} {
+		if p := s.ann.try(method, object{"body": "psst", "only": only}); p.errorName() != "PERMISSION_DENIED" {
+			r.violate("reach/turned-off", "a private %s gets %s", method, p.text)
+		}
 	}
 	r.require(r.callAPI(0, "", "send", object{"room": s.room, "body": "a notice", "only": only}))
 }

@@ -75,7 +75,7 @@ func (r *Reader) countFollowed(t *wire.RoomThread, parent *schema.Entry) {
 	for _, at := range Unread(r.Head, recent, f, r.Member) {
 		t.Unread++
 		if Mentions(f, at) || slices.Contains(r.Member.ReplyMentions, at) {
-			t.Mentions++
+			t.Mentions = min(t.Mentions+1, MaxRecent)
 		}
 	}
 }

@@ -2020,7 +2020,7 @@ namespace Muster {
 		public string Wake = "";
 		/// <summary>If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows.</summary>
 		public bool? WakeOnReply;
-		/// <summary>If false, only your backend and the game server can send messages with `only`. Defaults to true.</summary>
+		/// <summary>If false, only your backend and the game server can send messages with `only`, or casts to named users. Defaults to true.</summary>
 		public bool? PrivateMessages;
 
 		public static RoomSettings FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomSettings {

@@ -4256,7 +4256,8 @@ type RoomSettings struct {
 	// The maximum number of members, up to 100,000. Defaults to 10,000. Only your backend can raise it above the
 	// default.
 	MaxMembers *int64 `json:"max_members,omitzero"`
-	// If false, only your backend and the game server can send messages with `only`. Defaults to true.
+	// If false, only your backend and the game server can send messages with `only`, or casts to named users.
+	// Defaults to true.
 	PrivateMessages *bool `json:"private_messages,omitzero"`
 	// Who may send messages: `members` (the default), `moderators` or `everyone`. One of members, moderators,
 	// everyone.

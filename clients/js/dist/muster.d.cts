@@ -784,7 +784,7 @@ interface RoomSettings {
   wake?: "mentions" | "all";
   /** If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows. */
   wake_on_reply?: boolean;
-  /** If false, only your backend and the game server can send messages with `only`. Defaults to true. */
+  /** If false, only your backend and the game server can send messages with `only`, or casts to named users. Defaults to true. */
   private_messages?: boolean;
 }
 /** LobbySettings holds the rules of a lobby. An omitted setting keeps its current or default value. */

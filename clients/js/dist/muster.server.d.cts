@@ -3730,7 +3730,10 @@ interface RoomSettings {
    * default.
    */
   max_members?: number;
-  /** If false, only your backend and the game server can send messages with `only`. Defaults to true. */
+  /**
+   * If false, only your backend and the game server can send messages with `only`, or casts to named users.
+   * Defaults to true.
+   */
   private_messages?: boolean;
   /** Who may send messages: `members` (the default), `moderators` or `everyone`. */
   send?: "members" | "moderators" | "everyone";
@@ -4858,7 +4861,7 @@ export declare class Backend extends Caller {
   fileUrls(room: string, offset: number, options?: CallOptions): Promise<Required<DownloadReply>>;
   /**
    * Answers the messages that wake a bot, which must be listed in the server's `bots` setting. Run it in as many
-   * processes as you like: only one answers in a room at a time, and another takes over if that one dies.
+   * processes as you like: only one answers a message at a time, and another takes over if that one dies.
    *
    * When the signal aborts, it claims no more work, lets running handlers finish within the grace period, gives the
    * rest back to other workers and resolves. It outlasts outages of Muster, and rejects only if Muster rejects its

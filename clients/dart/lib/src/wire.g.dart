@@ -2677,7 +2677,7 @@ final class RoomSettings extends Message {
   /// If true, a reply also wakes a bot without a mention, if it replies to the bot or is in a thread that the bot follows.
   final bool? wakeOnReply;
 
-  /// If false, only your backend and the game server can send messages with `only`. Defaults to true.
+  /// If false, only your backend and the game server can send messages with `only`, or casts to named users. Defaults to true.
   final bool? privateMessages;
 
   /// Returns a copy in which the given fields are replaced.

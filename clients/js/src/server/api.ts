@@ -4288,7 +4288,10 @@ export interface RoomSettings {
    * default.
    */
   max_members?: number;
-  /** If false, only your backend and the game server can send messages with `only`. Defaults to true. */
+  /**
+   * If false, only your backend and the game server can send messages with `only`, or casts to named users.
+   * Defaults to true.
+   */
   private_messages?: boolean;
   /** Who may send messages: `members` (the default), `moderators` or `everyone`. */
   send?: "members" | "moderators" | "everyone";

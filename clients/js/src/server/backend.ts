@@ -100,7 +100,7 @@ export class Backend extends Caller {
 
   /**
    * Answers the messages that wake a bot, which must be listed in the server's `bots` setting. Run it in as many
-   * processes as you like: only one answers in a room at a time, and another takes over if that one dies.
+   * processes as you like: only one answers a message at a time, and another takes over if that one dies.
    *
    * When the signal aborts, it claims no more work, lets running handlers finish within the grace period, gives the
    * rest back to other workers and resolves. It outlasts outages of Muster, and rejects only if Muster rejects its
