@@ -130,6 +130,8 @@ func TestBinaryFrame(t *testing.T) {
 	w := newWorld(t)
 	c := w.dial()
 	c.ws.Write(context.Background(), websocket.MessageBinary, []byte(hello))
+	has(t, asJSON(c.next()), `"session_id"`)
+	c.ws.Write(context.Background(), websocket.MessageBinary, []byte("{\"id\":2,\"status\":{\"text\":\"\xff\"}}"))
 	if o := c.outcome(); o.close != wire.CloseDecode {
 		t.Fatalf("%+v", o)
 	}

@@ -163,7 +163,7 @@ func (e *Edge) originAllowed(r *http.Request) bool {
 		u.Scheme, host = "", opaqueOrigin
 	case host == "":
 		return false
-	case host == trimDefaultPort(u.Scheme, strings.ToLower(r.Host)), e.cfg.Loopback && isLoopback(u.Hostname()):
+	case host == trimDefaultPort(u.Scheme, strings.ToLower(r.Host)), e.cfg.Loopback && IsLoopback(u.Hostname()):
 		return true
 	}
 	for _, p := range e.cfg.Origins {
@@ -178,8 +178,8 @@ func (e *Edge) originAllowed(r *http.Request) bool {
 	return false
 }
 
-// isLoopback reports whether browsers resolve a host to their own machine, regardless of DNS.
-func isLoopback(host string) bool {
+// IsLoopback reports whether browsers resolve a host to their own machine, regardless of DNS.
+func IsLoopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	if err == nil {
 		return ip.IsLoopback() || ip.IsUnspecified()

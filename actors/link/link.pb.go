@@ -7014,6 +7014,7 @@ type RoomCommand struct {
 	//	*RoomCommand_List
 	//	*RoomCommand_Update
 	//	*RoomCommand_Info
+	//	*RoomCommand_Background
 	What          isRoomCommand_What `protobuf_oneof:"what"`
 	Grace         *SessionGrace      `protobuf:"bytes,14,opt,name=grace,proto3" json:"grace,omitempty"`  // with leave: more inputs for the grace period; if absent, only the cause counts
 	After         string             `protobuf:"bytes,15,opt,name=after,proto3" json:"after,omitempty"`  // with list: the page starts after this user
@@ -7153,6 +7154,15 @@ func (x *RoomCommand) GetInfo() string {
 	return ""
 }
 
+func (x *RoomCommand) GetBackground() bool {
+	if x != nil {
+		if x, ok := x.What.(*RoomCommand_Background); ok {
+			return x.Background
+		}
+	}
+	return false
+}
+
 func (x *RoomCommand) GetGrace() *SessionGrace {
 	if x != nil {
 		return x.Grace
@@ -7198,6 +7208,10 @@ type RoomCommand_Info struct {
 	Info string `protobuf:"bytes,400,opt,name=info,proto3,oneof"` // replace the info of the connection's place
 }
 
+type RoomCommand_Background struct {
+	Background bool `protobuf:"varint,420,opt,name=background,proto3,oneof"` // the connection's client has moved to the background, or back
+}
+
 func (*RoomCommand_Enter) isRoomCommand_What() {}
 
 func (*RoomCommand_Leave) isRoomCommand_What() {}
@@ -7207,6 +7221,8 @@ func (*RoomCommand_List) isRoomCommand_What() {}
 func (*RoomCommand_Update) isRoomCommand_What() {}
 
 func (*RoomCommand_Info) isRoomCommand_What() {}
+
+func (*RoomCommand_Background) isRoomCommand_What() {}
 
 // OccupantChange tells the rooms of a shard what a user's failed edge node would have told them. It may be repeated.
 type OccupantChange struct {
@@ -7346,6 +7362,7 @@ type RoomEnter struct {
 	Occupant      *Occupant              `protobuf:"bytes,4,opt,name=occupant,proto3" json:"occupant,omitempty"` // public state and version at the time of entering
 	Announced     bool                   `protobuf:"varint,5,opt,name=announced,proto3" json:"announced,omitempty"`
 	InfoAt        int64                  `protobuf:"varint,6,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"` // when re-entering: the value from RoomReply; 0 for now
+	Background    bool                   `protobuf:"varint,420,opt,name=background,proto3" json:"background,omitempty"`     // the client is in the background
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7420,6 +7437,13 @@ func (x *RoomEnter) GetInfoAt() int64 {
 		return x.InfoAt
 	}
 	return 0
+}
+
+func (x *RoomEnter) GetBackground() bool {
+	if x != nil {
+		return x.Background
+	}
+	return false
 }
 
 type Occupant struct {
@@ -12706,7 +12730,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05users\x18\x02 \x03(\tR\x05users\"5\n" +
 	"\rAnnounceAgain\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
-	"\x04user\x18\x02 \x01(\tR\x04user\"\xc2\x03\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\"\xe5\x03\n" +
 	"\vRoomCommand\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -12720,7 +12744,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05leave\x18\v \x01(\x0e2\x12.muster.link.CauseH\x00R\x05leave\x12\x14\n" +
 	"\x04list\x18\f \x01(\bH\x00R\x04list\x12/\n" +
 	"\x06update\x18\r \x01(\v2\x15.muster.link.OccupantH\x00R\x06update\x12\x15\n" +
-	"\x04info\x18\x90\x03 \x01(\tH\x00R\x04info\x12/\n" +
+	"\x04info\x18\x90\x03 \x01(\tH\x00R\x04info\x12!\n" +
+	"\n" +
+	"background\x18\xa4\x03 \x01(\bH\x00R\n" +
+	"background\x12/\n" +
 	"\x05grace\x18\x0e \x01(\v2\x19.muster.link.SessionGraceR\x05grace\x12\x14\n" +
 	"\x05after\x18\x0f \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x10 \x01(\rR\x05limitB\x06\n" +
@@ -12736,14 +12763,17 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\fSessionGrace\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\rR\x05class\x12\x1a\n" +
 	"\binactive\x18\x02 \x01(\bR\binactive\x12\x19\n" +
-	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\"\xbf\x01\n" +
+	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\"\xe0\x01\n" +
 	"\tRoomEnter\x12\x16\n" +
 	"\x06occupy\x18\x01 \x01(\bR\x06occupy\x12\x1c\n" +
 	"\tsubscribe\x18\x02 \x01(\bR\tsubscribe\x12\x12\n" +
 	"\x04info\x18\x03 \x01(\tR\x04info\x121\n" +
 	"\boccupant\x18\x04 \x01(\v2\x15.muster.link.OccupantR\boccupant\x12\x1c\n" +
 	"\tannounced\x18\x05 \x01(\bR\tannounced\x12\x17\n" +
-	"\ainfo_at\x18\x06 \x01(\x03R\x06infoAt\"\xef\x01\n" +
+	"\ainfo_at\x18\x06 \x01(\x03R\x06infoAt\x12\x1f\n" +
+	"\n" +
+	"background\x18\xa4\x03 \x01(\bR\n" +
+	"background\"\xef\x01\n" +
 	"\bOccupant\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\rR\x05state\x12\x12\n" +
@@ -13619,6 +13649,7 @@ func file_actors_link_link_proto_init() {
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
 		(*RoomCommand_Info)(nil),
+		(*RoomCommand_Background)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[85].OneofWrappers = []any{
 		(*Find_List)(nil),

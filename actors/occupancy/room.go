@@ -57,6 +57,7 @@ type place struct {
 	subscribe     bool
 	lost          bool
 	connected     bool
+	background    bool
 	restored      bool      // with lost: it is only known from its row
 	presumed      bool      // with lost: its edge node has not reported the loss, and may yet announce the place
 	interruptedAt int64     // since when Muster has failed the connection, in Unix ms, or 0
@@ -129,6 +130,8 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		out.Reply = r.enter(in)
 	case SetInfo:
 		r.setInfo(in)
+	case SetBackground:
+		r.applyBackground(in)
 	case Leave:
 		if p := r.places[holder{in.User, in.Session}]; p != nil && in.ends(p) {
 			r.applyLeave(p, in)
@@ -262,6 +265,7 @@ func (r *Room) admitSession(in Enter) {
 	r.setInterrupted(p, 0)
 	p.conn, p.attempt, p.reason = in.Conn, in.Attempt, core.NoReason
 	r.setConnected(p, true)
+	r.setBackground(p, in.Background)
 	p.subscribe = in.Subscribe
 	if p.subscribe {
 		r.addSubscribers(p.conn.Holder(), 1)

@@ -63,6 +63,7 @@ type Enter struct {
 	State         core.State // the user's public state
 	Version       core.Version
 	Hidden        bool
+	Background    bool // see SetBackground
 	Sight         uint64
 }
 
@@ -238,7 +239,7 @@ type Move struct {
 // Output is the result of a step. The caller delivers Sends, then Reply.
 type Output struct {
 	Sends            []Send
-	ConnectedChanged bool // a result of IsConnected or InterruptedSince may have changed
+	ConnectedChanged bool // a result of IsConnected, InBackground or InterruptedSince may have changed
 	Unsaved          []Unsaved
 	Moves            []Move // in order
 	Reply            *Reply

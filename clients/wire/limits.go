@@ -13,6 +13,8 @@ import (
 const (
 	// MaxFrame is the maximum size of a client's WebSocket message, in bytes.
 	MaxFrame = 64 << 10
+	// MinFrameCap is the lowest value of Connect.MaxFrameBytes.
+	MinFrameCap = 4 << 10
 	// MaxReply is the maximum size of a server's message, in bytes. The largest is a connect reply of 25 MB, with
 	// MaxRooms rooms of 200 occupants whose IDs and infos have the maximum length.
 	MaxReply = 32 << 20

@@ -1836,6 +1836,8 @@ func (x *Connect) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"conversations":`, x.Conversations)
 	b = putChoice(b, start, `"resends":`, x.Resends)
 	b = putBool(b, start, `"strict":`, x.Strict)
+	b = putNumber(b, start, `"max_frame_bytes":`, x.MaxFrameBytes)
+	b = putBool(b, start, `"websocket_pings":`, x.WebsocketPings)
 	return append(b, '}')
 }
 
@@ -1882,6 +1884,10 @@ func (x *Connect) decodeJSON(d *decoder) error {
 			f.choice(15, "resends", &x.Resends)
 		case "strict":
 			f.boolean(16, "strict", &x.Strict)
+		case "max_frame_bytes":
+			number(&f, 17, "max_frame_bytes", &x.MaxFrameBytes)
+		case "websocket_pings":
+			f.boolean(18, "websocket_pings", &x.WebsocketPings)
 		default:
 			f.unknown()
 		}
@@ -3386,6 +3392,7 @@ func (x *LobbySettings) AppendJSON(b []byte) []byte {
 	b = putOptional(b, start, `"empty_ms":`, x.EmptyMs)
 	b = putString(b, start, `"owner":`, x.Owner)
 	b = putOptional(b, start, `"owner_ms":`, x.OwnerMs)
+	b = putOptional(b, start, `"owner_background_ms":`, x.OwnerBackgroundMs)
 	b = putString(b, start, `"start":`, x.Start)
 	b = putOptional(b, start, `"min_ready":`, x.MinReady)
 	b = putOptional(b, start, `"check_ms":`, x.CheckMs)
@@ -3438,44 +3445,46 @@ func (x *LobbySettings) decodeJSON(d *decoder) error {
 			f.str(11, "owner", &x.Owner)
 		case "owner_ms":
 			optional(&f, 12, "owner_ms", &x.OwnerMs)
+		case "owner_background_ms":
+			optional(&f, 13, "owner_background_ms", &x.OwnerBackgroundMs)
 		case "start":
-			f.str(13, "start", &x.Start)
+			f.str(14, "start", &x.Start)
 		case "min_ready":
-			optional(&f, 14, "min_ready", &x.MinReady)
+			optional(&f, 15, "min_ready", &x.MinReady)
 		case "check_ms":
-			optional(&f, 15, "check_ms", &x.CheckMs)
+			optional(&f, 16, "check_ms", &x.CheckMs)
 		case "countdown_ms":
-			optional(&f, 16, "countdown_ms", &x.CountdownMs)
+			optional(&f, 17, "countdown_ms", &x.CountdownMs)
 		case "server":
-			f.str(17, "server", &x.Server)
+			f.str(18, "server", &x.Server)
 		case "host_migration":
-			f.choice(18, "host_migration", &x.HostMigration)
+			f.choice(19, "host_migration", &x.HostMigration)
 		case "launch_ms":
-			optional(&f, 19, "launch_ms", &x.LaunchMs)
+			optional(&f, 20, "launch_ms", &x.LaunchMs)
 		case "lease_ms":
-			optional(&f, 20, "lease_ms", &x.LeaseMs)
+			optional(&f, 21, "lease_ms", &x.LeaseMs)
 		case "turn_ms":
-			optional(&f, 21, "turn_ms", &x.TurnMs)
+			optional(&f, 22, "turn_ms", &x.TurnMs)
 		case "clock_ms":
-			optional(&f, 22, "clock_ms", &x.ClockMs)
+			optional(&f, 23, "clock_ms", &x.ClockMs)
 		case "increment_ms":
-			optional(&f, 23, "increment_ms", &x.IncrementMs)
+			optional(&f, 24, "increment_ms", &x.IncrementMs)
 		case "on_timeout":
-			f.str(24, "on_timeout", &x.OnTimeout)
+			f.str(25, "on_timeout", &x.OnTimeout)
 		case "turn_order":
-			f.str(25, "turn_order", &x.TurnOrder)
+			f.str(26, "turn_order", &x.TurnOrder)
 		case "piles":
-			messages(&f, 26, "piles", &x.Piles)
+			messages(&f, 27, "piles", &x.Piles)
 		case "listed":
-			f.choice(27, "listed", &x.Listed)
+			f.choice(28, "listed", &x.Listed)
 		case "code":
-			f.choice(28, "code", &x.Code)
+			f.choice(29, "code", &x.Code)
 		case "joinable":
-			f.choice(29, "joinable", &x.Joinable)
+			f.choice(30, "joinable", &x.Joinable)
 		case "group":
-			f.str(30, "group", &x.Group)
+			f.str(31, "group", &x.Group)
 		case "group_seats":
-			optional(&f, 31, "group_seats", &x.GroupSeats)
+			optional(&f, 32, "group_seats", &x.GroupSeats)
 		default:
 			f.unknown()
 		}
@@ -10168,6 +10177,7 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"trimmed":`, x.Trimmed)
 	b = putStrings(b, start, `"scheduled":`, x.Scheduled)
 	b = putMessages(b, start, `"stale":`, x.Stale)
+	b = putMessage(b, start, `"part":`, x.Part)
 	return append(b, '}')
 }
 
@@ -10252,6 +10262,38 @@ func (x *Push) decodeJSON(d *decoder) error {
 			f.strings(23, "scheduled", &x.Scheduled)
 		case "stale":
 			messages(&f, 24, "stale", &x.Stale)
+		case "part":
+			if v := new(LinePart); f.once(25, "part") {
+				x.Part = v
+				f.message("part", v)
+			}
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LinePart) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"text":`, x.Text)
+	b = putBool(b, start, `"last":`, x.Last)
+	return append(b, '}')
+}
+
+func (x *LinePart) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "text":
+			f.str(0, "text", &x.Text)
+		case "last":
+			f.boolean(1, "last", &x.Last)
 		default:
 			f.unknown()
 		}

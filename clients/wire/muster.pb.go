@@ -4834,9 +4834,15 @@ type Connect struct {
 	Resends *bool `protobuf:"varint,140,opt,name=resends,proto3,oneof" json:"resends,omitempty"`
 	// If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is
 	// unknown or would have no effect.
-	Strict        bool `protobuf:"varint,141,opt,name=strict,proto3" json:"strict,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Strict bool `protobuf:"varint,141,opt,name=strict,proto3" json:"strict,omitempty"`
+	// The size of the largest frame that the client can read, in bytes: at least 4,096, or 0 (the default) for no limit.
+	// Pages shrink to fit, and any other line that is too long arrives as `part` pushes.
+	MaxFrameBytes uint32 `protobuf:"varint,420,opt,name=max_frame_bytes,json=maxFrameBytes,proto3" json:"max_frame_bytes,omitempty"`
+	// If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the
+	// page's code is stopped. It cannot be used with server-sent events.
+	WebsocketPings bool `protobuf:"varint,421,opt,name=websocket_pings,json=websocketPings,proto3" json:"websocket_pings,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Connect) Reset() {
@@ -4984,6 +4990,20 @@ func (x *Connect) GetResends() bool {
 func (x *Connect) GetStrict() bool {
 	if x != nil {
 		return x.Strict
+	}
+	return false
+}
+
+func (x *Connect) GetMaxFrameBytes() uint32 {
+	if x != nil {
+		return x.MaxFrameBytes
+	}
+	return 0
+}
+
+func (x *Connect) GetWebsocketPings() bool {
+	if x != nil {
+		return x.WebsocketPings
 	}
 	return false
 }
@@ -8273,6 +8293,9 @@ type LobbySettings struct {
 	Owner string `protobuf:"bytes,34,opt,name=owner,proto3" json:"owner,omitempty"`
 	// How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000.
 	OwnerMs *uint64 `protobuf:"varint,35,opt,name=owner_ms,json=ownerMs,proto3,oneof" json:"owner_ms,omitempty"`
+	// How long an owner who is in the background (see `client_state`) remains the owner if another player is in the
+	// foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit.
+	OwnerBackgroundMs *uint64 `protobuf:"varint,420,opt,name=owner_background_ms,json=ownerBackgroundMs,proto3,oneof" json:"owner_background_ms,omitempty"`
 	// How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when enough
 	// players are ready.
 	Start string `protobuf:"bytes,36,opt,name=start,proto3" json:"start,omitempty"`
@@ -8448,6 +8471,13 @@ func (x *LobbySettings) GetOwner() string {
 func (x *LobbySettings) GetOwnerMs() uint64 {
 	if x != nil && x.OwnerMs != nil {
 		return *x.OwnerMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetOwnerBackgroundMs() uint64 {
+	if x != nil && x.OwnerBackgroundMs != nil {
+		return *x.OwnerBackgroundMs
 	}
 	return 0
 }
@@ -9157,7 +9187,7 @@ type Lobby struct {
 	By uint64 `protobuf:"varint,33,opt,name=by,proto3" json:"by,omitempty"`
 	// The owner term: a counter that increases whenever the lobby's owner changes.
 	Term uint64 `protobuf:"varint,34,opt,name=term,proto3" json:"term,omitempty"`
-	// Why the owner last changed: `created`, `left`, `disconnected` or `given`.
+	// Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`.
 	OwnerCause string `protobuf:"bytes,35,opt,name=owner_cause,json=ownerCause,proto3" json:"owner_cause,omitempty"`
 	// The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook started
 	// has the user ID `$server/` followed by this ID.
@@ -23681,7 +23711,9 @@ type Push struct {
 	Scheduled []string `protobuf:"bytes,141,rep,name=scheduled,proto3" json:"scheduled,omitempty"`
 	// The replies that are out of date, for example because the user took a seat on another device, or because a node
 	// failed before it had sent a push.
-	Stale         []*StaleQuery `protobuf:"bytes,142,rep,name=stale,proto3" json:"stale,omitempty"`
+	Stale []*StaleQuery `protobuf:"bytes,142,rep,name=stale,proto3" json:"stale,omitempty"`
+	// A part of a reply or push that is longer than the `max_frame_bytes` of `connect`.
+	Part          *LinePart `protobuf:"bytes,420,opt,name=part,proto3" json:"part,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -23891,6 +23923,69 @@ func (x *Push) GetStale() []*StaleQuery {
 	return nil
 }
 
+func (x *Push) GetPart() *LinePart {
+	if x != nil {
+		return x.Part
+	}
+	return nil
+}
+
+// LinePart is a part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line
+// between them.
+type LinePart struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The next characters of the line.
+	Text string `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
+	// True for the last part. Join the texts, and handle the result like any other line.
+	Last          bool `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LinePart) Reset() {
+	*x = LinePart{}
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LinePart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LinePart) ProtoMessage() {}
+
+func (x *LinePart) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LinePart.ProtoReflect.Descriptor instead.
+func (*LinePart) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{231}
+}
+
+func (x *LinePart) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *LinePart) GetLast() bool {
+	if x != nil {
+		return x.Last
+	}
+	return false
+}
+
 // Undo is a command that reverses a write which was applied before it could be cancelled.
 type QueueRules_Undo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -23906,7 +24001,7 @@ type QueueRules_Undo struct {
 
 func (x *QueueRules_Undo) Reset() {
 	*x = QueueRules_Undo{}
-	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	mi := &file_clients_wire_muster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23918,7 +24013,7 @@ func (x *QueueRules_Undo) String() string {
 func (*QueueRules_Undo) ProtoMessage() {}
 
 func (x *QueueRules_Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	mi := &file_clients_wire_muster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24637,7 +24732,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0eretry_after_ms\x18\x05 \x01(\x04R\fretryAfterMs\x12\x14\n" +
 	"\x05users\x18\x06 \x03(\tR\x05users\x12\x18\n" +
 	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x120\n" +
-	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xd0\x04\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xaf\x05\n" +
 	"\aConnect\x12\x1a\n" +
 	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12!\n" +
 	"\tdevice_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bdeviceId\x12,\n" +
@@ -24657,7 +24752,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04away\x18\x0e \x01(\bR\x04away\x12$\n" +
 	"\rconversations\x18\x0f \x01(\bR\rconversations\x12\x1e\n" +
 	"\aresends\x18\x8c\x01 \x01(\bH\x02R\aresends\x88\x01\x01\x12\x1d\n" +
-	"\x06strict\x18\x8d\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strictB\n" +
+	"\x06strict\x18\x8d\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strict\x12-\n" +
+	"\x0fmax_frame_bytes\x18\xa4\x03 \x01(\rB\x04\xf0\xb6\x18\x05R\rmaxFrameBytes\x12.\n" +
+	"\x0fwebsocket_pings\x18\xa5\x03 \x01(\bB\x04\xf0\xb6\x18\x05R\x0ewebsocketPingsB\n" +
 	"\n" +
 	"\b_idle_msB\v\n" +
 	"\t_grace_msB\n" +
@@ -24922,7 +25019,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_threadsB\x10\n" +
 	"\x0e_wake_on_replyB\x13\n" +
-	"\x11_private_messages\"\x98\v\n" +
+	"\x11_private_messages\"\xec\v\n" +
 	"\rLobbySettings\x12\x1f\n" +
 	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12)\n" +
 	"\x05types\x18\x14 \x03(\v2\x13.muster.v1.SeatTypeR\x05types\x12#\n" +
@@ -24939,29 +25036,30 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"unready_ms\x18  \x01(\x04H\aR\tunreadyMs\x88\x01\x01\x12\x1e\n" +
 	"\bempty_ms\x18! \x01(\x04H\bR\aemptyMs\x88\x01\x01\x12\x14\n" +
 	"\x05owner\x18\" \x01(\tR\x05owner\x12\x1e\n" +
-	"\bowner_ms\x18# \x01(\x04H\tR\aownerMs\x88\x01\x01\x12\x14\n" +
+	"\bowner_ms\x18# \x01(\x04H\tR\aownerMs\x88\x01\x01\x12:\n" +
+	"\x13owner_background_ms\x18\xa4\x03 \x01(\x04B\x04\xf0\xb6\x18\x05H\n" +
+	"R\x11ownerBackgroundMs\x88\x01\x01\x12\x14\n" +
 	"\x05start\x18$ \x01(\tR\x05start\x12 \n" +
-	"\tmin_ready\x18% \x01(\rH\n" +
-	"R\bminReady\x88\x01\x01\x12\x1e\n" +
-	"\bcheck_ms\x18& \x01(\x04H\vR\acheckMs\x88\x01\x01\x12&\n" +
-	"\fcountdown_ms\x18' \x01(\x04H\fR\vcountdownMs\x88\x01\x01\x12\x16\n" +
+	"\tmin_ready\x18% \x01(\rH\vR\bminReady\x88\x01\x01\x12\x1e\n" +
+	"\bcheck_ms\x18& \x01(\x04H\fR\acheckMs\x88\x01\x01\x12&\n" +
+	"\fcountdown_ms\x18' \x01(\x04H\rR\vcountdownMs\x88\x01\x01\x12\x16\n" +
 	"\x06server\x18( \x01(\tR\x06server\x121\n" +
-	"\x0ehost_migration\x18\xca\x02 \x01(\bB\x04\xf0\xb6\x18\x04H\rR\rhostMigration\x88\x01\x01\x12 \n" +
-	"\tlaunch_ms\x18) \x01(\x04H\x0eR\blaunchMs\x88\x01\x01\x12\x1e\n" +
-	"\blease_ms\x18* \x01(\x04H\x0fR\aleaseMs\x88\x01\x01\x12#\n" +
-	"\aturn_ms\x18\xac\x02 \x01(\x04B\x04\xf0\xb6\x18\x04H\x10R\x06turnMs\x88\x01\x01\x12%\n" +
-	"\bclock_ms\x18\xad\x02 \x01(\x04B\x04\xf0\xb6\x18\x04H\x11R\aclockMs\x88\x01\x01\x12-\n" +
-	"\fincrement_ms\x18\xae\x02 \x01(\x04B\x04\xf0\xb6\x18\x04H\x12R\vincrementMs\x88\x01\x01\x12$\n" +
+	"\x0ehost_migration\x18\xca\x02 \x01(\bB\x04\xf0\xb6\x18\x04H\x0eR\rhostMigration\x88\x01\x01\x12 \n" +
+	"\tlaunch_ms\x18) \x01(\x04H\x0fR\blaunchMs\x88\x01\x01\x12\x1e\n" +
+	"\blease_ms\x18* \x01(\x04H\x10R\aleaseMs\x88\x01\x01\x12#\n" +
+	"\aturn_ms\x18\xac\x02 \x01(\x04B\x04\xf0\xb6\x18\x04H\x11R\x06turnMs\x88\x01\x01\x12%\n" +
+	"\bclock_ms\x18\xad\x02 \x01(\x04B\x04\xf0\xb6\x18\x04H\x12R\aclockMs\x88\x01\x01\x12-\n" +
+	"\fincrement_ms\x18\xae\x02 \x01(\x04B\x04\xf0\xb6\x18\x04H\x13R\vincrementMs\x88\x01\x01\x12$\n" +
 	"\n" +
 	"on_timeout\x18\xaf\x02 \x01(\tB\x04\xf0\xb6\x18\x04R\tonTimeout\x12$\n" +
 	"\n" +
 	"turn_order\x18\xb0\x02 \x01(\tB\x04\xf0\xb6\x18\x04R\tturnOrder\x12,\n" +
 	"\x05piles\x18\xb1\x02 \x03(\v2\x0f.muster.v1.PileB\x04\xf0\xb6\x18\x04R\x05piles\x12\x1b\n" +
-	"\x06listed\x182 \x01(\bH\x13R\x06listed\x88\x01\x01\x12\x17\n" +
-	"\x04code\x183 \x01(\bH\x14R\x04code\x88\x01\x01\x12\x1f\n" +
-	"\bjoinable\x184 \x01(\bH\x15R\bjoinable\x88\x01\x01\x12\x14\n" +
+	"\x06listed\x182 \x01(\bH\x14R\x06listed\x88\x01\x01\x12\x17\n" +
+	"\x04code\x183 \x01(\bH\x15R\x04code\x88\x01\x01\x12\x1f\n" +
+	"\bjoinable\x184 \x01(\bH\x16R\bjoinable\x88\x01\x01\x12\x14\n" +
 	"\x05group\x18< \x01(\tR\x05group\x12$\n" +
-	"\vgroup_seats\x18= \x01(\rH\x16R\n" +
+	"\vgroup_seats\x18= \x01(\rH\x17R\n" +
 	"groupSeats\x88\x01\x01B\v\n" +
 	"\t_capacityB\r\n" +
 	"\v_spectatorsB\t\n" +
@@ -24972,7 +25070,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0e_game_grace_msB\r\n" +
 	"\v_unready_msB\v\n" +
 	"\t_empty_msB\v\n" +
-	"\t_owner_msB\f\n" +
+	"\t_owner_msB\x16\n" +
+	"\x14_owner_background_msB\f\n" +
 	"\n" +
 	"_min_readyB\v\n" +
 	"\t_check_msB\x0f\n" +
@@ -26190,7 +26289,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"StaleQuery\x12\x1e\n" +
 	"\acommand\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\acommand\x12\x12\n" +
-	"\x04room\x18\x02 \x01(\tR\x04room\"\xa6\t\n" +
+	"\x04room\x18\x02 \x01(\tR\x04room\"\xd0\t\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -26219,7 +26318,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06ticket\x18< \x01(\v2\x11.muster.v1.TicketR\x06ticket\x12-\n" +
 	"\atrimmed\x18\x8c\x01 \x03(\v2\x12.muster.v1.TrimmedR\atrimmed\x12\x1d\n" +
 	"\tscheduled\x18\x8d\x01 \x03(\tR\tscheduled\x12,\n" +
-	"\x05stale\x18\x8e\x01 \x03(\v2\x15.muster.v1.StaleQueryR\x05stale*\x8a\x01\n" +
+	"\x05stale\x18\x8e\x01 \x03(\v2\x15.muster.v1.StaleQueryR\x05stale\x12(\n" +
+	"\x04part\x18\xa4\x03 \x01(\v2\x13.muster.v1.LinePartR\x04part\"8\n" +
+	"\bLinePart\x12\x18\n" +
+	"\x04text\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\bR\x04last*\x8a\x01\n" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fSTATE_ONLINE\x10\x01\x12\x0e\n" +
@@ -26272,7 +26375,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 232)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 233)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -26520,8 +26623,9 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*SessionRevokedPush)(nil),        // 243: muster.v1.SessionRevokedPush
 	(*StaleQuery)(nil),                // 244: muster.v1.StaleQuery
 	(*Push)(nil),                      // 245: muster.v1.Push
-	(*QueueRules_Undo)(nil),           // 246: muster.v1.QueueRules.Undo
-	(*descriptorpb.FieldOptions)(nil), // 247: google.protobuf.FieldOptions
+	(*LinePart)(nil),                  // 246: muster.v1.LinePart
+	(*QueueRules_Undo)(nil),           // 247: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 248: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	5,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -26534,7 +26638,7 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	10,  // 7: muster.v1.CommandSpec.reaches:type_name -> muster.v1.CommandSpec.Reach
 	11,  // 8: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
 	12,  // 9: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
-	246, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	247, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
 	14,  // 11: muster.v1.Route.body:type_name -> muster.v1.Route.Body
 	24,  // 12: muster.v1.Command.connect:type_name -> muster.v1.Connect
 	29,  // 13: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
@@ -26920,24 +27024,25 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	84,  // 393: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
 	214, // 394: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
 	244, // 395: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
-	13,  // 396: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
-	247, // 397: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	247, // 398: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	247, // 399: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	247, // 400: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	247, // 401: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	247, // 402: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	247, // 403: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	247, // 404: muster.v1.shown:extendee -> google.protobuf.FieldOptions
-	247, // 405: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
-	16,  // 406: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	19,  // 407: muster.v1.http:type_name -> muster.v1.Route
-	4,   // 408: muster.v1.shown:type_name -> muster.v1.Content.Kind
-	409, // [409:409] is the sub-list for method output_type
-	409, // [409:409] is the sub-list for method input_type
-	406, // [406:409] is the sub-list for extension type_name
-	397, // [397:406] is the sub-list for extension extendee
-	0,   // [0:397] is the sub-list for field type_name
+	246, // 396: muster.v1.Push.part:type_name -> muster.v1.LinePart
+	13,  // 397: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	248, // 398: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	248, // 399: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	248, // 400: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	248, // 401: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	248, // 402: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	248, // 403: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	248, // 404: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	248, // 405: muster.v1.shown:extendee -> google.protobuf.FieldOptions
+	248, // 406: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
+	16,  // 407: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	19,  // 408: muster.v1.http:type_name -> muster.v1.Route
+	4,   // 409: muster.v1.shown:type_name -> muster.v1.Content.Kind
+	410, // [410:410] is the sub-list for method output_type
+	410, // [410:410] is the sub-list for method input_type
+	407, // [407:410] is the sub-list for extension type_name
+	398, // [398:407] is the sub-list for extension extendee
+	0,   // [0:398] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -27160,7 +27265,7 @@ func file_clients_wire_muster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      15,
-			NumMessages:   232,
+			NumMessages:   233,
 			NumExtensions: 9,
 			NumServices:   0,
 		},

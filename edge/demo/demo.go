@@ -52,6 +52,8 @@ var Caps = auth.All()
 type Options struct {
 	// Token creates a client token for a user, with Caps. It is required.
 	Token func(user string) (token string, err error)
+	// IsLocal reports whether a host is the browser's own machine, whose pages can also get tokens. It is optional.
+	IsLocal func(host string) bool
 	// FileOrigin is the origin of attachment URLs, if it differs from the page's.
 	FileOrigin string
 	// ConsoleURL returns the URL of the admin console, which has a listener of its own. It is optional.
@@ -65,7 +67,7 @@ type Options struct {
 }
 
 // Handler serves the chat at /, the pages /presence, /game, /chess, /cards and /desk, their assets, the JavaScript
-// client at /muster.js, and POST /demo/token {"user": …} → {"token": …}, which answers only pages of its own origin.
+// client at /muster.js, and POST /demo/token {"user": …} → {"token": …}, which answers only its own and local pages.
 // POST /demo/seed {"user": …} → {"room": …} creates the sample conversations, POST /demo/assistant starts the
 // assistant, and /demo/reports redirects to the console's review queue. Everything else is 404.
 // Errors have the body of the HTTP API: {"code", "name", "message"}.
@@ -105,7 +107,9 @@ func newHandler(o Options, hasChess bool) http.Handler {
 	})
 	sameOrigin := http.NewCrossOriginProtection()
 	sameOrigin.SetDenyHandler(refused)
-	mux.Handle("POST /demo/token", sameOrigin.Handler(tokenHandler(o.Token)))
+	token := tokenHandler(o.Token)
+	mux.Handle("POST /demo/token", allowLocalPages(o.IsLocal, token, sameOrigin.Handler(token)))
+	mux.Handle("OPTIONS /demo/token", allowLocalPages(o.IsLocal, http.HandlerFunc(answerPreflight), refused))
 	if o.Seed != nil {
 		mux.Handle("POST /demo/seed", sameOrigin.Handler(seedHandler(o.Seed)))
 	}

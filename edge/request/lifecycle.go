@@ -14,12 +14,16 @@ func checkLifecycleSettings(m *wire.LobbySettings) *Fault {
 	if m.GetMinReady() > wire.MaxSeats {
 		return Bad("min_ready: must be at most %d", wire.MaxSeats)
 	}
+	if ms := m.GetOwnerBackgroundMs(); ms != 0 && ms < 1000 {
+		return Bad("owner_background_ms: must be at least 1000, or 0 for no limit")
+	}
 	return cmp.Or(
 		checkLimit(m.GraceMs, 0, 900_000).In("grace_ms"),
 		checkLimit(m.GameGraceMs, 0, 3_600_000).In("game_grace_ms"),
 		checkLimit(m.EmptyMs, 0, 7*86_400_000).In("empty_ms"),
 		timeBetween(m.UnreadyMs, 2000, 30_000).In("unready_ms"),
 		timeBetween(m.OwnerMs, 0, 120_000).In("owner_ms"),
+		timeBetween(m.OwnerBackgroundMs, 0, 120_000).In("owner_background_ms"),
 		timeBetween(m.CheckMs, 5000, 120_000).In("check_ms"),
 		timeBetween(m.CountdownMs, 0, 60_000).In("countdown_ms"),
 		timeBetween(m.LaunchMs, 5000, 300_000).In("launch_ms"),

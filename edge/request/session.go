@@ -28,6 +28,8 @@ func checkConnect(from Caller, m *wire.Connect) *Fault {
 		return Over("connect.watch: at most 1000 IDs are allowed; add the rest with watch")
 	case len(m.Rooms) > wire.MaxRooms:
 		return Over("connect.rooms: at most 100 rooms are allowed")
+	case m.MaxFrameBytes != 0 && m.MaxFrameBytes < wire.MinFrameCap:
+		return Bad("connect.max_frame_bytes: must be at least %d, or 0 for no limit", wire.MinFrameCap)
 	}
 	if bad := from.users("connect.watch", m.Watch); bad != nil {
 		return bad

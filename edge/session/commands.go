@@ -59,6 +59,12 @@ func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command, unknown []wire.Unk
 	}
 }
 
+// Repeat implements [conn.Handler].
+func (d *Dispatcher) Repeat(s *conn.Socket, c *wire.Command) {
+	sv := d.home(s)
+	sv.hub.Send(func() { sv.resumeCommand(s, c) })
+}
+
 // localCommands run in the reading goroutine. If a handler returns true, the command also runs in the home hub.
 var localCommands = map[string]func(*Dispatcher, *conn.Socket, *wire.Command) (toHub bool){
 	"refresh":      (*Dispatcher).refreshCommand,
@@ -225,7 +231,7 @@ func (sv *Service) roomListCommand(s *conn.Socket, c *wire.Command) *request.Fau
 		if err != nil {
 			s.Reject(c.Id, err)
 		} else {
-			s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_RoomList{RoomList: page}})
+			s.ReplyPage(c, &wire.Reply{Id: c.Id, Body: &wire.Reply_RoomList{RoomList: page}})
 		}
 		sv.hub.Send(func() { sv.releaseHeld(s, 1) })
 	}()

@@ -77,7 +77,7 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, unknown []wire.Unk
 		s.Close(conn.CloseReason{Code: wire.CloseRateLimited, Retry: wait})
 		return
 	}
-	if bad := d.checkConnect(c, unknown, claims); bad != nil {
+	if bad := cmp.Or(d.checkConnect(c, unknown, claims), checkPings(s, m)); bad != nil {
 		s.Reject(c.Id, bad.Wire())
 		switch {
 		case bad.Retry != 0:
@@ -142,6 +142,13 @@ func (d *Dispatcher) checkConnect(c *wire.Command, unknown []wire.UnknownField, 
 	return nil
 }
 
+func checkPings(s *conn.Socket, m *wire.Connect) *request.Fault {
+	if m.WebsocketPings && !s.IsWebSocket() {
+		return request.Bad("connect.websocket_pings: requires a WebSocket")
+	}
+	return nil
+}
+
 // initSession fills in a fresh socket's session from a connect and its token.
 func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.Claims) {
 	s.Session = conn.Session{
@@ -170,6 +177,10 @@ func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.C
 	s.Set(strict, m.Strict)
 	s.Set(resendsRejected, declaresResends(m))
 	s.DetectFirstGoClient(m)
+	s.SetFrameCap(m.MaxFrameBytes)
+	if m.WebsocketPings {
+		s.UseControlPings()
+	}
 }
 
 // attach asks the user's shard to attach the session.

@@ -157,6 +157,9 @@ func (sv *Service) reportCommand(s *conn.Socket, c *wire.Command) *request.Fault
 	} else if idle := c.GetActivity().GetIdleMs(); idle > 0 {
 		sv.recordInput(s, sv.hub.Now()-int64(min(idle, maxIdle)))
 	}
+	if c.GetClientState() != nil {
+		sv.rooms.ReportBackground(s)
+	}
 	sv.reportActivity(s)
 	s.Reply(request.Of(c).Done(c))
 	return nil

@@ -245,7 +245,9 @@ func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
 			go x.home.all.replySigned(x.s, r)
 		default:
 			AllowedRooms(x.s).Narrow(r)
-			x.at.hub.Out.PostReply(x.s, r)
+			if !x.s.RepeatSmaller(x.Command, r) {
+				x.at.hub.Out.PostReply(x.s, r)
+			}
 		}
 	})
 }

@@ -97,6 +97,7 @@ func (h *host) prepare(step *roomhost.Step, now time.Time) {
 	if occupied != nil {
 		env.World.InterruptedSince = occupied.InterruptedSince
 		env.World.Dropped = occupied.HasDropped
+		env.World.InBackground = occupied.InBackground
 	}
 }
 

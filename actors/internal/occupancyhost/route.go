@@ -129,6 +129,8 @@ func (h *Host) decodeCommand(e core.Edge, c *link.RoomCommand) occupancy.Input {
 		return in
 	case *link.RoomCommand_Info:
 		return occupancy.SetInfo{User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), Info: w.Info}
+	case *link.RoomCommand_Background:
+		return occupancy.SetBackground{User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), On: w.Background}
 	case *link.RoomCommand_List:
 		return occupancy.List{After: c.After, Limit: int(min(c.Limit, math.MaxInt32))}
 	case *link.RoomCommand_Update:
@@ -147,7 +149,7 @@ func decodeEnter(e core.Edge, c *link.RoomCommand) occupancy.Enter {
 	return occupancy.Enter{User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), Attempt: c.Attempt,
 		Occupy: w.GetOccupy(), Subscribe: w.GetSubscribe(), Info: w.GetInfo(), InfoAt: w.GetInfoAt(),
 		EnteredAt: o.GetEnteredAt(), State: core.State(o.GetState()), Version: versionOf(o), Hidden: o.GetHidden(),
-		Sight: o.GetSight()}
+		Sight: o.GetSight(), Background: w.GetBackground()}
 }
 
 func versionOf(o *link.Occupant) core.Version {

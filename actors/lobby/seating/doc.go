@@ -11,6 +11,7 @@
 //	listing.go                     the code and the listing
 //	lifecycle.go, lifecycle.proto  outages, deadlines, and when a lobby must stay in memory
 //	grace.go, owner.go             disconnected members; the owner
+//	background.go                  replacing an owner who is in the background
 //	ready.go, launch.go            the ready check and countdown; the game and its server
 //	turns.go                       what a game with turns needs of the seats
 //	waiting.go                     why the game is not starting

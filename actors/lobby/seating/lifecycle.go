@@ -22,6 +22,8 @@ type World struct {
 	InterruptedSince func(user string) int64
 	// Dropped reports whether a user has lost their connection through no failure of Muster. It may be nil.
 	Dropped func(user string) bool
+	// InBackground reports whether all clients of a user who counts as Here are in the background. It may be nil.
+	InBackground func(user string) bool
 }
 
 // volatile is the state that a lobby does not store. A new leader restarts these timers.
@@ -31,6 +33,8 @@ type volatile struct {
 	leased      int64            // the last request of the game server
 	callHookAt  int64            // the next call of the launch webhook; 0 once the server has responded
 	reconciled  bool             // Reconcile has run since the lobby was restored
+
+	backgroundSince int64 // since when the owner has been in the background, or 0
 }
 
 // Durations in a lobby's lifecycle, in ms.
@@ -136,7 +140,7 @@ func (s *Step) Settle(owner string) string {
 		}
 	}
 	s.settleRings()
-	owner = s.settleOwner(owner)
+	owner = s.settleBackground(s.settleOwner(owner))
 	s.settlePhase()
 	s.settleReadyDeadlines()
 	s.reportRunning()
@@ -197,6 +201,9 @@ func (s *Step) NextTimer() int64 {
 	at := core.Earlier(s.Deadline(), s.serverDeadline())
 	for _, lost := range s.absentSince {
 		at = core.Earlier(at, lost+hiddenAbsence)
+	}
+	if ends := s.backgroundEnds(); ends > s.settled {
+		at = core.Earlier(at, ends)
 	}
 	return at
 }

@@ -57,6 +57,7 @@ func (s *Step) successor(onlyConnected bool) string {
 		return cmp.Or(
 			cmp.Compare(s.candidateRank(s.seats[a]), s.candidateRank(s.seats[b])),
 			cmp.Compare(min(s.seats[a].Lost, 1), min(s.seats[b].Lost, 1)),
+			cmp.Compare(s.readinessRank(a), s.readinessRank(b)),
 			cmp.Compare(one.Successor-1, other.Successor-1), // 0 wraps around, so unnamed members come last
 		)
 	})
@@ -88,6 +89,7 @@ func (s *Step) setOwner(user, cause string) string {
 	if life.Shown.Term == 0 {
 		cause = "created"
 	}
+	s.backgroundSince = 0
 	life.Owned, life.Shown.Term, life.Shown.OwnerCause = user != "", life.Shown.Term+1, cause
 	switch {
 	case life.Server != onOwner:

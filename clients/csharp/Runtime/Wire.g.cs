@@ -756,6 +756,10 @@ namespace Muster {
 		public bool? Resends;
 		/// <summary>If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect.</summary>
 		public bool Strict;
+		/// <summary>The size of the largest frame that the client can read, in bytes: at least 4,096, or 0 (the default) for no limit. Pages shrink to fit, and any other line that is too long arrives as `part` pushes.</summary>
+		public uint MaxFrameBytes;
+		/// <summary>If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events.</summary>
+		public bool WebsocketPings;
 
 		internal override string Method => "connect";
 		internal override Repeat Repeat => Repeat.Never;
@@ -778,6 +782,8 @@ namespace Muster {
 			Conversations = Codec.Bool(json["conversations"]),
 			Resends = json["resends"].IsNull ? (bool?)null : Codec.Bool(json["resends"]),
 			Strict = Codec.Bool(json["strict"]),
+			MaxFrameBytes = Codec.Uint32(json["max_frame_bytes"]),
+			WebsocketPings = Codec.Bool(json["websocket_pings"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -798,6 +804,8 @@ namespace Muster {
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "resends", Resends);
 			Codec.Put(json, "strict", Strict);
+			Codec.Put(json, "max_frame_bytes", MaxFrameBytes);
+			Codec.Put(json, "websocket_pings", WebsocketPings);
 			return json;
 		}
 	}
@@ -2087,6 +2095,8 @@ namespace Muster {
 		public string Owner = "";
 		/// <summary>How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000.</summary>
 		public ulong? OwnerMs;
+		/// <summary>How long an owner who is in the background (see `client_state`) remains the owner if another player is in the foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit.</summary>
+		public ulong? OwnerBackgroundMs;
 		/// <summary>How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when enough players are ready.</summary>
 		public string Start = "";
 		/// <summary>The number of players who must be ready for the game to start. 0, the default, means all players. Spectators never count.</summary>
@@ -2140,6 +2150,7 @@ namespace Muster {
 			EmptyMs = json["empty_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["empty_ms"]),
 			Owner = Codec.String(json["owner"]),
 			OwnerMs = json["owner_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["owner_ms"]),
+			OwnerBackgroundMs = json["owner_background_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["owner_background_ms"]),
 			Start = Codec.String(json["start"]),
 			MinReady = json["min_ready"].IsNull ? (uint?)null : Codec.Uint32(json["min_ready"]),
 			CheckMs = json["check_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["check_ms"]),
@@ -2175,6 +2186,7 @@ namespace Muster {
 			Codec.Put(json, "empty_ms", EmptyMs);
 			Codec.Put(json, "owner", Owner);
 			Codec.Put(json, "owner_ms", OwnerMs);
+			Codec.Put(json, "owner_background_ms", OwnerBackgroundMs);
 			Codec.Put(json, "start", Start);
 			Codec.Put(json, "min_ready", MinReady);
 			Codec.Put(json, "check_ms", CheckMs);
@@ -2424,7 +2436,7 @@ namespace Muster {
 		public ulong By;
 		/// <summary>The owner term: a counter that increases whenever the lobby's owner changes.</summary>
 		public ulong Term;
-		/// <summary>Why the owner last changed: `created`, `left`, `disconnected` or `given`.</summary>
+		/// <summary>Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`.</summary>
 		public string OwnerCause = "";
 		/// <summary>The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook started has the user ID `$server/` followed by this ID.</summary>
 		public string Launch = "";
@@ -8045,6 +8057,8 @@ namespace Muster {
 		public List<string> Scheduled = new List<string>();
 		/// <summary>The replies that are out of date, for example because the user took a seat on another device, or because a node failed before it had sent a push.</summary>
 		public List<StaleQuery> Stale = new List<StaleQuery>();
+		/// <summary>A part of a reply or push that is longer than the `max_frame_bytes` of `connect`.</summary>
+		public LinePart Part;
 
 		public static Push FromJson(JsonValue json) => !Codec.Has(json) ? null : new Push {
 			Presence = Codec.List(json["presence"], v => Muster.Presence.FromJson(v)),
@@ -8072,6 +8086,7 @@ namespace Muster {
 			Trimmed = Codec.List(json["trimmed"], v => Muster.Trimmed.FromJson(v)),
 			Scheduled = Codec.List(json["scheduled"], v => Codec.String(v)),
 			Stale = Codec.List(json["stale"], v => Muster.StaleQuery.FromJson(v)),
+			Part = Muster.LinePart.FromJson(json["part"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -8100,6 +8115,26 @@ namespace Muster {
 			Codec.Put(json, "trimmed", Trimmed);
 			Codec.Put(json, "scheduled", Scheduled);
 			Codec.Put(json, "stale", Stale);
+			Codec.Put(json, "part", Part);
+			return json;
+		}
+	}
+
+	/// <summary>LinePart is a part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line between them.</summary>
+	public sealed class LinePart : Message {
+		/// <summary>The next characters of the line.</summary>
+		public string Text = "";
+		/// <summary>True for the last part. Join the texts, and handle the result like any other line.</summary>
+		public bool Last;
+
+		public static LinePart FromJson(JsonValue json) => !Codec.Has(json) ? null : new LinePart {
+			Text = Codec.String(json["text"]),
+			Last = Codec.Bool(json["last"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "text", Text);
+			Codec.Put(json, "last", Last);
 			return json;
 		}
 	}

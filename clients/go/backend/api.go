@@ -2796,7 +2796,7 @@ type Lobby struct {
 	Match *LobbyMatch `json:"match,omitzero"`
 	// If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`.
 	Missing int64 `json:"missing,omitzero"`
-	// Why the owner last changed: `created`, `left`, `disconnected` or `given`.
+	// Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`.
 	OwnerCause string `json:"owner_cause,omitzero"`
 	// The current phase: `open`, `ready` (the ready check is running), `countdown`, `allocating` or `in_game`.
 	Phase string `json:"phase,omitzero"`
@@ -3041,6 +3041,9 @@ type LobbySettings struct {
 	// player. `manual`: only a named successor takes over. `none`: the lobby has no owner. `server`: no member is
 	// the owner, and the game server has the owner's permissions.
 	Owner string `json:"owner,omitzero"`
+	// How long an owner who is in the background (see `client_state`) remains the owner if another player is in
+	// the foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit.
+	OwnerBackgroundMs *int64 `json:"owner_background_ms,omitzero"`
 	// How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000.
 	OwnerMs *int64 `json:"owner_ms,omitzero"`
 	// The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total.

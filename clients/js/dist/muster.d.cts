@@ -14,7 +14,7 @@
  * without duplicates. See {@link Outbox}.
  */
 declare namespace wire_d_exports {
-  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, Grant, Histories, HistoriesReply, History, HistoryReply, JoinToken, LeaveReason, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, Self, Send, SendReply, SessionLimits, SessionRevokedPush, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
+  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, Grant, Histories, HistoriesReply, History, HistoryReply, JoinToken, LeaveReason, LinePart, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, Self, Send, SendReply, SessionLimits, SessionRevokedPush, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
 }
 /** State is a user's presence state. Only the user sees their own `invisible` state. `unknown` means that the cluster cannot report on the user at the moment. */
 type State = "online" | "away" | "dnd" | "offline" | "invisible" | "unknown";
@@ -294,6 +294,10 @@ interface Connect {
   resends?: boolean;
   /** If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect. */
   strict?: boolean;
+  /** The size of the largest frame that the client can read, in bytes: at least 4,096, or 0 (the default) for no limit. Pages shrink to fit, and any other line that is too long arrives as `part` pushes. */
+  max_frame_bytes?: number;
+  /** If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events. */
+  websocket_pings?: boolean;
 }
 /** OutboxPosition records how far a device has read the user's outbox. */
 interface OutboxPosition {
@@ -815,6 +819,8 @@ interface LobbySettings {
   owner?: string;
   /** How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000. */
   owner_ms?: number;
+  /** How long an owner who is in the background (see `client_state`) remains the owner if another player is in the foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit. */
+  owner_background_ms?: number;
   /** How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when enough players are ready. */
   start?: string;
   /** The number of players who must be ready for the game to start. 0, the default, means all players. Spectators never count. */
@@ -953,7 +959,7 @@ interface Lobby$1 {
   by?: number;
   /** The owner term: a counter that increases whenever the lobby's owner changes. */
   term?: number;
-  /** Why the owner last changed: `created`, `left`, `disconnected` or `given`. */
+  /** Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`. */
   owner_cause?: string;
   /** The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook started has the user ID `$server/` followed by this ID. */
   launch?: string;
@@ -3248,6 +3254,15 @@ interface Push$1 {
   scheduled?: string[];
   /** The replies that are out of date, for example because the user took a seat on another device, or because a node failed before it had sent a push. */
   stale?: StaleQuery[];
+  /** A part of a reply or push that is longer than the `max_frame_bytes` of `connect`. */
+  part?: LinePart;
+}
+/** LinePart is a part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line between them. */
+interface LinePart {
+  /** The next characters of the line. */
+  text: string;
+  /** True for the last part. Join the texts, and handle the result like any other line. */
+  last?: boolean;
 }
 /** An error from the server (`code` > 0, see docs/reference/errors.md) or from the client (`code` 0). */
 export declare class MusterError extends Error {

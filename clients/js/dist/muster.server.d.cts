@@ -2133,7 +2133,7 @@ interface Lobby {
   match?: LobbyMatch;
   /** If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`. */
   missing?: number;
-  /** Why the owner last changed: `created`, `left`, `disconnected` or `given`. */
+  /** Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`. */
   owner_cause?: string;
   /** The current phase: `open`, `ready` (the ready check is running), `countdown`, `allocating` or `in_game`. */
   phase?: string;
@@ -2433,6 +2433,11 @@ interface LobbySettings {
    * the owner, and the game server has the owner's permissions.
    */
   owner?: string;
+  /**
+   * How long an owner who is in the background (see `client_state`) remains the owner if another player is in
+   * the foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit.
+   */
+  owner_background_ms?: number;
   /** How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000. */
   owner_ms?: number;
   /**

@@ -287,6 +287,10 @@ export interface Connect {
   resends?: boolean;
   /** If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect. */
   strict?: boolean;
+  /** The size of the largest frame that the client can read, in bytes: at least 4,096, or 0 (the default) for no limit. Pages shrink to fit, and any other line that is too long arrives as `part` pushes. */
+  max_frame_bytes?: number;
+  /** If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events. */
+  websocket_pings?: boolean;
 }
 
 /** OutboxPosition records how far a device has read the user's outbox. */
@@ -849,6 +853,8 @@ export interface LobbySettings {
   owner?: string;
   /** How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000. */
   owner_ms?: number;
+  /** How long an owner who is in the background (see `client_state`) remains the owner if another player is in the foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit. */
+  owner_background_ms?: number;
   /** How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when enough players are ready. */
   start?: string;
   /** The number of players who must be ready for the game to start. 0, the default, means all players. Spectators never count. */
@@ -995,7 +1001,7 @@ export interface Lobby {
   by?: number;
   /** The owner term: a counter that increases whenever the lobby's owner changes. */
   term?: number;
-  /** Why the owner last changed: `created`, `left`, `disconnected` or `given`. */
+  /** Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`. */
   owner_cause?: string;
   /** The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook started has the user ID `$server/` followed by this ID. */
   launch?: string;
@@ -3462,4 +3468,14 @@ export interface Push {
   scheduled?: string[];
   /** The replies that are out of date, for example because the user took a seat on another device, or because a node failed before it had sent a push. */
   stale?: StaleQuery[];
+  /** A part of a reply or push that is longer than the `max_frame_bytes` of `connect`. */
+  part?: LinePart;
+}
+
+/** LinePart is a part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line between them. */
+export interface LinePart {
+  /** The next characters of the line. */
+  text: string;
+  /** True for the last part. Join the texts, and handle the result like any other line. */
+  last?: boolean;
 }

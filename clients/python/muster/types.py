@@ -1526,7 +1526,7 @@ class Lobby(TypedDict):
     """
     owner_cause: NotRequired[str]
     """
-    Why the owner last changed: `created`, `left`, `disconnected` or `given`.
+    Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`.
     """
     phase: NotRequired[str]
     """
@@ -1820,6 +1820,11 @@ class LobbySettings(TypedDict):
     How the owner is chosen. `oldest` (the default): a named successor takes over, or else the longest-seated
     player. `manual`: only a named successor takes over. `none`: the lobby has no owner. `server`: no member is
     the owner, and the game server has the owner's permissions.
+    """
+    owner_background_ms: NotRequired[int]
+    """
+    How long an owner who is in the background (see `client_state`) remains the owner if another player is in
+    the foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit.
     """
     owner_ms: NotRequired[int]
     """

@@ -56,7 +56,7 @@ func (sv *Service) ConversationsCommand(s *conn.Socket, c *wire.Command) *reques
 			return
 		}
 		page := list.Page(c.GetConversations())
-		s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_Conversations{Conversations: page}})
+		s.ReplyPage(c, &wire.Reply{Id: c.Id, Body: &wire.Reply_Conversations{Conversations: page}})
 	}
 	g.Done(sv.hub)
 	return nil

@@ -80,7 +80,7 @@ func (l *Lists) List(s *conn.Socket, c *wire.Command) *wire.Error {
 	if err := request.Refusal(d, request.SocketError); err != nil {
 		return err
 	}
-	s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_LobbyList{LobbyList: Page(d, m.Watch)}})
+	s.ReplyPage(c, &wire.Reply{Id: c.Id, Body: &wire.Reply_LobbyList{LobbyList: Page(d, m.Watch)}})
 	if m.Watch != "" && !m.End {
 		l.addWatch(&listWatch{s, m.Watch, listKey{app, checksumOf(queryOf(m))}, checksumOf(Page(d, ""))}, m)
 	}

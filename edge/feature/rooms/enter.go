@@ -162,6 +162,7 @@ func (sv *Service) undoEnter(s *conn.Socket, shard uint32, key Key, failed *Subs
 		sv.evict(s, shard, key, failed)
 	default:
 		failed.previous.state, failed.previous.unadmitted = failed.state, failed.unadmitted
+		failed.previous.background = failed.background
 		r.put(failed.previous)
 		sv.hub.Notify(shard, toRoom(failed.previous.enterCommand(key, true)))
 	}

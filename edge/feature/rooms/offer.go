@@ -71,6 +71,7 @@ func (o *Offer) Settle(response *link.Down) bool {
 		sv.afterVisibility(s, r, reply, func(found sights) {
 			o.sub.recordOccupants(r, reply, found)
 		})
+		sv.updateBackground(s, o.key) // it may have changed while the join was in flight
 	}
 	sv.hub.Pass(s.User.Shard, func() { o.updateVisit(entered) })
 	return entered

@@ -9,6 +9,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/hub"
 	"muster/edge/transport/conn"
+	"muster/internal/release"
 )
 
 // Service holds the rooms of one hub's shards that sessions on this edge node are in. Its methods run in the turns of
@@ -23,6 +24,7 @@ type Service struct {
 	offers       map[offerKey]*Offer
 	disconnected disconnected
 	observer     Observer
+	level        func() release.Level // of the cluster; nil means the current release
 }
 
 // Observer is a feature that sends its own pushes to subscribers. It is called in the hub of the room.
@@ -43,6 +45,9 @@ func New(g *hub.Group) hub.PerHub[*Service] {
 
 // SetObserver sets the service's only observer.
 func (sv *Service) SetObserver(o Observer) { sv.observer = o }
+
+// SetLevel sets the function that returns the cluster level.
+func (sv *Service) SetLevel(level func() release.Level) { sv.level = level }
 
 // Feature returns the hooks that attach the service to its hub.
 func (sv *Service) Feature() hub.Feature {
@@ -129,6 +134,7 @@ type Subscription struct {
 
 	occupy, listen bool
 	unadmitted     bool // the room is persistent, and its current leader has not admitted the user yet
+	background     bool // the client is in the background; current only in persistent rooms
 	listed         bool // the client has been sent the occupants, so sights and invisible are valid
 
 	invisible uint32               // how many occupants the user cannot see at all
@@ -140,7 +146,7 @@ type Subscription struct {
 func newSubscription(s *conn.Socket, enterID uint64) *Subscription {
 	return &Subscription{
 		socket: s.ID, attempt: s.Session.Attempt, user: s.User.Key.ID, session: s.Session.ID, enterID: enterID,
-		occupy: true, listen: true, state: occupantOf(s.User),
+		occupy: true, listen: true, state: occupantOf(s.User), background: s.Is(conn.Inactive),
 	}
 }
 
@@ -174,6 +180,7 @@ func (sub *Subscription) enterCommand(key Key, announced bool) *link.RoomCommand
 	c, o := sub.command(key), sub.state
 	c.What = &link.RoomCommand_Enter{Enter: &link.RoomEnter{
 		Occupy: sub.occupy, Subscribe: sub.listen, Info: sub.info, InfoAt: sub.infoAt, Announced: announced,
+		Background: sub.background,
 		Occupant: &link.Occupant{
 			User: o.User, State: o.State, Term: o.Term, Version: o.Version, Hidden: o.Hidden, Sight: o.Sight,
 			EnteredAt: sub.enteredAt,

@@ -62,5 +62,5 @@ func (sv *Service) replyPage(s *conn.Socket, c *wire.Command, after string, sub 
 		reply.Ver, reply.Mode, reply.Count = []uint64{d.Term, r.Version}, r.Mode, r.Count-min(invisible, r.Count)
 		reply.Occupants, reply.More = occupantsOf(seen), more || r.More
 	}
-	s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_RoomWindow{RoomWindow: reply}})
+	s.ReplyPage(c, &wire.Reply{Id: c.Id, Body: &wire.Reply_RoomWindow{RoomWindow: reply}})
 }

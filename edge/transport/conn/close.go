@@ -47,7 +47,7 @@ func (s *Socket) Close(why CloseReason) {
 			Code: uint32(why.Code), Reason: cmp.Or(why.Text, why.Code.Reason()), Reconnect: why.Code.Reconnect(),
 			RetryAfterMs: uint64(why.Retry.Milliseconds()),
 		}})
-		s.out.finish(now, last, closeFrame(uint16(why.Code), why.Code.Reason()))
+		s.out.finish(now, s.adapt(last), closeFrame(uint16(why.Code), why.Code.Reason()))
 	}
 	s.server.Count.countClose(why.Code)
 	s.reportEnd(from, why)

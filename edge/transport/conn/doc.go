@@ -16,6 +16,7 @@
 //	accept.go, read.go, ratelimit.go    the WebSocket handshake, reading commands, rate limits
 //	work.go, casts.go                   the budgets for expensive commands and for casts
 //	write.go, frame.go, sequencer.go    encoding frames and writing them in order
+//	parts.go, pages.go                  keeping frames within the size that a client can read
 //	cork.go                             letting frames share a write
 //	failure.go                          which sockets end through a failure of this node
 //	wheel.go, drain.go                  pings and deadlines; graceful shutdown

@@ -21,7 +21,7 @@ const MaxHeader = 10
 
 var (
 	textPing    = TextFrame([]byte(wire.PingFrame))
-	controlPing = appendFrame(nil, opPing, nil) // for dialects
+	controlPing = appendFrame(nil, opPing, nil)
 )
 
 // NewFrame starts a text frame in b, which may be nil. Append the payload to the result, then call SealFrame.

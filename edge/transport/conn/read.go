@@ -113,7 +113,7 @@ func (s *Socket) readPingOrPong() bool {
 		s.WriteRaw(pong, true)
 	}
 	s.br.Discard(len(frame))
-	if s.speaker != nil { // in Muster's own protocol, only a message shows that the client's code is running
+	if s.Is(controlPings) { // otherwise only a message shows that the client's code is running
 		s.lastRead.Store(s.server.Now())
 		s.chargeFrame()
 	}
@@ -199,7 +199,7 @@ func (s *Socket) readMessage(r io.Reader, b []byte) (_ []byte, err error) {
 func (s *Socket) handleMessage(typ websocket.MessageType, b []byte) {
 	s.lastRead.Store(s.server.Now())
 	switch {
-	case typ == websocket.MessageBinary:
+	case typ == websocket.MessageBinary && s.speaker != nil:
 		s.Fail(wire.CloseDecode)
 	case s.speaker != nil:
 		if s.chargeFrame() {

@@ -38,6 +38,8 @@ type Handler interface {
 	Open(*Socket, *wire.Command, []wire.UnknownField, *wire.FieldError)
 	// Command receives each later command that is well-formed and within the rate limits, in the reading goroutine.
 	Command(*Socket, *wire.Command, []wire.UnknownField)
+	// Repeat runs a command that Command has accepted again, with other arguments. Any goroutine may call it.
+	Repeat(*Socket, *wire.Command)
 	// CheckIdle runs when the timer wheel visits a live socket. It returns when to run again in clock ms, or 0.
 	CheckIdle(s *Socket, now int64) int64
 	// Ended reports that a socket that had joined a user is closing. It is called once, from any goroutine.

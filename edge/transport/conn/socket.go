@@ -33,6 +33,8 @@ const (
 
 	defaultGoAgent // the User-Agent is that of Go's HTTP client
 	shallowJSON    // the client cannot read deeply nested JSON; see shallow.go
+	capped         // the client has limited the size of frames; see parts.go
+	controlPings   // the client is pinged with WebSocket ping frames
 	polled         // the poller watches the descriptor
 	midFrame       // the next bytes are the rest of an oversized message, not the start of a frame
 	disconnected   // the descriptor is closed
@@ -92,6 +94,8 @@ type Session struct {
 	Attempt            uint64
 	GraceMs            int32 // -1 selects the default
 	Class              uint8
+
+	frameCap uint16 // in capUnit; valid with the flag capped
 }
 
 // NewSocket reserves capacity for a socket and returns it without a transport. It returns an error if the node is

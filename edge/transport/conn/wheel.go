@@ -166,13 +166,19 @@ func (s *Socket) runHeartbeat(now int64) (next int64, alive bool) {
 	}
 	s.pinged, s.nextPing = now, now
 	ping := textPing
-	if s.speaker != nil {
+	if s.Is(controlPings) {
 		ping = controlPing
 	}
 	s.out.write(ping, true, now)
 	s.server.Count.Pings.Add(1)
 	return now + timeout, true
 }
+
+// UseControlPings makes the server ping a WebSocket with ping frames instead of messages.
+func (s *Socket) UseControlPings() { s.Set(controlPings, true) }
+
+// IsWebSocket is false for a stream of server-sent events.
+func (s *Socket) IsWebSocket() bool { return s.ws != nil }
 
 // pingInterval returns 80 to 100 % of the configured interval, with different jitter for each ping of each socket.
 func (s *Socket) pingInterval() int64 {

@@ -58,10 +58,12 @@ func (s *Socket) adapt(frames []byte) []byte {
 	switch {
 	case s.speaker != nil:
 		return s.translate(frames)
-	case s.Is(shallowJSON):
-		return flattenFrames(frames)
+	case !s.Is(shallowJSON | capped):
+		return frames
+	case s.Is(capped):
+		return splitFrames(frames, s.frameCap())
 	}
-	return frames
+	return flattenFrames(frames)
 }
 
 // Pause queues all further frames until Resume.

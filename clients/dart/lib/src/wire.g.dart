@@ -326,6 +326,8 @@ final class Connect extends Request<ConnectReply> {
     this.conversations = false,
     this.resends,
     this.strict = false,
+    this.maxFrameBytes = 0,
+    this.websocketPings = false,
   });
 
   factory Connect.fromJson(Json json) => Connect(
@@ -346,6 +348,8 @@ final class Connect extends Request<ConnectReply> {
     conversations: readBool(json['conversations']),
     resends: json['resends'] == null ? null : readBool(json['resends']),
     strict: readBool(json['strict']),
+    maxFrameBytes: readInt(json['max_frame_bytes']),
+    websocketPings: readBool(json['websocket_pings']),
   );
 
   /// A JWT signed by your backend. Its `sub` claim is the user ID and its `app` claim is the app (tenant).
@@ -399,6 +403,12 @@ final class Connect extends Request<ConnectReply> {
   /// If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect.
   final bool strict;
 
+  /// The size of the largest frame that the client can read, in bytes: at least 4,096, or 0 (the default) for no limit. Pages shrink to fit, and any other line that is too long arrives as `part` pushes.
+  final int maxFrameBytes;
+
+  /// If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events.
+  final bool websocketPings;
+
   @override
   RequestSpec<ConnectReply> get spec => const RequestSpec('connect', ConnectReply.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
@@ -421,6 +431,8 @@ final class Connect extends Request<ConnectReply> {
     bool? conversations,
     bool? resends,
     bool? strict,
+    int? maxFrameBytes,
+    bool? websocketPings,
   }) => Connect(
     token: token ?? this.token,
     deviceId: deviceId ?? this.deviceId,
@@ -439,6 +451,8 @@ final class Connect extends Request<ConnectReply> {
     conversations: conversations ?? this.conversations,
     resends: resends ?? this.resends,
     strict: strict ?? this.strict,
+    maxFrameBytes: maxFrameBytes ?? this.maxFrameBytes,
+    websocketPings: websocketPings ?? this.websocketPings,
   );
 
   @override
@@ -460,6 +474,8 @@ final class Connect extends Request<ConnectReply> {
     if (conversations != false) 'conversations': conversations,
     'resends': ?resends,
     if (strict != false) 'strict': strict,
+    if (maxFrameBytes != 0) 'max_frame_bytes': maxFrameBytes,
+    if (websocketPings != false) 'websocket_pings': websocketPings,
   };
 }
 
@@ -2748,6 +2764,7 @@ final class LobbySettings extends Message {
     this.emptyMs,
     this.owner = '',
     this.ownerMs,
+    this.ownerBackgroundMs,
     this.start = '',
     this.minReady,
     this.checkMs,
@@ -2783,6 +2800,7 @@ final class LobbySettings extends Message {
     emptyMs: json['empty_ms'] == null ? null : readInt(json['empty_ms']),
     owner: readString(json['owner']),
     ownerMs: json['owner_ms'] == null ? null : readInt(json['owner_ms']),
+    ownerBackgroundMs: json['owner_background_ms'] == null ? null : readInt(json['owner_background_ms']),
     start: readString(json['start']),
     minReady: json['min_ready'] == null ? null : readInt(json['min_ready']),
     checkMs: json['check_ms'] == null ? null : readInt(json['check_ms']),
@@ -2842,6 +2860,9 @@ final class LobbySettings extends Message {
 
   /// How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000.
   final int? ownerMs;
+
+  /// How long an owner who is in the background (see `client_state`) remains the owner if another player is in the foreground, in milliseconds: 1,000 to 120,000, or 0 (the default) for no limit.
+  final int? ownerBackgroundMs;
 
   /// How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when enough players are ready.
   final String start;
@@ -2915,6 +2936,7 @@ final class LobbySettings extends Message {
     int? emptyMs,
     String? owner,
     int? ownerMs,
+    int? ownerBackgroundMs,
     String? start,
     int? minReady,
     int? checkMs,
@@ -2948,6 +2970,7 @@ final class LobbySettings extends Message {
     emptyMs: emptyMs ?? this.emptyMs,
     owner: owner ?? this.owner,
     ownerMs: ownerMs ?? this.ownerMs,
+    ownerBackgroundMs: ownerBackgroundMs ?? this.ownerBackgroundMs,
     start: start ?? this.start,
     minReady: minReady ?? this.minReady,
     checkMs: checkMs ?? this.checkMs,
@@ -2984,6 +3007,7 @@ final class LobbySettings extends Message {
     'empty_ms': ?emptyMs,
     if (owner != '') 'owner': owner,
     'owner_ms': ?ownerMs,
+    'owner_background_ms': ?ownerBackgroundMs,
     if (start != '') 'start': start,
     'min_ready': ?minReady,
     'check_ms': ?checkMs,
@@ -3456,7 +3480,7 @@ final class LobbyStatus extends Message {
   /// The owner term: a counter that increases whenever the lobby's owner changes.
   final int term;
 
-  /// Why the owner last changed: `created`, `left`, `disconnected` or `given`.
+  /// Why the owner last changed: `created`, `left`, `disconnected`, `background` or `given`.
   final String ownerCause;
 
   /// The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook started has the user ID `$server/` followed by this ID.
@@ -13674,6 +13698,7 @@ final class Push extends Message {
     this.trimmed = const [],
     this.scheduled = const [],
     this.stale = const [],
+    this.part,
   });
 
   factory Push.fromJson(Json json) => Push(
@@ -13702,6 +13727,7 @@ final class Push extends Message {
     trimmed: readList(json['trimmed'], (v) => Trimmed.fromJson(readObject(v))),
     scheduled: readList(json['scheduled'], (v) => readString(v)),
     stale: readList(json['stale'], (v) => StaleQuery.fromJson(readObject(v))),
+    part: json['part'] == null ? null : LinePart.fromJson(readObject(json['part'])),
   );
 
   /// The new presence of watched users.
@@ -13779,6 +13805,9 @@ final class Push extends Message {
   /// The replies that are out of date, for example because the user took a seat on another device, or because a node failed before it had sent a push.
   final List<StaleQuery> stale;
 
+  /// A part of a reply or push that is longer than the `max_frame_bytes` of `connect`.
+  final LinePart? part;
+
   /// Returns a copy in which the given fields are replaced.
   Push copyWith({
     List<Presence>? presence,
@@ -13806,6 +13835,7 @@ final class Push extends Message {
     List<Trimmed>? trimmed,
     List<String>? scheduled,
     List<StaleQuery>? stale,
+    LinePart? part,
   }) => Push(
     presence: presence ?? this.presence,
     self: self ?? this.self,
@@ -13832,6 +13862,7 @@ final class Push extends Message {
     trimmed: trimmed ?? this.trimmed,
     scheduled: scheduled ?? this.scheduled,
     stale: stale ?? this.stale,
+    part: part ?? this.part,
   );
 
   @override
@@ -13861,5 +13892,40 @@ final class Push extends Message {
     if (trimmed.isNotEmpty) 'trimmed': [for (final v in trimmed) v.toJson()],
     if (scheduled.isNotEmpty) 'scheduled': [for (final v in scheduled) v],
     if (stale.isNotEmpty) 'stale': [for (final v in stale) v.toJson()],
+    'part': ?part?.toJson(),
+  };
+}
+
+/// A part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line between them.
+final class LinePart extends Message {
+  const LinePart({
+    this.text = '',
+    this.last = false,
+  });
+
+  factory LinePart.fromJson(Json json) => LinePart(
+    text: readString(json['text']),
+    last: readBool(json['last']),
+  );
+
+  /// The next characters of the line.
+  final String text;
+
+  /// True for the last part. Join the texts, and handle the result like any other line.
+  final bool last;
+
+  /// Returns a copy in which the given fields are replaced.
+  LinePart copyWith({
+    String? text,
+    bool? last,
+  }) => LinePart(
+    text: text ?? this.text,
+    last: last ?? this.last,
+  );
+
+  @override
+  Json toJson() => {
+    if (text != '') 'text': text,
+    if (last != false) 'last': last,
   };
 }
