@@ -19,6 +19,7 @@ need systemd-analyze systemd
 need mcs mono-mcs # these three for the C# client
 need mono mono-runtime
 [ -e /usr/lib/mono/4.5/System.Net.Http.dll ] || missing="$missing libmono-system-net-http4.0-cil"
+need godot3-server godot3-server
 need php php-cli # these three run the examples of the docs
 /usr/bin/python3 -c 'import jwt' 2>/dev/null || missing="$missing python3 python3-jwt"
 ruby -rjwt -e 0 2>/dev/null || missing="$missing ruby ruby-jwt"
