@@ -202,6 +202,10 @@ var Kinds = []*Kind{
 	{Name: "sealed move", Place: room(turns.OfSealed), Value: &wire.GameMove{}, Erasure: ByActor, Since: release.V04},
 	{Name: "running game", Place: durable(turns.ShardKind, turns.OfPlaying), Value: &wire.Empty{}, Erasure: ByActor,
 		Names: "$owner", Since: release.V04},
+	{Name: "kept game", Place: room(turns.OfKept), Value: &turns.Head{}, Erasure: ByActor, Names: "user",
+		Since: release.V05},
+	{Name: "finished game", Place: durable(turns.ShardKind, turns.OfFinished), Value: &wire.Empty{}, Erasure: ByActor,
+		Names: "$owner", Since: release.V05},
 	{Name: "downtime", Place: durable(turns.ShardKind, turns.OfDowntime), Value: &turns.Downtime{}, Erasure: Anonymous,
 		Since: release.V04},
 

@@ -9936,7 +9936,8 @@ func (*Ask_BotRooms) isAsk_What() {}
 type GamesQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	All           bool                   `protobuf:"varint,2,opt,name=all,proto3" json:"all,omitempty"` // also those in which it is not the user's turn
+	All           bool                   `protobuf:"varint,2,opt,name=all,proto3" json:"all,omitempty"`           // also those in which it is not the user's turn
+	Finished      bool                   `protobuf:"varint,3,opt,name=finished,proto3" json:"finished,omitempty"` // also the finished ones that are kept
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9981,6 +9982,13 @@ func (x *GamesQuery) GetUser() string {
 func (x *GamesQuery) GetAll() bool {
 	if x != nil {
 		return x.All
+	}
+	return false
+}
+
+func (x *GamesQuery) GetFinished() bool {
+	if x != nil {
+		return x.Finished
 	}
 	return false
 }
@@ -12967,11 +12975,12 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06export\x18\xcd\x01 \x01(\v2\x13.muster.link.ExportH\x00R\x06export\x125\n" +
 	"\tpush_test\x18\xe1\x01 \x01(\v2\x15.muster.link.PushTestH\x00R\bpushTest\x125\n" +
 	"\tbot_rooms\x18\x86\x03 \x01(\v2\x15.muster.link.BotRoomsH\x00R\bbotRoomsB\x06\n" +
-	"\x04what\"2\n" +
+	"\x04what\"N\n" +
 	"\n" +
 	"GamesQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x10\n" +
-	"\x03all\x18\x02 \x01(\bR\x03all\"f\n" +
+	"\x03all\x18\x02 \x01(\bR\x03all\x12\x1a\n" +
+	"\bfinished\x18\x03 \x01(\bR\bfinished\"f\n" +
 	"\tRoomQuery\x12+\n" +
 	"\x06filter\x18\x01 \x01(\v2\x13.muster.v1.RoomListR\x06filter\x12\x16\n" +
 	"\x06viewer\x18\x02 \x01(\tR\x06viewer\x12\x14\n" +

@@ -14,6 +14,8 @@ const (
 	WorkPerInputKiB  = 50   // of a command: decoding, copying, storing and relaying
 	WorkPerJSONKiB   = 60   // parsing JSON into values, as for a merge patch
 	WorkPerFilterKiB = 1000 // the values of lobby filters, which several nodes parse and index
+
+	WorkPerItemTransfer = 100 // in a move; it copies the items of two zones
 )
 
 // WorkPerUndo is charged for a command that a quota rejects after it was stored. It exceeds the processor time, because

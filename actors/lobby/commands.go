@@ -98,7 +98,7 @@ func (s *step) handleSeat(m *wire.LobbySeat) kernel.Reply {
 		case moderator:
 		case want.User != s.caller():
 			return kernel.Reject(core.Denied, "only moderators can move other users")
-		case seats.Running(): // otherwise a spectator could bypass the backfill limit
+		case seats.Running() && !seats.CanSitDown(want.User): // otherwise a spectator could bypass the backfill limit
 			return kernel.Reject(core.Locked, "only moderators can move users while the game is running")
 		case seats.PoolForbidsMove(want):
 			return kernel.Reject(core.Denied, "players cannot change the teams of a match")
@@ -125,7 +125,11 @@ func (s *step) handleReady(m *wire.LobbyReady) kernel.Reply {
 	if r := s.seats().CheckSeen(s.caller(), m.Seen); m.Ready && !r.OK() {
 		return r
 	}
-	return s.finishLifecycleCommand(s.seats().SetReady(s.caller(), m.Ready))
+	r := s.seats().SetReady(s.caller(), m.Ready)
+	if r.OK() && m.Ready {
+		s.offerRematch()
+	}
+	return s.finishLifecycleCommand(r)
 }
 
 func (s *step) handleStart(m *wire.LobbyStart) kernel.Reply {

@@ -25,5 +25,6 @@
 //	backfill.go  more players for such a lobby, from the same queue
 //	server.go    the game server
 //	game.go      a game with turns, which package turns referees
+//	gamenotices.go  its notices and pushes, and the offer of a rematch
 //	explain.go   counters and explanations for operators
 package lobby

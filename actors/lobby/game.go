@@ -54,14 +54,18 @@ func (s *step) lastGame() *turns.Step {
 		s.room.game = turns.Restore(s.chat.Rows)
 	}
 	if s.gameStep.Game != s.room.game {
-		s.gameStep = turns.Step{Game: s.room.game, World: s.env.Turns, Now: s.chat.Now}
+		s.gameStep = turns.Step{Game: s.room.game, World: s.env.Turns, Now: s.chat.Now, Rows: s.chat.Rows}
 	}
 	s.gameStep.Settings = s.room.Settings().Lobby
 	return &s.gameStep
 }
 
 func (s *step) handleMove(m *wire.LobbyMove) kernel.Reply {
-	if r := s.game().Move(s.caller(), m); !r.OK() {
+	game := s.game()
+	if len(m.Admit) > 0 {
+		game.Seats = s.seats().Players
+	}
+	if r := game.Move(s.caller(), m); !r.OK() {
 		return r
 	}
 	s.logGame()
@@ -70,7 +74,7 @@ func (s *step) handleMove(m *wire.LobbyMove) kernel.Reply {
 
 func (s *step) replyToMove() kernel.Reply {
 	reply := &wire.LobbyMoveReply{Head: s.room.Head().Offset}
-	reply.Hand, reply.HandVer = s.lastGame().Hand(s.caller())
+	s.lastGame().FillReply(s.caller(), reply)
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_LobbyMove{LobbyMove: reply}}}
 }
 
@@ -96,6 +100,9 @@ func (s *step) protectGame() kernel.Reply {
 	default:
 		return kernel.Reply{}
 	}
+	if s.chat.In.Command.GetRoomEnd() != nil && game.KeptUntil() != 0 && s.callerHas(schema.Ordinary) {
+		return kernel.Reject(core.Denied, "only the backend can end the lobby while it keeps a finished game")
+	}
 	for _, user := range game.Stakeholders() {
 		switch {
 		case !affects(user) || !s.callerHas(schema.Ordinary):
@@ -110,7 +117,9 @@ func (s *step) protectGame() kernel.Reply {
 
 // turnSettings are the settings that a running game depends on.
 var turnSettings = locks.Set{
-	"lobby.clock_ms", "lobby.increment_ms", "lobby.on_timeout", "lobby.piles", "lobby.turn_ms", "lobby.turn_order",
+	"lobby.abort_ms", "lobby.calls", "lobby.clock_ms", "lobby.fresh_turns", "lobby.increment_ms", "lobby.lag_ms",
+	"lobby.late_join", "lobby.on_timeout", "lobby.piles", "lobby.result_ms", "lobby.strict_results", "lobby.transfers",
+	"lobby.turn_ms", "lobby.turn_order", "lobby.zones",
 }
 
 // checkTurnSettings keeps those settings as they were when the launch began.
@@ -118,6 +127,9 @@ func (s *step) checkTurnSettings(change *wire.LobbySettings) kernel.Reply {
 	changed := turnSettings.Changed(&wire.RoomSettings{Lobby: change}, s.room.Settings())
 	if len(changed) > 0 && s.seats().Running() {
 		return kernel.Reject(core.Conflict, "room.set.settings.%s: cannot be changed during a game", changed[0])
+	}
+	if change.TurnMs != nil && *change.TurnMs == 0 && s.lastGame().KeptUntil() != 0 {
+		return kernel.Reject(core.Conflict, "room.set.settings.lobby.turn_ms: cannot be 0 while a game is kept")
 	}
 	return kernel.Reply{}
 }
@@ -142,7 +154,7 @@ func (s *step) advanceGame() {
 	}
 	if players := seats.Players(); len(players) > 0 {
 		game.Start(seats.Launch(), s.room.Head().Offset+1, players)
-		s.chat.HoldLog(s.room.Head().Offset + 1)
+		s.chat.HoldLog(game.LogStart())
 		s.logGame()
 	}
 }
@@ -161,11 +173,15 @@ func (s *step) logGame() {
 	if len(c.Moves) == 0 && c.Status != nil {
 		s.chat.AppendAs("", &wire.RoomMessage{Game: c.Status})
 	}
+	if c.Ended || c.Dropped {
+		s.chat.HoldLog(0) // schedules the trimming of what is released
+		s.chat.HoldLog(game.LogStart())
+	}
 	if !c.Ended {
 		return
 	}
-	s.chat.HoldLog(0)
 	seats := s.seats()
+	seats.KeepLobby(game.KeptUntil())
 	seats.ApplyServerUpdate(&wire.LobbyServer{Launch: game.Launch(), End: true}) // the launch may have ended first
 	s.chat.LogMembers(nil)
 	for _, p := range game.View("").Players {
@@ -188,11 +204,21 @@ func (s *step) storeGame() turns.Changes {
 	for _, user := range c.Relieved {
 		s.withdrawInvitePush(user)
 	}
+	for _, user := range slices.Concat(c.Entered, c.Relieved) {
+		s.withdrawGamePush(user)
+	}
+	s.effects.Finished = append(s.effects.Finished, c.Finished...)
+	for _, f := range c.Finished {
+		s.chat.PublishStale("lobby.turns", f.User)
+	}
 	for _, user := range slices.Concat(c.Entered, c.Left, c.Relieved) {
 		s.chat.PublishStale("lobby.turns", user)
 	}
 	if c.Ended {
-		s.emitResult()
+		s.emitResult(s.lastGame().View(""))
+	}
+	if c.Corrected != nil {
+		s.emitResult(c.Corrected)
 	}
 	return c
 }
@@ -213,22 +239,16 @@ func (s *step) notifyPlayers() int64 {
 	return game.NextTimer()
 }
 
-// minNoticeMs is the shortest time for which an outbox keeps an entry.
-const minNoticeMs = 10_000
-
-// sendGameNotice sends a notice without a cause, so that a player who has blocked their opponent still gets it.
-func (s *step) sendGameNotice(user, event string, until int64) {
-	notice := s.sendNotice(user, "", event, until)
-	notice.TTLMs = min(max(notice.TTLMs, minNoticeMs), wire.MaxTurnMs)
-}
-
 // resultEvent is the data of the event lobby.result.
 type resultEvent struct {
-	Room    string          `json:"room"`
-	Start   uint64          `json:"start"`
-	Cause   string          `json:"cause"`
-	Players []resultPlayer  `json:"players"`
-	Data    json.RawMessage `json:"data,omitempty"`
+	Room     string            `json:"room"`
+	Start    uint64            `json:"start"`
+	Cause    string            `json:"cause"`
+	Players  []resultPlayer    `json:"players"`
+	Data     json.RawMessage   `json:"data,omitempty"`
+	Turn     uint64            `json:"turn"`
+	Claims   []json.RawMessage `json:"claims,omitempty"`
+	Revision uint32            `json:"revision,omitempty"`
 }
 
 type resultPlayer struct {
@@ -238,10 +258,15 @@ type resultPlayer struct {
 	Out  string `json:"out,omitempty"`
 }
 
-// emitResult reports the end of the game to the backend. Unlike the event of an entry, it outlasts the room.
-func (s *step) emitResult() {
-	game := s.lastGame().View("")
-	data := resultEvent{Room: s.room.ID(), Start: game.Start, Cause: game.Cause, Data: []byte(game.Result.Data)}
+// emitResult reports the result of a game to the backend. Unlike the event of an entry, it outlasts the room.
+func (s *step) emitResult(game *wire.Game) {
+	data := resultEvent{
+		Room: s.room.ID(), Start: game.Start, Cause: game.Cause, Data: []byte(game.Result.Data), Turn: game.Turn,
+		Revision: game.Revision,
+	}
+	for _, claim := range game.Claims {
+		data.Claims = append(data.Claims, claim.AppendJSON(nil))
+	}
 	for _, p := range game.Players {
 		won := slices.Contains(game.Result.Winners, p.Seat)
 		data.Players = append(data.Players, resultPlayer{p.Seat, p.User, won, p.Out})
@@ -255,8 +280,12 @@ func (s *step) deleteGame() {
 	if game.Running() {
 		game.End(turns.Cancelled, &wire.GameResult{})
 	}
+	game.DropKept(wire.NoEnd)
 	s.storeGame()
 	s.chat.Out.Writes = append(s.chat.Out.Writes, game.Deletions()...)
+	for _, user := range s.seats().MemberIDs() {
+		s.withdrawGamePush(user)
+	}
 }
 
 // EraseUser implements chat.Extension.

@@ -106,7 +106,7 @@ type Notice struct {
 	Body     string // JSON
 	TTLMs    int64
 	Cause    string // without From: the user whose action it reports, if any. It is dropped if To has blocked them.
-	Ring     bool   // it is about a ringing invite, which has push notifications of its own
+	Ring     bool   // it has push notifications of its own, as a ringing invite does
 	EndsRing bool   // it stops the ringing, so To receives it even if they have blocked From since
 }
 

@@ -223,6 +223,9 @@ func (s *step) CompleteEntry(changes []*wire.MemberChange) ([]*wire.MemberChange
 	}
 	for _, c := range changes {
 		seats.Describe(c)
+		if !seats.IsMember(c.User) {
+			s.withdrawGamePush(c.User)
+		}
 	}
 	s.emitGuestEvents()
 	s.sendRings()

@@ -27,13 +27,14 @@ type Env struct {
 // Effects is a Room's Output.Effects.
 type Effects struct {
 	chat.Effects
-	Listing    *Listing        // to commit with the writes, and then to announce
-	Notices    []Notice        // to commit with the writes
-	Playing    []Playing       // to commit with the writes
-	Awake      *bool           // to commit with the writes: whether a new leader must load the lobby at once
-	Launch     *wire.RoomState // to send to the launch webhook after the commit
-	Counters   []Counter       // to increment
-	FullForAll bool            // the same join gets the same FULL from any user whom the lobby does not expect
+	Listing    *Listing         // to commit with the writes, and then to announce
+	Notices    []Notice         // to commit with the writes
+	Playing    []Playing        // to commit with the writes
+	Finished   []turns.Finished // to commit with the writes
+	Awake      *bool            // to commit with the writes: whether a new leader must load the lobby at once
+	Launch     *wire.RoomState  // to send to the launch webhook after the commit
+	Counters   []Counter        // to increment
+	FullForAll bool             // the same join gets the same FULL from any user whom the lobby does not expect
 }
 
 // step is a Room while it handles one input. It implements chat.Extension.

@@ -15,8 +15,8 @@ func (t tally) visible() uint64 { return t.count - t.hidden - t.silenced }
 
 func (u *Unread) tally() tally { return tally{count: u.GetCount(), hidden: u.GetHidden()} }
 
-// totalUnread adds up all notes but rings. It omits rooms that are not in the user's list, because they could not
-// clear it.
+// totalUnread adds up all notes but rings and games. It omits rooms that are not in the user's list, because they
+// could not clear it.
 func (s *step) totalUnread() (total tally) {
 	byDefault := ""
 	if s.reach.BadgeOmitsSilenced && s.reach.Settings != nil {
@@ -24,7 +24,7 @@ func (s *step) totalUnread() (total tally) {
 		byDefault = own.GetLevel()
 	}
 	add := func(about string, n *Note, settings *wire.ConversationSettings) {
-		if isRing(about) {
+		if isOfLobby(about) {
 			return
 		}
 		t := n.Unread.tally()

@@ -117,10 +117,13 @@ func passesLevel(level, byDefault string, direct, mention bool) bool {
 
 func isDirect(about string) bool { return strings.HasPrefix(about, wire.DirectKind+":") }
 
-func isRing(about string) bool { return strings.HasSuffix(about, wire.RingKey) }
+// isOfLobby reports whether a collapse key is that of a lobby's ring or game.
+func isOfLobby(about string) bool {
+	return strings.HasSuffix(about, wire.RingKey) || strings.HasSuffix(about, wire.GameKey)
+}
 
 // isConversation reports whether a collapse key is that of a room's messages or threads.
-func isConversation(about string) bool { return about != wire.OutboxKey && !isRing(about) }
+func isConversation(about string) bool { return about != wire.OutboxKey && !isOfLobby(about) }
 
 // isCall reports whether a push is for a ring that a user has started, and not the backend.
 func (t *Teaser) isCall() bool { return t.LobbyEvent == wire.LobbyRinging && t.From != "" }

@@ -64,3 +64,11 @@ func (s *step) withdrawOffer(lobby string) {
 	}
 	s.out.Writes = append(s.out.Writes, core.Put{Row: NoteRow(wire.OutboxKey), Value: n})
 }
+
+// hideBlockedOpponent removes the name from a game's push, which a block must not stop: the user would lose on time.
+func (r *Reach) hideBlockedOpponent(t *Teaser) {
+	ofGame := t.LobbyEvent == wire.LobbyYourTurn || t.LobbyEvent == wire.LobbyGameOver
+	if ofGame && r.Blocks != nil && r.Blocks(t.From) {
+		t.From = ""
+	}
+}

@@ -44,8 +44,8 @@ const (
 	notesPerStep  = 200
 )
 
-// NoteRow returns the row of the Note for a collapse key: a room's ID, that with wire.ThreadsKey or wire.RingKey, or
-// wire.OutboxKey.
+// NoteRow returns the row of the Note for a collapse key: a room's ID, that with wire.ThreadsKey, wire.RingKey or
+// wire.GameKey, or wire.OutboxKey.
 func NoteRow(about string) core.Row { return core.Row{Kind: ofNote, ID: about} }
 
 // Alarm returns when a notifier reconsiders its deferred messages, in Unix ms, or 0 if it has none.
@@ -80,6 +80,8 @@ func (n *notifier) Step(now time.Time, in *kernel.Input, rows core.Rows) (out ke
 		s.withdrawOffer(in.From)
 	case m.GetRing() != nil:
 		s.handleReport(in.From+wire.RingKey, m.GetRing())
+	case m.GetGame() != nil:
+		s.handleReport(in.From+wire.GameKey, m.GetGame())
 	case m.GetOutbox():
 		s.handleReport(wire.OutboxKey, reach.Outbox)
 	case m.GetUnread() != nil:
@@ -212,6 +214,7 @@ func (s *step) retractShown(n *Note, e *wire.PushEvent) {
 // applyRule decides on a message, carries out the decision and returns the outcome.
 func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *Note, t *Teaser) string {
 	n.Since = cmp.Or(n.Since, s.now)
+	s.reach.hideBlockedOpponent(t)
 	v := s.reach.decide(s.now, about, settings, n, t)
 	if next := s.head.RangAt + inviteEvery; v.what == pushed && t.isCall() && s.now < next {
 		v = verdict{held, "recent", next} // one user can create any number of lobbies

@@ -31,6 +31,7 @@ type Message struct {
 	//	*Message_Unread
 	//	*Message_Replies
 	//	*Message_Ring
+	//	*Message_Game
 	//	*Message_Outbox
 	//	*Message_Holds
 	//	*Message_Uninvited
@@ -103,6 +104,15 @@ func (x *Message) GetRing() *Unread {
 	return nil
 }
 
+func (x *Message) GetGame() *Unread {
+	if x != nil {
+		if x, ok := x.What.(*Message_Game); ok {
+			return x.Game
+		}
+	}
+	return nil
+}
+
 func (x *Message) GetOutbox() bool {
 	if x != nil {
 		if x, ok := x.What.(*Message_Outbox); ok {
@@ -146,6 +156,10 @@ type Message_Ring struct {
 	Ring *Unread `protobuf:"bytes,330,opt,name=ring,proto3,oneof"` // from a lobby to a notifier: an invite rings or, without last, has stopped
 }
 
+type Message_Game struct {
+	Game *Unread `protobuf:"bytes,520,opt,name=game,proto3,oneof"` // from a lobby to a notifier: a notice of its game or, without last, its withdrawal
+}
+
 type Message_Outbox struct {
 	Outbox bool `protobuf:"varint,10,opt,name=outbox,proto3,oneof"` // from a user to their notifier: the outbox has changed
 }
@@ -164,6 +178,8 @@ func (*Message_Unread) isMessage_What() {}
 func (*Message_Replies) isMessage_What() {}
 
 func (*Message_Ring) isMessage_What() {}
+
+func (*Message_Game) isMessage_What() {}
 
 func (*Message_Outbox) isMessage_What() {}
 
@@ -866,11 +882,12 @@ var File_actors_notify_notify_proto protoreflect.FileDescriptor
 
 const file_actors_notify_notify_proto_rawDesc = "" +
 	"\n" +
-	"\x1aactors/notify/notify.proto\x12\rmuster.notify\"\xf7\x01\n" +
+	"\x1aactors/notify/notify.proto\x12\rmuster.notify\"\xa5\x02\n" +
 	"\aMessage\x12/\n" +
 	"\x06unread\x18\t \x01(\v2\x15.muster.notify.UnreadH\x00R\x06unread\x122\n" +
 	"\areplies\x18\xfa\x01 \x01(\v2\x15.muster.notify.UnreadH\x00R\areplies\x12,\n" +
-	"\x04ring\x18\xca\x02 \x01(\v2\x15.muster.notify.UnreadH\x00R\x04ring\x12\x18\n" +
+	"\x04ring\x18\xca\x02 \x01(\v2\x15.muster.notify.UnreadH\x00R\x04ring\x12,\n" +
+	"\x04game\x18\x88\x04 \x01(\v2\x15.muster.notify.UnreadH\x00R\x04game\x12\x18\n" +
 	"\x06outbox\x18\n" +
 	" \x01(\bH\x00R\x06outbox\x12\x16\n" +
 	"\x05holds\x18\v \x01(\x03H\x00R\x05holds\x12\x1f\n" +
@@ -968,18 +985,19 @@ var file_actors_notify_notify_proto_depIdxs = []int32{
 	1,  // 0: muster.notify.Message.unread:type_name -> muster.notify.Unread
 	1,  // 1: muster.notify.Message.replies:type_name -> muster.notify.Unread
 	1,  // 2: muster.notify.Message.ring:type_name -> muster.notify.Unread
-	2,  // 3: muster.notify.Unread.last:type_name -> muster.notify.Teaser
-	2,  // 4: muster.notify.Unread.urgent:type_name -> muster.notify.Teaser
-	2,  // 5: muster.notify.Unread.finished:type_name -> muster.notify.Teaser
-	2,  // 6: muster.notify.Unread.offer:type_name -> muster.notify.Teaser
-	2,  // 7: muster.notify.Unread.followed:type_name -> muster.notify.Teaser
-	1,  // 8: muster.notify.Note.unread:type_name -> muster.notify.Unread
-	4,  // 9: muster.notify.Note.earlier:type_name -> muster.notify.Earlier
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	1,  // 3: muster.notify.Message.game:type_name -> muster.notify.Unread
+	2,  // 4: muster.notify.Unread.last:type_name -> muster.notify.Teaser
+	2,  // 5: muster.notify.Unread.urgent:type_name -> muster.notify.Teaser
+	2,  // 6: muster.notify.Unread.finished:type_name -> muster.notify.Teaser
+	2,  // 7: muster.notify.Unread.offer:type_name -> muster.notify.Teaser
+	2,  // 8: muster.notify.Unread.followed:type_name -> muster.notify.Teaser
+	1,  // 9: muster.notify.Note.unread:type_name -> muster.notify.Unread
+	4,  // 10: muster.notify.Note.earlier:type_name -> muster.notify.Earlier
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_actors_notify_notify_proto_init() }
@@ -991,6 +1009,7 @@ func file_actors_notify_notify_proto_init() {
 		(*Message_Unread)(nil),
 		(*Message_Replies)(nil),
 		(*Message_Ring)(nil),
+		(*Message_Game)(nil),
 		(*Message_Outbox)(nil),
 		(*Message_Holds)(nil),
 		(*Message_Uninvited)(nil),

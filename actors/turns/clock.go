@@ -12,10 +12,14 @@ const remindAfter = 60_000
 
 // deadlineOf returns when a waiting player times out.
 func (h *Head) deadlineOf(i int) int64 {
-	if !h.HasClocks {
-		return h.TurnEnds
+	at := h.TurnEnds
+	if h.HasClocks {
+		at = min(at, int64(h.Status.Since+h.Status.Players[i].ClockMs))
 	}
-	return min(h.TurnEnds, int64(h.Status.Since+h.Status.Players[i].ClockMs))
+	if h.Players[i].MayAbort {
+		at = min(at, int64(h.Status.Since)+h.AbortMs)
+	}
+	return at
 }
 
 // deadline returns when the first waiting player times out.
@@ -80,6 +84,7 @@ func (s *Step) stopWaiting(i int) {
 
 // Expire applies outages, and then the timeouts that are due.
 func (s *Step) Expire() {
+	s.DropKept(s.Now)
 	if !s.Running() {
 		return
 	}
@@ -103,16 +108,30 @@ func (s *Step) timeOut(i int) {
 	flagged := s.head.HasClocks && int64(status.Since+status.Players[i].ClockMs) <= s.head.TurnEnds
 	s.head.Players[i].Skipped++
 	s.miss(i, timeout)
+	asked := status.Proposal != nil && !slices.Contains(status.Agreed, seat)
+	ignoresClaim := asked && len(status.Claims) > 0 && s.head.Players[i].Skipped >= maxSkipped
 	switch {
-	case status.Proposal != nil && !slices.Contains(status.Agreed, seat):
+	case s.verdict != "":
+	case asked && status.ProposalKind != offer && !s.Settings.GetStrictResults():
 		status.Agreed = append(status.Agreed, seat)
-	case flagged || s.Settings.OnTimeout != "skip":
+	case flagged || s.Settings.OnTimeout != "skip" || ignoresClaim:
 		s.putOut(i, timeout)
+	}
+	if asked && len(status.Claims) == 0 && !slices.Contains(status.Agreed, seat) { // that declines an offer
+		s.propose(nil, "")
 	}
 }
 
 // NextTimer returns when the game needs Expire and Notify, in Unix ms, or 0.
 func (g *Game) NextTimer() int64 {
+	at := g.turnTimer()
+	for _, k := range g.head.Kept {
+		at = core.Earlier(at, k.Until)
+	}
+	return at
+}
+
+func (g *Game) turnTimer() int64 {
 	if !g.Running() {
 		return 0
 	}

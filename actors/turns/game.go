@@ -14,6 +14,7 @@ const (
 	OfHead    = 'j'
 	OfSecrets = 'G' // by the number 0
 	OfSealed  = 'J' // by seat number
+	OfKept    = 'K' // by the game's start
 )
 
 // ShardKind names the rows that a shard keeps about all of its games. No actor of this kind is ever loaded.
@@ -22,6 +23,7 @@ const ShardKind = "games"
 // Key prefixes of those rows.
 const (
 	OfPlaying  = 'g' // of a user, by room: the user plays in that lobby's running game
+	OfFinished = 'k' // of a user, by room and start: the user has played in that kept game
 	OfDowntime = 'j'
 )
 
@@ -52,7 +54,8 @@ func Restore(rows core.Rows) *Game {
 		rows.Get(secretsRow(), &g.secrets)
 	}
 	for _, seat := range g.head.Status.GetMoved() {
-		g.submitted[seat] = core.Read[wire.GameMove](rows, sealedRow(seat))
+		g.submitted[seat] = &wire.GameMove{Seat: seat}
+		rows.Get(sealedRow(seat), g.submitted[seat])
 	}
 	return g
 }
@@ -71,9 +74,14 @@ func (g *Game) plays(user string) bool {
 	return g.Running() && i >= 0 && g.head.Status.Players[i].Out == ""
 }
 
-// indexOfUser returns the position of a player, or -1.
+// indexOfUser returns the last position of a player, or -1. A user who has left and been admitted again has several.
 func (h *Head) indexOfUser(user string) int {
-	return slices.IndexFunc(h.Players, func(p *Player) bool { return p.User == user && user != "" })
+	for i, p := range slices.Backward(h.Players) {
+		if p.User == user && user != "" {
+			return i
+		}
+	}
+	return -1
 }
 
 // indexOfSeat returns the position of a player, or -1.
@@ -85,6 +93,7 @@ func (h *Head) indexOfSeat(seat uint64) int {
 type World struct {
 	Downtime int64         // see the message Downtime
 	Random   func() uint64 // must be cryptographically secure
+	Legacy   bool          // a node that would not update the claims can become the leader
 }
 
 // Step is a Game while it handles one input. A method that returns a rejection has changed nothing.
@@ -95,12 +104,16 @@ type Step struct {
 	World
 	Now      int64 // Unix ms
 	Settings *wire.LobbySettings
+	Rows     core.Rows
+	Seats    func() []*wire.Seat // returns the seats of the members who are not spectators
 
 	changes      Changes
 	logStatus    bool // the status has changed
 	headDirty    bool // the head has changed in another way
 	secretsDirty bool
-	nextState    string // the state after the patch of the submitted move
+	nextState    string           // the state after the patch of the submitted move
+	verdict      string           // the cause with which the game must end, if a move or a miss has decided that
+	keptNow      map[uint64]*Head // the rows of kept games that this step has written
 }
 
 // Changes is what has happened to a game.
@@ -112,9 +125,13 @@ type Changes struct {
 	Entered, Left []string // the users who have begun, or ceased, to play in a running game
 	Relieved      []string // the users who were notified of their turn and need no longer move
 	Ended         bool
+
+	Finished  []Finished
+	Dropped   bool       // a finished game is no longer kept
+	Corrected *wire.Game // the game whose result the backend has replaced, with its users
 }
 
-// Played is a move with its author, who is empty if the player has missed the turn.
+// Played is a move with its author, who is empty if the player has missed the turn or is anonymous.
 type Played struct {
 	User string
 	Move *wire.GameMove
@@ -146,6 +163,13 @@ func (g *Game) Deletions() []core.Put {
 
 // randomBelow returns a number in [0, n). Its bias is below n/2^64.
 func (s *Step) randomBelow(n int) int { return int(s.Random() % uint64(n)) }
+
+func shuffle[T any](s *Step, list []T) {
+	for i := len(list) - 1; i > 0; i-- {
+		j := s.randomBelow(i + 1)
+		list[i], list[j] = list[j], list[i]
+	}
+}
 
 // without removes a seat from a list.
 func without(seats []uint64, seat uint64) []uint64 {

@@ -324,6 +324,6 @@ func (r *referee) checkEnded() {
 		simtest.Fail("the list of games has %v after the end", r.t.playing)
 	}
 	if len(r.t.rows) > 0 {
-		simtest.Fail("what is left: %v", slices.Collect(maps.Keys(r.t.rows)))
+		simtest.Fail("what is left: %d rows", len(r.t.rows))
 	}
 }

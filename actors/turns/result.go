@@ -23,6 +23,8 @@ const (
 	abandoned = "abandoned"
 	tooLong   = "limit"
 	byBackend = "backend"
+	disputed  = "disputed"
+	aborted   = "aborted"
 	Cancelled = "cancelled"
 )
 
@@ -63,6 +65,14 @@ func (s *Step) miss(i int, reason string) {
 		s.stopWaiting(i)
 	}
 	s.takeSubmitted(seat)
+	switch {
+	case s.head.Players[i].MayAbort:
+		s.verdict = aborted
+	case reason == resigned:
+		s.withdrawClaim(seat)
+	case s.hasRejectedClaim(seat):
+		s.verdict = disputed
+	}
 	missed := &wire.GameMove{Turn: status.Turn, Seat: seat, Missed: reason}
 	s.changes.Moves = append(s.changes.Moves, Played{Move: missed})
 }
@@ -72,8 +82,15 @@ func (s *Step) putOut(i int, reason string) {
 	status := s.head.Status
 	status.Players[i].Out, s.changes.Left = reason, append(s.changes.Left, s.head.Players[i].User)
 	if slices.Contains(status.Proposal.GetWinners(), status.Players[i].Seat) {
-		status.Proposal, status.Agreed = nil, nil
+		s.propose(nil, "")
 	}
+	s.reveal(i)
+}
+
+// propose replaces the proposal with one that nobody has agreed to yet, or with nil.
+func (s *Step) propose(result *wire.GameResult, kind string) {
+	status := s.head.Status
+	status.Proposal, status.ProposalKind, status.Agreed = result, kind, nil
 }
 
 // countVotes updates the proposal after the moves of a turn. Unless they all have the same result, they reject it.
@@ -81,12 +98,12 @@ func (s *Step) countVotes(moves []*wire.GameMove) {
 	if len(moves) == 0 {
 		return
 	}
-	status, result := s.head.Status, moves[0].Result
+	status, result, kind := s.head.Status, moves[0].Result, moves[0].ProposalKind
 	if slices.ContainsFunc(moves, func(m *wire.GameMove) bool { return !sameResult(m.Result, result) }) {
-		result = nil
+		result, kind = nil, ""
 	}
 	if !sameResult(result, status.Proposal) {
-		status.Proposal, status.Agreed = result, nil
+		s.propose(result, kind)
 	}
 	for _, m := range moves {
 		if result != nil && !slices.Contains(status.Agreed, m.Seat) {
@@ -113,7 +130,8 @@ func sameResult(a, b *wire.GameResult) bool {
 	return a.Data == b.Data || decoded && reflect.DeepEqual(x, y)
 }
 
-// endIfDecided ends the game if nobody is left to play against, all agree on a result, or nobody plays any more.
+// endIfDecided ends the game if it has a verdict, nobody is left to play against, all agree on a result, or nobody
+// plays any more.
 func (s *Step) endIfDecided() (ended bool) {
 	status := s.head.Status
 	var first *Player
@@ -127,14 +145,27 @@ func (s *Step) endIfDecided() (ended bool) {
 		}
 	}
 	switch {
+	case s.verdict != "":
+		s.End(s.verdict, &wire.GameResult{})
 	case !rivals && active < len(status.Players):
-		s.End(forfeit, sortedResult(&wire.GameResult{Winners: s.activeSeats(func(uint64) bool { return true })}))
+		s.endByForfeit()
 	case !dissent && len(s.submitted) == 0: // a sealed move may reject the proposal
 		s.End(agreed, status.Proposal)
+	case !moving && len(status.Claims) > 0:
+		s.End(disputed, &wire.GameResult{})
 	case !moving:
 		s.End(abandoned, &wire.GameResult{})
 	}
 	return !s.Running()
+}
+
+func (s *Step) endByForfeit() {
+	result := sortedResult(&wire.GameResult{Winners: s.activeSeats(func(uint64) bool { return true })})
+	if s.contests(result.Winners) {
+		s.End(disputed, &wire.GameResult{})
+		return
+	}
+	s.End(forfeit, result)
 }
 
 // End ends the running game. Moves that are still sealed are discarded unseen.
@@ -148,12 +179,18 @@ func (s *Step) End(cause string, result *wire.GameResult) {
 		s.takeSubmitted(p.Seat)
 		if p.Out == "" {
 			s.changes.Left = append(s.changes.Left, s.head.Players[i].User)
+			s.reveal(i)
 		}
 	}
-	status.Cause, status.Result, status.Proposal, status.Agreed = cause, result, nil, nil
+	s.propose(nil, "")
+	if cause != disputed {
+		status.Claims = nil
+	}
+	status.Cause, status.Result, s.verdict = cause, result, ""
 	status.Since, status.Until, status.SealedTurn = 0, 0, false
 	s.head.TurnEnds = s.Now + int64(s.Settings.GetTurnMs())
 	s.logStatus, s.changes.Ended = true, true
+	s.keep()
 }
 
 // Stakeholders returns the players who have not forfeited: while the game runs, and then for the time of one turn.
@@ -164,4 +201,13 @@ func (s *Step) Stakeholders() (users []string) {
 		}
 	}
 	return users
+}
+
+// OfferRematch returns the other players of the last game, the first time that one of its players calls it.
+func (s *Step) OfferRematch(user string) []string {
+	if s.head.RematchOffered || s.Running() || s.head.indexOfUser(user) < 0 {
+		return nil
+	}
+	s.head.RematchOffered, s.headDirty = true, true
+	return s.head.opponentsOf(user)
 }

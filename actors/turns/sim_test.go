@@ -54,6 +54,9 @@ func simulate(seed uint64, b bug) (trace, failure string) {
 		}
 	}
 	s.pass(s.referee.turnMs + 3_600_000)
+	if s.referee.game.Cause == "disputed" {
+		s.pass(day)
+	}
 	s.referee.checkEnded()
 	return "", ""
 }

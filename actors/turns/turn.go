@@ -12,42 +12,13 @@ import (
 	"muster/clients/wire/rawjson"
 )
 
-// Start begins a game with the first wire.MaxPlayers of some seats, of which there must be at least one. offset is
-// that of the entry that will report it.
-func (s *Step) Start(launch string, offset uint64, seats []*wire.Seat) {
-	seats = slices.Clone(seats[:min(len(seats), wire.MaxPlayers)])
-	for i := len(seats) - 1; i > 0 && s.Settings.TurnOrder == "random"; i-- {
-		j := s.randomBelow(i + 1)
-		seats[i], seats[j] = seats[j], seats[i]
-	}
-	last, handVer := s.head.Status, uint64(0)
-	for _, p := range last.GetPlayers() {
-		handVer = max(handVer, p.HandVer)
-	}
-	status := &wire.Game{Start: offset, Turn: last.GetTurn(), FirstTurn: last.GetTurn() + 1}
-	s.head = Head{
-		Status: status, Launch: launch, Downtime: s.Downtime, HasClocks: s.Settings.GetClockMs() != 0,
-		Lead: seats[len(seats)-1].Number,
-	}
-	hasTeams := slices.ContainsFunc(seats, func(seat *wire.Seat) bool { return seat.Type != seats[0].Type })
-	for _, seat := range seats {
-		player := &Player{User: seat.User}
-		if hasTeams {
-			player.Team = seat.Type
-		}
-		s.head.Players, s.changes.Entered = append(s.head.Players, player), append(s.changes.Entered, seat.User)
-		status.Players = append(status.Players,
-			&wire.GamePlayer{Seat: seat.Number, ClockMs: s.Settings.GetClockMs(), HandVer: handVer + 1})
-	}
-	s.deal()
-	s.beginTurn(s.defaultNext(), false)
-}
-
 // Move applies a lobby.move of a user, or of the backend if user is empty.
 func (s *Step) Move(user string, m *wire.LobbyMove) kernel.Reply {
 	status, i := s.head.Status, s.head.indexOfUser(user)
 	outOfTurn := m.Resign || user == ""
 	switch {
+	case m.Correct:
+		return s.correct(m.Turn, sortedResult(m.Result))
 	case !s.Running():
 		return kernel.Reject(core.Ended, "no game is running")
 	case user != "" && !s.plays(user):
@@ -58,7 +29,7 @@ func (s *Step) Move(user string, m *wire.LobbyMove) kernel.Reply {
 		s.forfeitUser(user, resigned)
 		return kernel.Reply{}
 	}
-	if r := s.checkSeats("result.winners", m.Result.GetWinners()...); !r.OK() {
+	if r := s.head.checkSeats("result.winners", m.Result.GetWinners()...); !r.OK() {
 		return r
 	}
 	if user == "" {
@@ -67,12 +38,37 @@ func (s *Step) Move(user string, m *wire.LobbyMove) kernel.Reply {
 	}
 	move := &wire.GameMove{
 		Turn: m.Turn, Seat: status.Players[i].Seat, Body: m.Body, State: m.State, Next: m.Next, Draw: m.Draw,
-		Show: m.Show, Result: sortedResult(m.Result),
+		Show: m.Show, Result: sortedResult(m.Result), Transfer: m.Transfer, Call: m.Call, Reverse: m.Reverse,
+		Admit: m.Admit, ProposalKind: m.ProposalKind,
 	}
-	if r := s.checkMove(i, move); !r.OK() {
+	if m.Call {
+		return s.call(i, move)
+	}
+	if r := s.checkTurn(i, move); !r.OK() {
+		return r
+	}
+	if r := s.admitAndCheck(i, move); !r.OK() {
 		return r
 	}
 	s.submit(i, move)
+	return kernel.Reply{}
+}
+
+// call applies a move that does not use the turn.
+func (s *Step) call(i int, m *wire.GameMove) kernel.Reply {
+	player, allowed := s.head.Players[i], s.Settings.GetCalls()
+	switch {
+	case allowed == 0:
+		return kernel.Reject(core.BadRequest, "lobby.move.call: requires a lobby with the setting calls")
+	case player.Calls >= allowed:
+		return kernel.Reject(core.Limit, "a player can make at most %d calls during one turn", allowed)
+	}
+	if r := s.checkItems(i, m); !r.OK() {
+		return r
+	}
+	player.Calls++
+	s.play(m)
+	s.logStatus = true
 	return kernel.Reply{}
 }
 
@@ -82,18 +78,17 @@ func (s *Step) rejectConflict(why string) kernel.Reply {
 
 // checkSeats rejects a field that names a seat of no player. It accepts one who has forfeited, because the sender may
 // not know that yet.
-func (s *Step) checkSeats(field string, seats ...uint64) kernel.Reply {
+func (h *Head) checkSeats(field string, seats ...uint64) kernel.Reply {
 	for _, seat := range seats {
-		if s.head.indexOfSeat(seat) < 0 {
+		if h.indexOfSeat(seat) < 0 {
 			return kernel.Reject(core.BadRequest, "lobby.move.%s: no player has seat %d", field, seat)
 		}
 	}
 	return kernel.Reply{}
 }
 
-// checkMove decides whether a player can make a move. It depends on no secret but their own hand, so a rejection
-// reveals nothing, and nothing can fail when the move takes effect.
-func (s *Step) checkMove(i int, m *wire.GameMove) kernel.Reply {
+// checkTurn decides whether a player can make a move now.
+func (s *Step) checkTurn(i int, m *wire.GameMove) kernel.Reply {
 	switch status := s.head.Status; {
 	case slices.Contains(status.Moved, m.Seat):
 		return s.rejectConflict("the user has already moved in this turn")
@@ -103,9 +98,34 @@ func (s *Step) checkMove(i int, m *wire.GameMove) kernel.Reply {
 		return s.rejectConflict("the time for the move is over")
 	case status.SealedTurn && m.State != "":
 		return kernel.Reject(core.BadRequest, "lobby.move.state: not allowed in a sealed turn")
+	case status.SealedTurn && (m.Reverse || len(m.Admit) > 0):
+		return kernel.Reject(core.BadRequest, "lobby.move: reverse and admit are not allowed in a sealed turn")
 	case status.SealedTurn && proto.Size(m) > wire.MaxSealedMove:
 		return kernel.Reject(core.Limit, "a sealed move must be at most %d bytes", wire.MaxSealedMove)
 	}
+	return kernel.Reply{}
+}
+
+// admitAndCheck admits the new players of a move, if it is valid with them.
+func (s *Step) admitAndCheck(i int, m *wire.GameMove) kernel.Reply {
+	if len(m.Admit) == 0 {
+		return s.checkMove(i, m)
+	}
+	undo, r := s.admit(m.Admit)
+	if !r.OK() {
+		return r
+	}
+	if r = s.checkMove(i, m); !r.OK() {
+		undo()
+		return r
+	}
+	s.secretsDirty = s.secretsDirty || len(s.secrets.Hands) > 0
+	return r
+}
+
+// checkMove checks the fields of a move. It depends on no secret but the player's own hand, so a rejection reveals
+// nothing, and nothing can fail when the move takes effect.
+func (s *Step) checkMove(i int, m *wire.GameMove) kernel.Reply {
 	state, err := rawjson.MergePatch(s.head.State, m.State)
 	if err != nil {
 		return kernel.Reject(core.BadRequest, "lobby.move.state: %v", err)
@@ -114,7 +134,7 @@ func (s *Step) checkMove(i int, m *wire.GameMove) kernel.Reply {
 		return kernel.Reject(core.Limit, "the game's state must be at most %d bytes", wire.MaxGameState)
 	}
 	s.nextState = state
-	if r := s.checkSeats("next", m.Next...); !r.OK() {
+	if r := s.head.checkSeats("next", m.Next...); !r.OK() {
 		return r
 	}
 	return s.checkItems(i, m)
@@ -126,6 +146,7 @@ func (s *Step) submit(i int, m *wire.GameMove) {
 	s.compensateOutage()
 	s.stopWaiting(i)
 	s.head.Players[i].Skipped, s.submitted[m.Seat] = 0, m
+	s.head.Players[i].MayAbort = false
 	if s.head.HasClocks && !s.keepsTurn(m) {
 		status.Players[i].ClockMs += s.Settings.GetIncrementMs()
 	}
@@ -136,8 +157,13 @@ func (s *Step) submit(i int, m *wire.GameMove) {
 	s.advance()
 }
 
-// keepsTurn reports whether a player continues after a move. They get no new time, or they could stall forever.
+// keepsTurn reports whether a player continues after a move without new time, which would let them stall forever.
 func (s *Step) keepsTurn(m *wire.GameMove) bool {
+	return s.movesAgain(m) && s.head.Repeats >= s.Settings.GetFreshTurns()
+}
+
+// movesAgain reports whether a move names only its own player as the next.
+func (s *Step) movesAgain(m *wire.GameMove) bool {
 	return !s.head.Status.SealedTurn && len(m.Next) > 0 &&
 		slices.Equal(s.namedNext([]*wire.GameMove{m}), []uint64{m.Seat})
 }
@@ -163,12 +189,13 @@ func (s *Step) advance() {
 		return
 	}
 	var moves []*wire.GameMove
-	for i, p := range status.Players {
+	for _, p := range status.Players {
 		if m := s.takeSubmitted(p.Seat); m != nil {
 			moves = append(moves, m)
-			s.play(i, m)
 		}
 	}
+	s.play(moves...)
+	s.trackClaims(moves)
 	s.countVotes(moves)
 	if s.endIfDecided() {
 		return
@@ -181,16 +208,32 @@ func (s *Step) advance() {
 	if len(next) == 0 {
 		next = s.defaultNext()
 	}
-	s.beginTurn(next, len(moves) == 1 && s.keepsTurn(moves[0]))
+	kept := len(moves) == 1 && s.keepsTurn(moves[0])
+	if len(moves) != 1 || !s.movesAgain(moves[0]) {
+		s.head.Repeats = 0
+	} else if !kept {
+		s.head.Repeats++
+	}
+	s.beginTurn(next, kept)
 }
 
-// play lets a submitted move take effect, and publishes it.
-func (s *Step) play(i int, m *wire.GameMove) {
-	if m.State != "" {
-		s.head.State = s.nextState
+// play lets moves take effect, and publishes them.
+func (s *Step) play(moves ...*wire.GameMove) {
+	var anonymous [][]transfer
+	for _, m := range moves {
+		i := s.head.indexOfSeat(m.Seat)
+		if m.State != "" {
+			s.head.State = s.nextState
+		}
+		if m.Reverse {
+			s.head.Status.Reversed = !s.head.Status.Reversed
+		}
+		if transfers := s.moveItems(i, m); len(transfers) > 0 {
+			anonymous = append(anonymous, transfers)
+		}
+		s.changes.Moves = append(s.changes.Moves, Played{s.head.Players[i].User, m})
 	}
-	s.moveItems(i, m)
-	s.changes.Moves = append(s.changes.Moves, Played{s.head.Players[i].User, m})
+	s.playAnonymous(anonymous)
 }
 
 // activeSeats returns the seats of the selected players who have not forfeited, in the order of their turns.
@@ -221,11 +264,15 @@ func (s *Step) defaultNext() []uint64 {
 		return s.activeSeats(func(uint64) bool { return true })
 	}
 	players, i := s.head.Status.Players, s.head.indexOfSeat(s.head.Lead)
+	step := 1
+	if s.head.Status.Reversed {
+		step = len(players) - 1
+	}
 	if !s.head.Status.SealedTurn { // a sealed turn returns to the player who began it
-		i++
+		i += step
 	}
 	for players[i%len(players)].Out != "" {
-		i++
+		i += step
 	}
 	return []uint64{players[i%len(players)].Seat}
 }
@@ -236,7 +283,11 @@ func (s *Step) beginTurn(seats []uint64, kept bool) {
 	status.Turn++
 	status.Waiting, status.SealedTurn, status.Since = seats, len(seats) > 1, uint64(s.Now)
 	if !kept {
-		s.head.TurnEnds = s.Now + int64(s.Settings.GetTurnMs())
+		status.Since += s.Settings.GetLagMs()
+		s.head.TurnEnds = int64(status.Since + s.Settings.GetTurnMs())
+	}
+	for _, p := range s.head.Players {
+		p.Calls = 0
 	}
 	if !status.SealedTurn {
 		s.head.Lead = seats[0]

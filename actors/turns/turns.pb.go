@@ -26,17 +26,21 @@ const (
 
 // Head is a lobby's current or last game, apart from its secrets.
 type Head struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Status        *wire.Game             `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`                         // as entries show it
-	Players       []*Player              `protobuf:"bytes,2,rep,name=players,proto3" json:"players,omitempty"`                       // in the order of status.players
-	State         string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`                           // muster.v1.Game.state
-	Launch        string                 `protobuf:"bytes,4,opt,name=launch,proto3" json:"launch,omitempty"`                         // the lobby's launch that the game belongs to
-	TurnEnds      int64                  `protobuf:"varint,5,opt,name=turn_ends,json=turnEnds,proto3" json:"turn_ends,omitempty"`    // when turn_ms is over, counted from the start of the turn or the end of the game
-	Downtime      int64                  `protobuf:"varint,6,opt,name=downtime,proto3" json:"downtime,omitempty"`                    // the part of the shard's Downtime that the game's times include
-	Lead          uint64                 `protobuf:"varint,7,opt,name=lead,proto3" json:"lead,omitempty"`                            // the last seat that had a turn alone
-	HasClocks     bool                   `protobuf:"varint,8,opt,name=has_clocks,json=hasClocks,proto3" json:"has_clocks,omitempty"` // the lobby has the setting clock_ms
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Status         *wire.Game             `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`                                         // as entries show it
+	Players        []*Player              `protobuf:"bytes,2,rep,name=players,proto3" json:"players,omitempty"`                                       // in the order of status.players
+	State          string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`                                           // muster.v1.Game.state
+	Launch         string                 `protobuf:"bytes,4,opt,name=launch,proto3" json:"launch,omitempty"`                                         // the lobby's launch that the game belongs to
+	TurnEnds       int64                  `protobuf:"varint,5,opt,name=turn_ends,json=turnEnds,proto3" json:"turn_ends,omitempty"`                    // when turn_ms is over, counted from the start of the turn or the end of the game
+	Downtime       int64                  `protobuf:"varint,6,opt,name=downtime,proto3" json:"downtime,omitempty"`                                    // the part of the shard's Downtime that the game's times include
+	Lead           uint64                 `protobuf:"varint,7,opt,name=lead,proto3" json:"lead,omitempty"`                                            // the last seat that had a turn alone
+	HasClocks      bool                   `protobuf:"varint,8,opt,name=has_clocks,json=hasClocks,proto3" json:"has_clocks,omitempty"`                 // the lobby has the setting clock_ms
+	AbortMs        int64                  `protobuf:"varint,9,opt,name=abort_ms,json=abortMs,proto3" json:"abort_ms,omitempty"`                       // the setting
+	Repeats        uint32                 `protobuf:"varint,10,opt,name=repeats,proto3" json:"repeats,omitempty"`                                     // how many times in a row the lead has named only themselves as the next
+	Kept           []*Kept                `protobuf:"bytes,11,rep,name=kept,proto3" json:"kept,omitempty"`                                            // the lobby's finished games that have a row, oldest first
+	RematchOffered bool                   `protobuf:"varint,12,opt,name=rematch_offered,json=rematchOffered,proto3" json:"rematch_offered,omitempty"` // the players of this finished game have been notified of a rematch
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Head) Reset() {
@@ -125,20 +129,120 @@ func (x *Head) GetHasClocks() bool {
 	return false
 }
 
+func (x *Head) GetAbortMs() int64 {
+	if x != nil {
+		return x.AbortMs
+	}
+	return 0
+}
+
+func (x *Head) GetRepeats() uint32 {
+	if x != nil {
+		return x.Repeats
+	}
+	return 0
+}
+
+func (x *Head) GetKept() []*Kept {
+	if x != nil {
+		return x.Kept
+	}
+	return nil
+}
+
+func (x *Head) GetRematchOffered() bool {
+	if x != nil {
+		return x.RematchOffered
+	}
+	return false
+}
+
+// Kept locates a finished game. Its row is a Head with only status and players.
+type Kept struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Start         uint64                 `protobuf:"varint,1,opt,name=start,proto3" json:"start,omitempty"` // muster.v1.Game.start, and the number of the row
+	FirstTurn     uint64                 `protobuf:"varint,2,opt,name=first_turn,json=firstTurn,proto3" json:"first_turn,omitempty"`
+	LastTurn      uint64                 `protobuf:"varint,3,opt,name=last_turn,json=lastTurn,proto3" json:"last_turn,omitempty"`
+	Until         int64                  `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Kept) Reset() {
+	*x = Kept{}
+	mi := &file_actors_turns_turns_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Kept) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Kept) ProtoMessage() {}
+
+func (x *Kept) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_turns_turns_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Kept.ProtoReflect.Descriptor instead.
+func (*Kept) Descriptor() ([]byte, []int) {
+	return file_actors_turns_turns_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Kept) GetStart() uint64 {
+	if x != nil {
+		return x.Start
+	}
+	return 0
+}
+
+func (x *Kept) GetFirstTurn() uint64 {
+	if x != nil {
+		return x.FirstTurn
+	}
+	return 0
+}
+
+func (x *Kept) GetLastTurn() uint64 {
+	if x != nil {
+		return x.LastTurn
+	}
+	return 0
+}
+
+func (x *Kept) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 // Player is the part of a player that entries do not show.
 type Player struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`          // empty once the user is erased
-	Team          string                 `protobuf:"bytes,2,opt,name=team,proto3" json:"team,omitempty"`          // the type of their seat; empty if all players have the same
-	Skipped       uint32                 `protobuf:"varint,3,opt,name=skipped,proto3" json:"skipped,omitempty"`   // their consecutive turns that have timed out
-	Notified      bool                   `protobuf:"varint,4,opt,name=notified,proto3" json:"notified,omitempty"` // they have been sent a notice that they must move now
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`                          // empty once the user is erased
+	Team          string                 `protobuf:"bytes,2,opt,name=team,proto3" json:"team,omitempty"`                          // the type of their seat; empty if all players have the same
+	Skipped       uint32                 `protobuf:"varint,3,opt,name=skipped,proto3" json:"skipped,omitempty"`                   // their consecutive turns that have timed out
+	Notified      bool                   `protobuf:"varint,4,opt,name=notified,proto3" json:"notified,omitempty"`                 // they have been sent a notice that they must move now
+	MayAbort      bool                   `protobuf:"varint,5,opt,name=may_abort,json=mayAbort,proto3" json:"may_abort,omitempty"` // the lobby has the setting abort_ms, and they have not moved yet
+	Calls         uint32                 `protobuf:"varint,6,opt,name=calls,proto3" json:"calls,omitempty"`                       // in this turn
+	Rejections    uint32                 `protobuf:"varint,7,opt,name=rejections,proto3" json:"rejections,omitempty"`             // their moves against the claims that stand
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Player) Reset() {
 	*x = Player{}
-	mi := &file_actors_turns_turns_proto_msgTypes[1]
+	mi := &file_actors_turns_turns_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -150,7 +254,7 @@ func (x *Player) String() string {
 func (*Player) ProtoMessage() {}
 
 func (x *Player) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_turns_turns_proto_msgTypes[1]
+	mi := &file_actors_turns_turns_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -163,7 +267,7 @@ func (x *Player) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Player.ProtoReflect.Descriptor instead.
 func (*Player) Descriptor() ([]byte, []int) {
-	return file_actors_turns_turns_proto_rawDescGZIP(), []int{1}
+	return file_actors_turns_turns_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Player) GetUser() string {
@@ -194,18 +298,40 @@ func (x *Player) GetNotified() bool {
 	return false
 }
 
+func (x *Player) GetMayAbort() bool {
+	if x != nil {
+		return x.MayAbort
+	}
+	return false
+}
+
+func (x *Player) GetCalls() uint32 {
+	if x != nil {
+		return x.Calls
+	}
+	return 0
+}
+
+func (x *Player) GetRejections() uint32 {
+	if x != nil {
+		return x.Rejections
+	}
+	return 0
+}
+
 // Secrets holds what no client may see in full.
 type Secrets struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Piles         []*Secrets_Pile        `protobuf:"bytes,1,rep,name=piles,proto3" json:"piles,omitempty"` // what is left, in the order of the settings. Draws are random, so no order is secret.
 	Hands         []*Secrets_Hand        `protobuf:"bytes,2,rep,name=hands,proto3" json:"hands,omitempty"` // in the order of Head.players
+	Zones         []*Secrets_Zone        `protobuf:"bytes,3,rep,name=zones,proto3" json:"zones,omitempty"` // in the order of muster.v1.Game.zones
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Secrets) Reset() {
 	*x = Secrets{}
-	mi := &file_actors_turns_turns_proto_msgTypes[2]
+	mi := &file_actors_turns_turns_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -217,7 +343,7 @@ func (x *Secrets) String() string {
 func (*Secrets) ProtoMessage() {}
 
 func (x *Secrets) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_turns_turns_proto_msgTypes[2]
+	mi := &file_actors_turns_turns_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -230,7 +356,7 @@ func (x *Secrets) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Secrets.ProtoReflect.Descriptor instead.
 func (*Secrets) Descriptor() ([]byte, []int) {
-	return file_actors_turns_turns_proto_rawDescGZIP(), []int{2}
+	return file_actors_turns_turns_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Secrets) GetPiles() []*Secrets_Pile {
@@ -247,6 +373,13 @@ func (x *Secrets) GetHands() []*Secrets_Hand {
 	return nil
 }
 
+func (x *Secrets) GetZones() []*Secrets_Zone {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
 // Downtime is for how long a shard could not accept moves, in total since its first game.
 type Downtime struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -257,7 +390,7 @@ type Downtime struct {
 
 func (x *Downtime) Reset() {
 	*x = Downtime{}
-	mi := &file_actors_turns_turns_proto_msgTypes[3]
+	mi := &file_actors_turns_turns_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -269,7 +402,7 @@ func (x *Downtime) String() string {
 func (*Downtime) ProtoMessage() {}
 
 func (x *Downtime) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_turns_turns_proto_msgTypes[3]
+	mi := &file_actors_turns_turns_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -282,7 +415,7 @@ func (x *Downtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Downtime.ProtoReflect.Descriptor instead.
 func (*Downtime) Descriptor() ([]byte, []int) {
-	return file_actors_turns_turns_proto_rawDescGZIP(), []int{3}
+	return file_actors_turns_turns_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Downtime) GetMs() int64 {
@@ -301,7 +434,7 @@ type Secrets_Pile struct {
 
 func (x *Secrets_Pile) Reset() {
 	*x = Secrets_Pile{}
-	mi := &file_actors_turns_turns_proto_msgTypes[4]
+	mi := &file_actors_turns_turns_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -313,7 +446,7 @@ func (x *Secrets_Pile) String() string {
 func (*Secrets_Pile) ProtoMessage() {}
 
 func (x *Secrets_Pile) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_turns_turns_proto_msgTypes[4]
+	mi := &file_actors_turns_turns_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -326,7 +459,7 @@ func (x *Secrets_Pile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Secrets_Pile.ProtoReflect.Descriptor instead.
 func (*Secrets_Pile) Descriptor() ([]byte, []int) {
-	return file_actors_turns_turns_proto_rawDescGZIP(), []int{2, 0}
+	return file_actors_turns_turns_proto_rawDescGZIP(), []int{3, 0}
 }
 
 func (x *Secrets_Pile) GetItems() []string {
@@ -339,13 +472,15 @@ func (x *Secrets_Pile) GetItems() []string {
 type Secrets_Hand struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Items         []*wire.GameItem       `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
+	Seen          []*wire.SeenItem       `protobuf:"bytes,2,rep,name=seen,proto3" json:"seen,omitempty"`
+	Allies        []uint64               `protobuf:"varint,3,rep,packed,name=allies,proto3" json:"allies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Secrets_Hand) Reset() {
 	*x = Secrets_Hand{}
-	mi := &file_actors_turns_turns_proto_msgTypes[5]
+	mi := &file_actors_turns_turns_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -357,7 +492,7 @@ func (x *Secrets_Hand) String() string {
 func (*Secrets_Hand) ProtoMessage() {}
 
 func (x *Secrets_Hand) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_turns_turns_proto_msgTypes[5]
+	mi := &file_actors_turns_turns_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -370,10 +505,68 @@ func (x *Secrets_Hand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Secrets_Hand.ProtoReflect.Descriptor instead.
 func (*Secrets_Hand) Descriptor() ([]byte, []int) {
-	return file_actors_turns_turns_proto_rawDescGZIP(), []int{2, 1}
+	return file_actors_turns_turns_proto_rawDescGZIP(), []int{3, 1}
 }
 
 func (x *Secrets_Hand) GetItems() []*wire.GameItem {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+func (x *Secrets_Hand) GetSeen() []*wire.SeenItem {
+	if x != nil {
+		return x.Seen
+	}
+	return nil
+}
+
+func (x *Secrets_Hand) GetAllies() []uint64 {
+	if x != nil {
+		return x.Allies
+	}
+	return nil
+}
+
+type Secrets_Zone struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Items         []*wire.GameItem       `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Secrets_Zone) Reset() {
+	*x = Secrets_Zone{}
+	mi := &file_actors_turns_turns_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Secrets_Zone) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Secrets_Zone) ProtoMessage() {}
+
+func (x *Secrets_Zone) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_turns_turns_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Secrets_Zone.ProtoReflect.Descriptor instead.
+func (*Secrets_Zone) Descriptor() ([]byte, []int) {
+	return file_actors_turns_turns_proto_rawDescGZIP(), []int{3, 2}
+}
+
+func (x *Secrets_Zone) GetItems() []*wire.GameItem {
 	if x != nil {
 		return x.Items
 	}
@@ -384,7 +577,7 @@ var File_actors_turns_turns_proto protoreflect.FileDescriptor
 
 const file_actors_turns_turns_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/turns/turns.proto\x12\fmuster.turns\x1a\x19clients/wire/muster.proto\"\xf9\x01\n" +
+	"\x18actors/turns/turns.proto\x12\fmuster.turns\x1a\x19clients/wire/muster.proto\"\xff\x02\n" +
 	"\x04Head\x12'\n" +
 	"\x06status\x18\x01 \x01(\v2\x0f.muster.v1.GameR\x06status\x12.\n" +
 	"\aplayers\x18\x02 \x03(\v2\x14.muster.turns.PlayerR\aplayers\x12\x14\n" +
@@ -394,18 +587,39 @@ const file_actors_turns_turns_proto_rawDesc = "" +
 	"\bdowntime\x18\x06 \x01(\x03R\bdowntime\x12\x12\n" +
 	"\x04lead\x18\a \x01(\x04R\x04lead\x12\x1d\n" +
 	"\n" +
-	"has_clocks\x18\b \x01(\bR\thasClocks\"f\n" +
+	"has_clocks\x18\b \x01(\bR\thasClocks\x12\x19\n" +
+	"\babort_ms\x18\t \x01(\x03R\aabortMs\x12\x18\n" +
+	"\arepeats\x18\n" +
+	" \x01(\rR\arepeats\x12&\n" +
+	"\x04kept\x18\v \x03(\v2\x12.muster.turns.KeptR\x04kept\x12'\n" +
+	"\x0frematch_offered\x18\f \x01(\bR\x0erematchOffered\"n\n" +
+	"\x04Kept\x12\x14\n" +
+	"\x05start\x18\x01 \x01(\x04R\x05start\x12\x1d\n" +
+	"\n" +
+	"first_turn\x18\x02 \x01(\x04R\tfirstTurn\x12\x1b\n" +
+	"\tlast_turn\x18\x03 \x01(\x04R\blastTurn\x12\x14\n" +
+	"\x05until\x18\x04 \x01(\x03R\x05until\"\xb9\x01\n" +
 	"\x06Player\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04team\x18\x02 \x01(\tR\x04team\x12\x18\n" +
 	"\askipped\x18\x03 \x01(\rR\askipped\x12\x1a\n" +
-	"\bnotified\x18\x04 \x01(\bR\bnotified\"\xbe\x01\n" +
+	"\bnotified\x18\x04 \x01(\bR\bnotified\x12\x1b\n" +
+	"\tmay_abort\x18\x05 \x01(\bR\bmayAbort\x12\x14\n" +
+	"\x05calls\x18\x06 \x01(\rR\x05calls\x12\x1e\n" +
+	"\n" +
+	"rejections\x18\a \x01(\rR\n" +
+	"rejections\"\xe4\x02\n" +
 	"\aSecrets\x120\n" +
 	"\x05piles\x18\x01 \x03(\v2\x1a.muster.turns.Secrets.PileR\x05piles\x120\n" +
-	"\x05hands\x18\x02 \x03(\v2\x1a.muster.turns.Secrets.HandR\x05hands\x1a\x1c\n" +
+	"\x05hands\x18\x02 \x03(\v2\x1a.muster.turns.Secrets.HandR\x05hands\x120\n" +
+	"\x05zones\x18\x03 \x03(\v2\x1a.muster.turns.Secrets.ZoneR\x05zones\x1a\x1c\n" +
 	"\x04Pile\x12\x14\n" +
-	"\x05items\x18\x01 \x03(\tR\x05items\x1a1\n" +
+	"\x05items\x18\x01 \x03(\tR\x05items\x1ar\n" +
 	"\x04Hand\x12)\n" +
+	"\x05items\x18\x01 \x03(\v2\x13.muster.v1.GameItemR\x05items\x12'\n" +
+	"\x04seen\x18\x02 \x03(\v2\x13.muster.v1.SeenItemR\x04seen\x12\x16\n" +
+	"\x06allies\x18\x03 \x03(\x04R\x06allies\x1a1\n" +
+	"\x04Zone\x12)\n" +
 	"\x05items\x18\x01 \x03(\v2\x13.muster.v1.GameItemR\x05items\"\x1a\n" +
 	"\bDowntime\x12\x0e\n" +
 	"\x02ms\x18\x01 \x01(\x03R\x02msB\x15Z\x13muster/actors/turnsb\x06proto3"
@@ -422,28 +636,35 @@ func file_actors_turns_turns_proto_rawDescGZIP() []byte {
 	return file_actors_turns_turns_proto_rawDescData
 }
 
-var file_actors_turns_turns_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_actors_turns_turns_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_actors_turns_turns_proto_goTypes = []any{
 	(*Head)(nil),          // 0: muster.turns.Head
-	(*Player)(nil),        // 1: muster.turns.Player
-	(*Secrets)(nil),       // 2: muster.turns.Secrets
-	(*Downtime)(nil),      // 3: muster.turns.Downtime
-	(*Secrets_Pile)(nil),  // 4: muster.turns.Secrets.Pile
-	(*Secrets_Hand)(nil),  // 5: muster.turns.Secrets.Hand
-	(*wire.Game)(nil),     // 6: muster.v1.Game
-	(*wire.GameItem)(nil), // 7: muster.v1.GameItem
+	(*Kept)(nil),          // 1: muster.turns.Kept
+	(*Player)(nil),        // 2: muster.turns.Player
+	(*Secrets)(nil),       // 3: muster.turns.Secrets
+	(*Downtime)(nil),      // 4: muster.turns.Downtime
+	(*Secrets_Pile)(nil),  // 5: muster.turns.Secrets.Pile
+	(*Secrets_Hand)(nil),  // 6: muster.turns.Secrets.Hand
+	(*Secrets_Zone)(nil),  // 7: muster.turns.Secrets.Zone
+	(*wire.Game)(nil),     // 8: muster.v1.Game
+	(*wire.GameItem)(nil), // 9: muster.v1.GameItem
+	(*wire.SeenItem)(nil), // 10: muster.v1.SeenItem
 }
 var file_actors_turns_turns_proto_depIdxs = []int32{
-	6, // 0: muster.turns.Head.status:type_name -> muster.v1.Game
-	1, // 1: muster.turns.Head.players:type_name -> muster.turns.Player
-	4, // 2: muster.turns.Secrets.piles:type_name -> muster.turns.Secrets.Pile
-	5, // 3: muster.turns.Secrets.hands:type_name -> muster.turns.Secrets.Hand
-	7, // 4: muster.turns.Secrets.Hand.items:type_name -> muster.v1.GameItem
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	8,  // 0: muster.turns.Head.status:type_name -> muster.v1.Game
+	2,  // 1: muster.turns.Head.players:type_name -> muster.turns.Player
+	1,  // 2: muster.turns.Head.kept:type_name -> muster.turns.Kept
+	5,  // 3: muster.turns.Secrets.piles:type_name -> muster.turns.Secrets.Pile
+	6,  // 4: muster.turns.Secrets.hands:type_name -> muster.turns.Secrets.Hand
+	7,  // 5: muster.turns.Secrets.zones:type_name -> muster.turns.Secrets.Zone
+	9,  // 6: muster.turns.Secrets.Hand.items:type_name -> muster.v1.GameItem
+	10, // 7: muster.turns.Secrets.Hand.seen:type_name -> muster.v1.SeenItem
+	9,  // 8: muster.turns.Secrets.Zone.items:type_name -> muster.v1.GameItem
+	9,  // [9:9] is the sub-list for method output_type
+	9,  // [9:9] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_actors_turns_turns_proto_init() }
@@ -457,7 +678,7 @@ func file_actors_turns_turns_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_turns_turns_proto_rawDesc), len(file_actors_turns_turns_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

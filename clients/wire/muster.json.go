@@ -3407,6 +3407,19 @@ func (x *LobbySettings) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"on_timeout":`, x.OnTimeout)
 	b = putString(b, start, `"turn_order":`, x.TurnOrder)
 	b = putMessages(b, start, `"piles":`, x.Piles)
+	b = putMessages(b, start, `"zones":`, x.Zones)
+	b = putMessages(b, start, `"transfers":`, x.Transfers)
+	b = putOptional(b, start, `"calls":`, x.Calls)
+	b = putChoice(b, start, `"late_join":`, x.LateJoin)
+	b = putOptional(b, start, `"abort_ms":`, x.AbortMs)
+	b = putOptional(b, start, `"lag_ms":`, x.LagMs)
+	b = putOptional(b, start, `"fresh_turns":`, x.FreshTurns)
+	b = putChoice(b, start, `"alternate_teams":`, x.AlternateTeams)
+	b = putChoice(b, start, `"rotate_first":`, x.RotateFirst)
+	b = putOptional(b, start, `"result_ms":`, x.ResultMs)
+	b = putOptional(b, start, `"rematch_ms":`, x.RematchMs)
+	b = putChoice(b, start, `"push_per_game":`, x.PushPerGame)
+	b = putChoice(b, start, `"strict_results":`, x.StrictResults)
 	b = putChoice(b, start, `"listed":`, x.Listed)
 	b = putChoice(b, start, `"code":`, x.Code)
 	b = putChoice(b, start, `"joinable":`, x.Joinable)
@@ -3475,16 +3488,42 @@ func (x *LobbySettings) decodeJSON(d *decoder) error {
 			f.str(26, "turn_order", &x.TurnOrder)
 		case "piles":
 			messages(&f, 27, "piles", &x.Piles)
+		case "zones":
+			messages(&f, 28, "zones", &x.Zones)
+		case "transfers":
+			messages(&f, 29, "transfers", &x.Transfers)
+		case "calls":
+			optional(&f, 30, "calls", &x.Calls)
+		case "late_join":
+			f.choice(31, "late_join", &x.LateJoin)
+		case "abort_ms":
+			optional(&f, 32, "abort_ms", &x.AbortMs)
+		case "lag_ms":
+			optional(&f, 33, "lag_ms", &x.LagMs)
+		case "fresh_turns":
+			optional(&f, 34, "fresh_turns", &x.FreshTurns)
+		case "alternate_teams":
+			f.choice(35, "alternate_teams", &x.AlternateTeams)
+		case "rotate_first":
+			f.choice(36, "rotate_first", &x.RotateFirst)
+		case "result_ms":
+			optional(&f, 37, "result_ms", &x.ResultMs)
+		case "rematch_ms":
+			optional(&f, 38, "rematch_ms", &x.RematchMs)
+		case "push_per_game":
+			f.choice(39, "push_per_game", &x.PushPerGame)
+		case "strict_results":
+			f.choice(40, "strict_results", &x.StrictResults)
 		case "listed":
-			f.choice(28, "listed", &x.Listed)
+			f.choice(41, "listed", &x.Listed)
 		case "code":
-			f.choice(29, "code", &x.Code)
+			f.choice(42, "code", &x.Code)
 		case "joinable":
-			f.choice(30, "joinable", &x.Joinable)
+			f.choice(43, "joinable", &x.Joinable)
 		case "group":
-			f.str(31, "group", &x.Group)
+			f.str(44, "group", &x.Group)
 		case "group_seats":
-			optional(&f, 32, "group_seats", &x.GroupSeats)
+			optional(&f, 45, "group_seats", &x.GroupSeats)
 		default:
 			f.unknown()
 		}
@@ -5197,6 +5236,8 @@ func (x *Pile) AppendJSON(b []byte) []byte {
 	b = putStrings(b, start, `"items":`, x.Items)
 	b = putNumber(b, start, `"deal":`, x.Deal)
 	b = putString(b, start, `"refill":`, x.Refill)
+	b = putStrings(b, start, `"allies":`, x.Allies)
+	b = putBool(b, start, `"reveal":`, x.Reveal)
 	return append(b, '}')
 }
 
@@ -5212,6 +5253,70 @@ func (x *Pile) decodeJSON(d *decoder) error {
 			number(&f, 2, "deal", &x.Deal)
 		case "refill":
 			f.str(3, "refill", &x.Refill)
+		case "allies":
+			f.strings(4, "allies", &x.Allies)
+		case "reveal":
+			f.boolean(5, "reveal", &x.Reveal)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *SharedZone) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"name":`, x.Name)
+	b = putBool(b, start, `"open":`, x.Open)
+	return append(b, '}')
+}
+
+func (x *SharedZone) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "name":
+			f.str(0, "name", &x.Name)
+		case "open":
+			f.boolean(1, "open", &x.Open)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *TransferRule) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"from":`, x.From)
+	b = putString(b, start, `"to":`, x.To)
+	b = putNumber(b, start, `"max":`, x.Max)
+	b = putString(b, start, `"holder":`, x.Holder)
+	return append(b, '}')
+}
+
+func (x *TransferRule) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "from":
+			f.str(0, "from", &x.From)
+		case "to":
+			f.str(1, "to", &x.To)
+		case "max":
+			number(&f, 2, "max", &x.Max)
+		case "holder":
+			f.str(3, "holder", &x.Holder)
 		default:
 			f.unknown()
 		}
@@ -5236,6 +5341,12 @@ func (x *LobbyMove) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"show":`, x.Show)
 	b = putMessage(b, start, `"result":`, x.Result)
 	b = putBool(b, start, `"resign":`, x.Resign)
+	b = putMessages(b, start, `"transfer":`, x.Transfer)
+	b = putBool(b, start, `"call":`, x.Call)
+	b = putBool(b, start, `"reverse":`, x.Reverse)
+	b = putNumbers(b, start, `"admit":`, x.Admit)
+	b = putString(b, start, `"proposal_kind":`, x.ProposalKind)
+	b = putBool(b, start, `"correct":`, x.Correct)
 	return append(b, '}')
 }
 
@@ -5266,6 +5377,162 @@ func (x *LobbyMove) decodeJSON(d *decoder) error {
 			}
 		case "resign":
 			f.boolean(9, "resign", &x.Resign)
+		case "transfer":
+			messages(&f, 10, "transfer", &x.Transfer)
+		case "call":
+			f.boolean(11, "call", &x.Call)
+		case "reverse":
+			f.boolean(12, "reverse", &x.Reverse)
+		case "admit":
+			f.numbers(13, "admit", &x.Admit)
+		case "proposal_kind":
+			f.str(14, "proposal_kind", &x.ProposalKind)
+		case "correct":
+			f.boolean(15, "correct", &x.Correct)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ItemTransfer) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"from":`, x.From)
+	b = putNumber(b, start, `"from_seat":`, x.FromSeat)
+	b = putString(b, start, `"to":`, x.To)
+	b = putNumber(b, start, `"to_seat":`, x.ToSeat)
+	b = putNumbers(b, start, `"show_to":`, x.ShowTo)
+	b = putMessages(b, start, `"items":`, x.Items)
+	b = putNumber(b, start, `"count":`, x.Count)
+	b = putString(b, start, `"holder":`, x.Holder)
+	return append(b, '}')
+}
+
+func (x *ItemTransfer) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "from":
+			f.str(0, "from", &x.From)
+		case "from_seat":
+			number(&f, 1, "from_seat", &x.FromSeat)
+		case "to":
+			f.str(2, "to", &x.To)
+		case "to_seat":
+			number(&f, 3, "to_seat", &x.ToSeat)
+		case "show_to":
+			f.numbers(4, "show_to", &x.ShowTo)
+		case "items":
+			messages(&f, 5, "items", &x.Items)
+		case "count":
+			number(&f, 6, "count", &x.Count)
+		case "holder":
+			f.str(7, "holder", &x.Holder)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *GameZone) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"name":`, x.Name)
+	b = putBool(b, start, `"open":`, x.Open)
+	b = putNumber(b, start, `"size":`, x.Size)
+	b = putMessages(b, start, `"items":`, x.Items)
+	return append(b, '}')
+}
+
+func (x *GameZone) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "name":
+			f.str(0, "name", &x.Name)
+		case "open":
+			f.boolean(1, "open", &x.Open)
+		case "size":
+			number(&f, 2, "size", &x.Size)
+		case "items":
+			messages(&f, 3, "items", &x.Items)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *SeenItem) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"turn":`, x.Turn)
+	b = putString(b, start, `"zone":`, x.Zone)
+	b = putNumber(b, start, `"seat":`, x.Seat)
+	b = putString(b, start, `"pile":`, x.Pile)
+	b = putString(b, start, `"item":`, x.Item)
+	return append(b, '}')
+}
+
+func (x *SeenItem) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "turn":
+			number(&f, 0, "turn", &x.Turn)
+		case "zone":
+			f.str(1, "zone", &x.Zone)
+		case "seat":
+			number(&f, 2, "seat", &x.Seat)
+		case "pile":
+			f.str(3, "pile", &x.Pile)
+		case "item":
+			f.str(4, "item", &x.Item)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *GameClaim) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumbers(b, start, `"seats":`, x.Seats)
+	b = putMessage(b, start, `"result":`, x.Result)
+	return append(b, '}')
+}
+
+func (x *GameClaim) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "seats":
+			f.numbers(0, "seats", &x.Seats)
+		case "result":
+			if v := new(GameResult); f.once(1, "result") {
+				x.Result = v
+				f.message("result", v)
+			}
 		default:
 			f.unknown()
 		}
@@ -5370,6 +5637,7 @@ func (x *LobbyMoveReply) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"head":`, x.Head)
 	b = putMessages(b, start, `"hand":`, x.Hand)
 	b = putNumber(b, start, `"hand_ver":`, x.HandVer)
+	b = putMessages(b, start, `"seen":`, x.Seen)
 	return append(b, '}')
 }
 
@@ -5383,6 +5651,8 @@ func (x *LobbyMoveReply) decodeJSON(d *decoder) error {
 			messages(&f, 1, "hand", &x.Hand)
 		case "hand_ver":
 			number(&f, 2, "hand_ver", &x.HandVer)
+		case "seen":
+			messages(&f, 3, "seen", &x.Seen)
 		default:
 			f.unknown()
 		}
@@ -5414,6 +5684,13 @@ func (x *Game) AppendJSON(b []byte) []byte {
 	b = putRaw(b, start, `"state":`, x.State)
 	b = putMessages(b, start, `"hand":`, x.Hand)
 	b = putMessage(b, start, `"sealed":`, x.Sealed)
+	b = putMessages(b, start, `"zones":`, x.Zones)
+	b = putMessages(b, start, `"seen":`, x.Seen)
+	b = putNumbers(b, start, `"allies":`, x.Allies)
+	b = putBool(b, start, `"reversed":`, x.Reversed)
+	b = putString(b, start, `"proposal_kind":`, x.ProposalKind)
+	b = putMessages(b, start, `"claims":`, x.Claims)
+	b = putNumber(b, start, `"revision":`, x.Revision)
 	return append(b, '}')
 }
 
@@ -5464,6 +5741,20 @@ func (x *Game) decodeJSON(d *decoder) error {
 				x.Sealed = v
 				f.message("sealed", v)
 			}
+		case "zones":
+			messages(&f, 17, "zones", &x.Zones)
+		case "seen":
+			messages(&f, 18, "seen", &x.Seen)
+		case "allies":
+			f.numbers(19, "allies", &x.Allies)
+		case "reversed":
+			f.boolean(20, "reversed", &x.Reversed)
+		case "proposal_kind":
+			f.str(21, "proposal_kind", &x.ProposalKind)
+		case "claims":
+			messages(&f, 22, "claims", &x.Claims)
+		case "revision":
+			number(&f, 23, "revision", &x.Revision)
 		default:
 			f.unknown()
 		}
@@ -5484,6 +5775,7 @@ func (x *GamePlayer) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"hand_size":`, x.HandSize)
 	b = putNumber(b, start, `"hand_ver":`, x.HandVer)
 	b = putString(b, start, `"out":`, x.Out)
+	b = putMessages(b, start, `"revealed":`, x.Revealed)
 	return append(b, '}')
 }
 
@@ -5503,6 +5795,8 @@ func (x *GamePlayer) decodeJSON(d *decoder) error {
 			number(&f, 4, "hand_ver", &x.HandVer)
 		case "out":
 			f.str(5, "out", &x.Out)
+		case "revealed":
+			messages(&f, 6, "revealed", &x.Revealed)
 		default:
 			f.unknown()
 		}
@@ -5528,6 +5822,11 @@ func (x *GameMove) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"show":`, x.Show)
 	b = putMessage(b, start, `"result":`, x.Result)
 	b = putBool(b, start, `"deleted":`, x.Deleted)
+	b = putMessages(b, start, `"transfer":`, x.Transfer)
+	b = putBool(b, start, `"call":`, x.Call)
+	b = putBool(b, start, `"reverse":`, x.Reverse)
+	b = putNumbers(b, start, `"admit":`, x.Admit)
+	b = putString(b, start, `"proposal_kind":`, x.ProposalKind)
 	return append(b, '}')
 }
 
@@ -5560,6 +5859,16 @@ func (x *GameMove) decodeJSON(d *decoder) error {
 			}
 		case "deleted":
 			f.boolean(10, "deleted", &x.Deleted)
+		case "transfer":
+			messages(&f, 11, "transfer", &x.Transfer)
+		case "call":
+			f.boolean(12, "call", &x.Call)
+		case "reverse":
+			f.boolean(13, "reverse", &x.Reverse)
+		case "admit":
+			f.numbers(14, "admit", &x.Admit)
+		case "proposal_kind":
+			f.str(15, "proposal_kind", &x.ProposalKind)
 		default:
 			f.unknown()
 		}
@@ -5575,6 +5884,7 @@ func (x *LobbyTurns) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putBool(b, start, `"all":`, x.All)
+	b = putBool(b, start, `"finished":`, x.Finished)
 	return append(b, '}')
 }
 
@@ -5584,6 +5894,8 @@ func (x *LobbyTurns) decodeJSON(d *decoder) error {
 		switch string(f.key()) {
 		case "all":
 			f.boolean(0, "all", &x.All)
+		case "finished":
+			f.boolean(1, "finished", &x.Finished)
 		default:
 			f.unknown()
 		}
@@ -5627,6 +5939,10 @@ func (x *OwnGame) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"your_turn":`, x.YourTurn)
 	b = putNumber(b, start, `"until":`, x.Until)
 	b = putStrings(b, start, `"opponents":`, x.Opponents)
+	b = putNumber(b, start, `"start":`, x.Start)
+	b = putString(b, start, `"cause":`, x.Cause)
+	b = putMessage(b, start, `"result":`, x.Result)
+	b = putBool(b, start, `"won":`, x.Won)
 	return append(b, '}')
 }
 
@@ -5644,6 +5960,17 @@ func (x *OwnGame) decodeJSON(d *decoder) error {
 			number(&f, 3, "until", &x.Until)
 		case "opponents":
 			f.strings(4, "opponents", &x.Opponents)
+		case "start":
+			number(&f, 5, "start", &x.Start)
+		case "cause":
+			f.str(6, "cause", &x.Cause)
+		case "result":
+			if v := new(GameResult); f.once(7, "result") {
+				x.Result = v
+				f.message("result", v)
+			}
+		case "won":
+			f.boolean(8, "won", &x.Won)
 		default:
 			f.unknown()
 		}

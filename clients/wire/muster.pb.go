@@ -8279,7 +8279,8 @@ type LobbySettings struct {
 	// 9,007,199,254,740,991 for no limit. Defaults to 30,000.
 	GraceMs *uint64 `protobuf:"varint,30,opt,name=grace_ms,json=graceMs,proto3,oneof" json:"grace_ms,omitempty"`
 	// How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to
-	// 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000.
+	// 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. With turns, there is no limit
+	// unless you set one and the game is live: `turn_ms` or `clock_ms` is at most 3 hours, and `grace_ms` has a limit.
 	GameGraceMs *uint64 `protobuf:"varint,31,opt,name=game_grace_ms,json=gameGraceMs,proto3,oneof" json:"game_grace_ms,omitempty"`
 	// How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000.
 	UnreadyMs *uint64 `protobuf:"varint,32,opt,name=unready_ms,json=unreadyMs,proto3,oneof" json:"unready_ms,omitempty"`
@@ -8320,7 +8321,7 @@ type LobbySettings struct {
 	LeaseMs *uint64 `protobuf:"varint,42,opt,name=lease_ms,json=leaseMs,proto3,oneof" json:"lease_ms,omitempty"`
 	// Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the
 	// default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while
-	// they are disconnected.
+	// they are disconnected, unless `game_grace_ms` applies.
 	TurnMs *uint64 `protobuf:"varint,300,opt,name=turn_ms,json=turnMs,proto3,oneof" json:"turn_ms,omitempty"`
 	// A chess clock: each player's time for the whole game, in milliseconds: 1,000 to 31,536,000,000 (365 days), or 0 (the
 	// default) for no clock. `turn_ms` still limits each move. A player whose clock runs out forfeits.
@@ -8336,6 +8337,38 @@ type LobbySettings struct {
 	// The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total. Setting this
 	// replaces the whole list.
 	Piles []*Pile `protobuf:"bytes,305,rep,name=piles,proto3" json:"piles,omitempty"`
+	// More places for the items of `piles`, besides `hand` and `table`: at most 16. They start empty, and require
+	// `transfers`. Setting this replaces the whole list.
+	Zones []*SharedZone `protobuf:"bytes,520,rep,name=zones,proto3" json:"zones,omitempty"`
+	// The ways in which a move can transfer or look at items: at most 64. It enables `transfer` in a move, and also limits
+	// `draw` and `show`. Setting this replaces the whole list.
+	Transfers []*TransferRule `protobuf:"bytes,521,rep,name=transfers,proto3" json:"transfers,omitempty"`
+	// How many moves with `call` each player can make during one turn: 0 (the default) to 10.
+	Calls *uint32 `protobuf:"varint,522,opt,name=calls,proto3,oneof" json:"calls,omitempty"`
+	// If true, users can take a player's seat while a game with turns runs. They play once a move names them in `admit`.
+	LateJoin *bool `protobuf:"varint,523,opt,name=late_join,json=lateJoin,proto3,oneof" json:"late_join,omitempty"`
+	// The time for each player's first move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default). If
+	// set, a player who times out, resigns or leaves before their first move ends the game as `aborted`.
+	AbortMs *uint64 `protobuf:"varint,524,opt,name=abort_ms,json=abortMs,proto3,oneof" json:"abort_ms,omitempty"`
+	// An allowance for network lag: the clocks start this long after the turn, in milliseconds. 0 (the default) to 5,000.
+	LagMs *uint64 `protobuf:"varint,525,opt,name=lag_ms,json=lagMs,proto3,oneof" json:"lag_ms,omitempty"`
+	// How many times in a row a player who names only themselves in `next` gets new time: 0 (the default) to 100.
+	FreshTurns *uint32 `protobuf:"varint,526,opt,name=fresh_turns,json=freshTurns,proto3,oneof" json:"fresh_turns,omitempty"`
+	// If true, the order of turns alternates between the seat types.
+	AlternateTeams *bool `protobuf:"varint,527,opt,name=alternate_teams,json=alternateTeams,proto3,oneof" json:"alternate_teams,omitempty"`
+	// If true, each game starts with the player who follows the first player of the previous game.
+	RotateFirst *bool `protobuf:"varint,528,opt,name=rotate_first,json=rotateFirst,proto3,oneof" json:"rotate_first,omitempty"`
+	// How long a finished game is kept, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). Until then, its log
+	// stays, `lobby.turns` lists it, and only your backend can end the lobby. A disputed game is kept for at least a day.
+	ResultMs *uint64 `protobuf:"varint,529,opt,name=result_ms,json=resultMs,proto3,oneof" json:"result_ms,omitempty"`
+	// How long disconnected players keep their seats and stay ready after a game with turns, in milliseconds: 0 (the
+	// default) to 2,592,000,000 (30 days). If set, the first player who gets ready offers the others a rematch.
+	RematchMs *uint64 `protobuf:"varint,530,opt,name=rematch_ms,json=rematchMs,proto3,oneof" json:"rematch_ms,omitempty"`
+	// If true, a game with turns has a push notification of its own, which names the opponent. Otherwise a user gets
+	// one for the latest notice of all their lobbies.
+	PushPerGame *bool `protobuf:"varint,531,opt,name=push_per_game,json=pushPerGame,proto3,oneof" json:"push_per_game,omitempty"`
+	// If true, a timeout never confirms a proposed result, so a false claim cannot win through an opponent's absence.
+	StrictResults *bool `protobuf:"varint,532,opt,name=strict_results,json=strictResults,proto3,oneof" json:"strict_results,omitempty"`
 	// If true, the lobby and the `public` part of its document appear in `lobby.list` for its kind, and anyone may join.
 	Listed *bool `protobuf:"varint,50,opt,name=listed,proto3,oneof" json:"listed,omitempty"`
 	// If true, the lobby has a join code, and anyone who knows the code may join.
@@ -8578,6 +8611,97 @@ func (x *LobbySettings) GetPiles() []*Pile {
 		return x.Piles
 	}
 	return nil
+}
+
+func (x *LobbySettings) GetZones() []*SharedZone {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
+func (x *LobbySettings) GetTransfers() []*TransferRule {
+	if x != nil {
+		return x.Transfers
+	}
+	return nil
+}
+
+func (x *LobbySettings) GetCalls() uint32 {
+	if x != nil && x.Calls != nil {
+		return *x.Calls
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetLateJoin() bool {
+	if x != nil && x.LateJoin != nil {
+		return *x.LateJoin
+	}
+	return false
+}
+
+func (x *LobbySettings) GetAbortMs() uint64 {
+	if x != nil && x.AbortMs != nil {
+		return *x.AbortMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetLagMs() uint64 {
+	if x != nil && x.LagMs != nil {
+		return *x.LagMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetFreshTurns() uint32 {
+	if x != nil && x.FreshTurns != nil {
+		return *x.FreshTurns
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetAlternateTeams() bool {
+	if x != nil && x.AlternateTeams != nil {
+		return *x.AlternateTeams
+	}
+	return false
+}
+
+func (x *LobbySettings) GetRotateFirst() bool {
+	if x != nil && x.RotateFirst != nil {
+		return *x.RotateFirst
+	}
+	return false
+}
+
+func (x *LobbySettings) GetResultMs() uint64 {
+	if x != nil && x.ResultMs != nil {
+		return *x.ResultMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetRematchMs() uint64 {
+	if x != nil && x.RematchMs != nil {
+		return *x.RematchMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetPushPerGame() bool {
+	if x != nil && x.PushPerGame != nil {
+		return *x.PushPerGame
+	}
+	return false
+}
+
+func (x *LobbySettings) GetStrictResults() bool {
+	if x != nil && x.StrictResults != nil {
+		return *x.StrictResults
+	}
+	return false
 }
 
 func (x *LobbySettings) GetListed() bool {
@@ -12552,8 +12676,12 @@ type Pile struct {
 	// How many items each player gets when the game starts, as far as the pile lasts. At most 200.
 	Deal uint32 `protobuf:"varint,3,opt,name=deal,proto3" json:"deal,omitempty"`
 	// When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile
-	// is empty, all items that are in no hand).
-	Refill        string `protobuf:"bytes,4,opt,name=refill,proto3" json:"refill,omitempty"`
+	// is empty, its items on the table).
+	Refill string `protobuf:"bytes,4,opt,name=refill,proto3" json:"refill,omitempty"`
+	// Items whose holders know each other, such as `wolf`. Players who are dealt the same one get `game.allies`.
+	Allies []string `protobuf:"bytes,5,rep,name=allies,proto3" json:"allies,omitempty"`
+	// If true, a player's items from this pile are published in their `revealed` when they forfeit or the game ends.
+	Reveal        bool `protobuf:"varint,6,opt,name=reveal,proto3" json:"reveal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12616,6 +12744,150 @@ func (x *Pile) GetRefill() string {
 	return ""
 }
 
+func (x *Pile) GetAllies() []string {
+	if x != nil {
+		return x.Allies
+	}
+	return nil
+}
+
+func (x *Pile) GetReveal() bool {
+	if x != nil {
+		return x.Reveal
+	}
+	return false
+}
+
+// SharedZone is a place for items that no player owns, such as a discard pile or a ballot box.
+type SharedZone struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the zone: 1 to 32 letters, digits, `-` or `_`. It must differ from `hand`, `hands`, `table` and the
+	// names of the piles.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// If true, everyone sees the zone's items. Otherwise nobody does.
+	Open          bool `protobuf:"varint,2,opt,name=open,proto3" json:"open,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SharedZone) Reset() {
+	*x = SharedZone{}
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SharedZone) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SharedZone) ProtoMessage() {}
+
+func (x *SharedZone) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SharedZone.ProtoReflect.Descriptor instead.
+func (*SharedZone) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+}
+
+func (x *SharedZone) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *SharedZone) GetOpen() bool {
+	if x != nil {
+		return x.Open
+	}
+	return false
+}
+
+// TransferRule allows one kind of transfer. It names a zone as a pile, a zone, `table`, `hand` (that of the player who
+// moves) or `hands` (that of any player).
+type TransferRule struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The zone that the items are in.
+	From string `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	// The zone that they move to. Without it, the rule allows a look with `show_to`.
+	To string `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	// How many items one move can request under this rule: 1 to 200 (the default).
+	Max uint32 `protobuf:"varint,3,opt,name=max,proto3" json:"max,omitempty"`
+	// If set, the rule is for the anonymous transfers of players who hold this item.
+	Holder        string `protobuf:"bytes,4,opt,name=holder,proto3" json:"holder,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransferRule) Reset() {
+	*x = TransferRule{}
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransferRule) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransferRule) ProtoMessage() {}
+
+func (x *TransferRule) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransferRule.ProtoReflect.Descriptor instead.
+func (*TransferRule) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+}
+
+func (x *TransferRule) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *TransferRule) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *TransferRule) GetMax() uint32 {
+	if x != nil {
+		return x.Max
+	}
+	return 0
+}
+
+func (x *TransferRule) GetHolder() string {
+	if x != nil {
+		return x.Holder
+	}
+	return ""
+}
+
 // LobbyMove makes a player's move in a lobby with `turn_ms`. One write checks that it is their turn, appends the move to
 // the log and passes the turn. Muster does not know the game's rules. The request fails with `CONFLICT` if `turn` is not
 // the current turn or the player is not to move, and with `EXPIRED` if no game is running.
@@ -12637,8 +12909,8 @@ type LobbyMove struct {
 	// A JSON merge patch for the game's shared `state`, which can have at most 16 KiB.
 	State string `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
 	// The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only
-	// themselves continues with a new turn number, but gets no new time. After a sealed turn, it applies only if all moves
-	// have the same; otherwise the turn returns to the player who began the sealed turn.
+	// themselves continues with a new turn number, but gets no new time beyond `fresh_turns`. After a sealed turn, it
+	// applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn.
 	Next []uint64 `protobuf:"varint,6,rep,packed,name=next,proto3" json:"next,omitempty"`
 	// Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total.
 	Draw []*Draw `protobuf:"bytes,7,rep,name=draw,proto3" json:"draw,omitempty"`
@@ -12646,17 +12918,35 @@ type LobbyMove struct {
 	// has them all.
 	Show []*GameItem `protobuf:"bytes,8,rep,name=show,proto3" json:"show,omitempty"`
 	// Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has
-	// confirmed it or let their turn time out. A move without the same result rejects the proposal.
+	// confirmed it. A move without the same result rejects the proposal. See also `proposal_kind`.
 	Result *GameResult `protobuf:"bytes,9,opt,name=result,proto3" json:"result,omitempty"`
 	// If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only with `turn`.
-	Resign        bool `protobuf:"varint,10,opt,name=resign,proto3" json:"resign,omitempty"`
+	Resign bool `protobuf:"varint,10,opt,name=resign,proto3" json:"resign,omitempty"`
+	// Items to move or look at, in order, after `show` and `draw`. It requires the setting `transfers`. At most 100
+	// transfers, of 200 items in total.
+	Transfer []*ItemTransfer `protobuf:"bytes,11,rep,name=transfer,proto3" json:"transfer,omitempty"`
+	// If true, this is a call: any player can make it during the current turn, which continues. It requires the setting
+	// `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`.
+	Call bool `protobuf:"varint,12,opt,name=call,proto3" json:"call,omitempty"`
+	// If true, reverse the order of turns, starting with the next one. Not allowed in a sealed turn.
+	Reverse bool `protobuf:"varint,13,opt,name=reverse,proto3" json:"reverse,omitempty"`
+	// The seat numbers of members who become players with this move, at the end of the order. It requires the setting
+	// `late_join`. Not allowed in a sealed turn.
+	Admit []uint64 `protobuf:"varint,14,rep,packed,name=admit,proto3" json:"admit,omitempty"`
+	// What `result` means. `claim`: the rules have ended the game, and a standoff ends it as `disputed`. `offer`: the
+	// others may decline, and a timeout does so. By default, a result with winners is a claim and one without is an offer.
+	// Unless you set `offer` or the lobby has `strict_results`, a timeout confirms the proposal.
+	ProposalKind string `protobuf:"bytes,15,opt,name=proposal_kind,json=proposalKind,proto3" json:"proposal_kind,omitempty"`
+	// If true, your backend replaces the result of the finished game that `turn` belongs to. That must be the lobby's
+	// last game, or one that is still kept.
+	Correct       bool `protobuf:"varint,16,opt,name=correct,proto3" json:"correct,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LobbyMove) Reset() {
 	*x = LobbyMove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12668,7 +12958,7 @@ func (x *LobbyMove) String() string {
 func (*LobbyMove) ProtoMessage() {}
 
 func (x *LobbyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12681,7 +12971,7 @@ func (x *LobbyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMove.ProtoReflect.Descriptor instead.
 func (*LobbyMove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *LobbyMove) GetRoom() string {
@@ -12754,6 +13044,372 @@ func (x *LobbyMove) GetResign() bool {
 	return false
 }
 
+func (x *LobbyMove) GetTransfer() []*ItemTransfer {
+	if x != nil {
+		return x.Transfer
+	}
+	return nil
+}
+
+func (x *LobbyMove) GetCall() bool {
+	if x != nil {
+		return x.Call
+	}
+	return false
+}
+
+func (x *LobbyMove) GetReverse() bool {
+	if x != nil {
+		return x.Reverse
+	}
+	return false
+}
+
+func (x *LobbyMove) GetAdmit() []uint64 {
+	if x != nil {
+		return x.Admit
+	}
+	return nil
+}
+
+func (x *LobbyMove) GetProposalKind() string {
+	if x != nil {
+		return x.ProposalKind
+	}
+	return ""
+}
+
+func (x *LobbyMove) GetCorrect() bool {
+	if x != nil {
+		return x.Correct
+	}
+	return false
+}
+
+// ItemTransfer moves items from one zone to another, or shows them to some players. A zone is a pile, one of the setting
+// `zones`, `table` or `hand`.
+type ItemTransfer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The zone that the items are in.
+	From string `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	// If `from` is `hand`, the seat number of its player. Defaults to the player who moves.
+	FromSeat uint64 `protobuf:"varint,2,opt,name=from_seat,json=fromSeat,proto3" json:"from_seat,omitempty"`
+	// The zone that the items move to. A pile accepts only its own items. Set either this or `show_to`.
+	To string `protobuf:"bytes,3,opt,name=to,proto3" json:"to,omitempty"`
+	// If `to` is `hand`, the seat number of its player. Defaults to the player who moves.
+	ToSeat uint64 `protobuf:"varint,4,opt,name=to_seat,json=toSeat,proto3" json:"to_seat,omitempty"`
+	// The seat numbers of the players who get to see the items, in `game.seen`. The items stay where they are.
+	ShowTo []uint64 `protobuf:"varint,5,rep,packed,name=show_to,json=showTo,proto3" json:"show_to,omitempty"`
+	// The chosen items, from the player's own hand, an open zone, or a pile with `refill: always`. The request fails with
+	// `CONFLICT` unless the zone has them all. In an entry, the items if `from` or `to` is open.
+	Items []*GameItem `protobuf:"bytes,6,rep,name=items,proto3" json:"items,omitempty"`
+	// Without `items`, the number of random items: 1 (the default) to 200. Fewer are taken if the zone runs out or the
+	// hand is full. In an entry, the actual number.
+	Count uint32 `protobuf:"varint,7,opt,name=count,proto3" json:"count,omitempty"`
+	// An item in the player's hand, such as `seer`, which makes the transfer anonymous. After the turn's moves, it
+	// appears without any seats in a move whose `seat` is 0.
+	Holder        string `protobuf:"bytes,8,opt,name=holder,proto3" json:"holder,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ItemTransfer) Reset() {
+	*x = ItemTransfer{}
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ItemTransfer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ItemTransfer) ProtoMessage() {}
+
+func (x *ItemTransfer) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ItemTransfer.ProtoReflect.Descriptor instead.
+func (*ItemTransfer) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+}
+
+func (x *ItemTransfer) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *ItemTransfer) GetFromSeat() uint64 {
+	if x != nil {
+		return x.FromSeat
+	}
+	return 0
+}
+
+func (x *ItemTransfer) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *ItemTransfer) GetToSeat() uint64 {
+	if x != nil {
+		return x.ToSeat
+	}
+	return 0
+}
+
+func (x *ItemTransfer) GetShowTo() []uint64 {
+	if x != nil {
+		return x.ShowTo
+	}
+	return nil
+}
+
+func (x *ItemTransfer) GetItems() []*GameItem {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+func (x *ItemTransfer) GetCount() uint32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *ItemTransfer) GetHolder() string {
+	if x != nil {
+		return x.Holder
+	}
+	return ""
+}
+
+// GameZone is the table or one of the setting `zones`.
+type GameZone struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the zone.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// True if everyone sees the zone's items.
+	Open bool `protobuf:"varint,2,opt,name=open,proto3" json:"open,omitempty"`
+	// The number of items in the zone.
+	Size uint32 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`
+	// The items of an open zone, in the order of their arrival. Absent in a log entry: for each item of a move's
+	// transfers that have `to`, remove the first equal item from `from`, and append it to `to`.
+	Items         []*GameItem `protobuf:"bytes,4,rep,name=items,proto3" json:"items,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GameZone) Reset() {
+	*x = GameZone{}
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GameZone) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GameZone) ProtoMessage() {}
+
+func (x *GameZone) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GameZone.ProtoReflect.Descriptor instead.
+func (*GameZone) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+}
+
+func (x *GameZone) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *GameZone) GetOpen() bool {
+	if x != nil {
+		return x.Open
+	}
+	return false
+}
+
+func (x *GameZone) GetSize() uint32 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *GameZone) GetItems() []*GameItem {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+// SeenItem is an item that a transfer has shown to a player. It may have moved since.
+type SeenItem struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of the turn in which it was shown.
+	Turn uint64 `protobuf:"varint,1,opt,name=turn,proto3" json:"turn,omitempty"`
+	// The zone that it was in.
+	Zone string `protobuf:"bytes,2,opt,name=zone,proto3" json:"zone,omitempty"`
+	// If `zone` is `hand`, the seat number of its player.
+	Seat uint64 `protobuf:"varint,3,opt,name=seat,proto3" json:"seat,omitempty"`
+	// The name of the pile that the item is from.
+	Pile string `protobuf:"bytes,4,opt,name=pile,proto3" json:"pile,omitempty"`
+	// The item.
+	Item          string `protobuf:"bytes,5,opt,name=item,proto3" json:"item,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SeenItem) Reset() {
+	*x = SeenItem{}
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SeenItem) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SeenItem) ProtoMessage() {}
+
+func (x *SeenItem) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SeenItem.ProtoReflect.Descriptor instead.
+func (*SeenItem) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+}
+
+func (x *SeenItem) GetTurn() uint64 {
+	if x != nil {
+		return x.Turn
+	}
+	return 0
+}
+
+func (x *SeenItem) GetZone() string {
+	if x != nil {
+		return x.Zone
+	}
+	return ""
+}
+
+func (x *SeenItem) GetSeat() uint64 {
+	if x != nil {
+		return x.Seat
+	}
+	return 0
+}
+
+func (x *SeenItem) GetPile() string {
+	if x != nil {
+		return x.Pile
+	}
+	return ""
+}
+
+func (x *SeenItem) GetItem() string {
+	if x != nil {
+		return x.Item
+	}
+	return ""
+}
+
+// GameClaim is a result that some players say the rules have produced.
+type GameClaim struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The seat numbers of the players whose last move has claimed it.
+	Seats []uint64 `protobuf:"varint,1,rep,packed,name=seats,proto3" json:"seats,omitempty"`
+	// The result.
+	Result        *GameResult `protobuf:"bytes,2,opt,name=result,proto3" json:"result,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GameClaim) Reset() {
+	*x = GameClaim{}
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GameClaim) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GameClaim) ProtoMessage() {}
+
+func (x *GameClaim) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GameClaim.ProtoReflect.Descriptor instead.
+func (*GameClaim) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+}
+
+func (x *GameClaim) GetSeats() []uint64 {
+	if x != nil {
+		return x.Seats
+	}
+	return nil
+}
+
+func (x *GameClaim) GetResult() *GameResult {
+	if x != nil {
+		return x.Result
+	}
+	return nil
+}
+
 // Draw takes random items from a pile.
 type Draw struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -12772,7 +13428,7 @@ type Draw struct {
 
 func (x *Draw) Reset() {
 	*x = Draw{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12784,7 +13440,7 @@ func (x *Draw) String() string {
 func (*Draw) ProtoMessage() {}
 
 func (x *Draw) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12797,7 +13453,7 @@ func (x *Draw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Draw.ProtoReflect.Descriptor instead.
 func (*Draw) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Draw) GetPile() string {
@@ -12841,7 +13497,7 @@ type GameItem struct {
 
 func (x *GameItem) Reset() {
 	*x = GameItem{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12853,7 +13509,7 @@ func (x *GameItem) String() string {
 func (*GameItem) ProtoMessage() {}
 
 func (x *GameItem) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12866,7 +13522,7 @@ func (x *GameItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameItem.ProtoReflect.Descriptor instead.
 func (*GameItem) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *GameItem) GetPile() string {
@@ -12896,7 +13552,7 @@ type GameResult struct {
 
 func (x *GameResult) Reset() {
 	*x = GameResult{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12908,7 +13564,7 @@ func (x *GameResult) String() string {
 func (*GameResult) ProtoMessage() {}
 
 func (x *GameResult) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12921,7 +13577,7 @@ func (x *GameResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameResult.ProtoReflect.Descriptor instead.
 func (*GameResult) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *GameResult) GetWinners() []uint64 {
@@ -12946,14 +13602,16 @@ type LobbyMoveReply struct {
 	// The player's hand.
 	Hand []*GameItem `protobuf:"bytes,2,rep,name=hand,proto3" json:"hand,omitempty"`
 	// The `hand_ver` of that hand.
-	HandVer       uint64 `protobuf:"varint,3,opt,name=hand_ver,json=handVer,proto3" json:"hand_ver,omitempty"`
+	HandVer uint64 `protobuf:"varint,3,opt,name=hand_ver,json=handVer,proto3" json:"hand_ver,omitempty"`
+	// The items that the player has been shown, as in `game.seen`.
+	Seen          []*SeenItem `protobuf:"bytes,4,rep,name=seen,proto3" json:"seen,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LobbyMoveReply) Reset() {
 	*x = LobbyMoveReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12965,7 +13623,7 @@ func (x *LobbyMoveReply) String() string {
 func (*LobbyMoveReply) ProtoMessage() {}
 
 func (x *LobbyMoveReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12978,7 +13636,7 @@ func (x *LobbyMoveReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMoveReply.ProtoReflect.Descriptor instead.
 func (*LobbyMoveReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *LobbyMoveReply) GetHead() uint64 {
@@ -13000,6 +13658,13 @@ func (x *LobbyMoveReply) GetHandVer() uint64 {
 		return x.HandVer
 	}
 	return 0
+}
+
+func (x *LobbyMoveReply) GetSeen() []*SeenItem {
+	if x != nil {
+		return x.Seen
+	}
+	return nil
 }
 
 // Game is the status of a game with turns. It stays available after the game has ended, until the next one starts.
@@ -13034,21 +13699,38 @@ type Game struct {
 	Result *GameResult `protobuf:"bytes,13,opt,name=result,proto3" json:"result,omitempty"`
 	// Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none),
 	// `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend
-	// set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent while it runs.
+	// set the result), `cancelled` (your backend ended the launch, or closed or ended the room), `disputed` (the players
+	// disagree about a claim, and nobody has won) or `aborted` (see `abort_ms`). Absent while it runs.
 	Cause string `protobuf:"bytes,14,opt,name=cause,proto3" json:"cause,omitempty"`
 	// The shared state: a JSON object that starts empty, and that only moves can patch. Absent in a log entry.
 	State string `protobuf:"bytes,15,opt,name=state,proto3" json:"state,omitempty"`
 	// The user's own hand, in the order in which they received the items. Absent in a log entry.
 	Hand []*GameItem `protobuf:"bytes,16,rep,name=hand,proto3" json:"hand,omitempty"`
 	// The user's own move in the current turn, while it is sealed. Absent in a log entry.
-	Sealed        *GameMove `protobuf:"bytes,17,opt,name=sealed,proto3" json:"sealed,omitempty"`
+	Sealed *GameMove `protobuf:"bytes,17,opt,name=sealed,proto3" json:"sealed,omitempty"`
+	// With the setting `transfers`: the table, and then the setting `zones`.
+	Zones []*GameZone `protobuf:"bytes,18,rep,name=zones,proto3" json:"zones,omitempty"`
+	// The items that the user has been shown, oldest first. The players share a limit of 1,000 equally, beyond which the
+	// oldest are dropped. Absent in a log entry.
+	Seen []*SeenItem `protobuf:"bytes,19,rep,name=seen,proto3" json:"seen,omitempty"`
+	// The seat numbers of the other players who were dealt the same item of a pile's `allies` as the user. Absent in a
+	// log entry.
+	Allies []uint64 `protobuf:"varint,20,rep,packed,name=allies,proto3" json:"allies,omitempty"`
+	// True while turns go through `players` backward.
+	Reversed bool `protobuf:"varint,21,opt,name=reversed,proto3" json:"reversed,omitempty"`
+	// The `proposal_kind` of the move that made `proposal`.
+	ProposalKind string `protobuf:"bytes,22,opt,name=proposal_kind,json=proposalKind,proto3" json:"proposal_kind,omitempty"`
+	// The claims that stand. After the end, they remain only if the game was disputed.
+	Claims []*GameClaim `protobuf:"bytes,23,rep,name=claims,proto3" json:"claims,omitempty"`
+	// How many times your backend has corrected the result.
+	Revision      uint32 `protobuf:"varint,24,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Game) Reset() {
 	*x = Game{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13060,7 +13742,7 @@ func (x *Game) String() string {
 func (*Game) ProtoMessage() {}
 
 func (x *Game) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13073,7 +13755,7 @@ func (x *Game) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Game.ProtoReflect.Descriptor instead.
 func (*Game) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Game) GetStart() uint64 {
@@ -13195,6 +13877,55 @@ func (x *Game) GetSealed() *GameMove {
 	return nil
 }
 
+func (x *Game) GetZones() []*GameZone {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
+func (x *Game) GetSeen() []*SeenItem {
+	if x != nil {
+		return x.Seen
+	}
+	return nil
+}
+
+func (x *Game) GetAllies() []uint64 {
+	if x != nil {
+		return x.Allies
+	}
+	return nil
+}
+
+func (x *Game) GetReversed() bool {
+	if x != nil {
+		return x.Reversed
+	}
+	return false
+}
+
+func (x *Game) GetProposalKind() string {
+	if x != nil {
+		return x.ProposalKind
+	}
+	return ""
+}
+
+func (x *Game) GetClaims() []*GameClaim {
+	if x != nil {
+		return x.Claims
+	}
+	return nil
+}
+
+func (x *Game) GetRevision() uint32 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 // GamePlayer is a player of a game with turns.
 type GamePlayer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -13207,18 +13938,20 @@ type GamePlayer struct {
 	ClockMs uint64 `protobuf:"varint,3,opt,name=clock_ms,json=clockMs,proto3" json:"clock_ms,omitempty"`
 	// The number of items in the player's hand.
 	HandSize uint32 `protobuf:"varint,4,opt,name=hand_size,json=handSize,proto3" json:"hand_size,omitempty"`
-	// Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of the hand
-	// that you have, fetch the hand with `room.get`.
+	// Increases whenever the player's hand changes or their `seen` may have, also from one game to the next. If your own
+	// exceeds that of the hand that you have, fetch both with `room.get`.
 	HandVer uint64 `protobuf:"varint,5,opt,name=hand_ver,json=handVer,proto3" json:"hand_ver,omitempty"`
 	// Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play.
-	Out           string `protobuf:"bytes,6,opt,name=out,proto3" json:"out,omitempty"`
+	Out string `protobuf:"bytes,6,opt,name=out,proto3" json:"out,omitempty"`
+	// Once the player has forfeited or the game has ended, their items from piles with `reveal`.
+	Revealed      []*GameItem `protobuf:"bytes,7,rep,name=revealed,proto3" json:"revealed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GamePlayer) Reset() {
 	*x = GamePlayer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13230,7 +13963,7 @@ func (x *GamePlayer) String() string {
 func (*GamePlayer) ProtoMessage() {}
 
 func (x *GamePlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13243,7 +13976,7 @@ func (x *GamePlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamePlayer.ProtoReflect.Descriptor instead.
 func (*GamePlayer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *GamePlayer) GetSeat() uint64 {
@@ -13288,13 +14021,20 @@ func (x *GamePlayer) GetOut() string {
 	return ""
 }
 
+func (x *GamePlayer) GetRevealed() []*GameItem {
+	if x != nil {
+		return x.Revealed
+	}
+	return nil
+}
+
 // GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless the game
-// ended first. A player who forfeits out of turn also has one.
+// ended first. A call, a forfeit out of turn and a player's anonymous transfers also have one.
 type GameMove struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The number of the turn.
 	Turn uint64 `protobuf:"varint,1,opt,name=turn,proto3" json:"turn,omitempty"`
-	// The player's seat number.
+	// The player's seat number, or 0 for anonymous transfers.
 	Seat uint64 `protobuf:"varint,2,opt,name=seat,proto3" json:"seat,omitempty"`
 	// Set if the player did not move: `timeout`, `resigned` or `left`. The entry then has no `from`.
 	Missed string `protobuf:"bytes,3,opt,name=missed,proto3" json:"missed,omitempty"`
@@ -13313,14 +14053,24 @@ type GameMove struct {
 	// The result that the move proposed or confirmed.
 	Result *GameResult `protobuf:"bytes,10,opt,name=result,proto3" json:"result,omitempty"`
 	// True if your backend or an erasure has removed the move's `body`, `state` and the `data` of its result.
-	Deleted       bool `protobuf:"varint,11,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	Deleted bool `protobuf:"varint,11,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	// With the setting `transfers`, all that the move did to items, in order. That includes `show`, `draw` and refills.
+	Transfer []*ItemTransfer `protobuf:"bytes,12,rep,name=transfer,proto3" json:"transfer,omitempty"`
+	// True if the move is a call, which did not use the turn.
+	Call bool `protobuf:"varint,13,opt,name=call,proto3" json:"call,omitempty"`
+	// True if the move reversed the order of turns.
+	Reverse bool `protobuf:"varint,14,opt,name=reverse,proto3" json:"reverse,omitempty"`
+	// The seat numbers of the players whom the move admitted.
+	Admit []uint64 `protobuf:"varint,15,rep,packed,name=admit,proto3" json:"admit,omitempty"`
+	// The `proposal_kind` of the move.
+	ProposalKind  string `protobuf:"bytes,16,opt,name=proposal_kind,json=proposalKind,proto3" json:"proposal_kind,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GameMove) Reset() {
 	*x = GameMove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13332,7 +14082,7 @@ func (x *GameMove) String() string {
 func (*GameMove) ProtoMessage() {}
 
 func (x *GameMove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13345,7 +14095,7 @@ func (x *GameMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GameMove.ProtoReflect.Descriptor instead.
 func (*GameMove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *GameMove) GetTurn() uint64 {
@@ -13425,20 +14175,57 @@ func (x *GameMove) GetDeleted() bool {
 	return false
 }
 
+func (x *GameMove) GetTransfer() []*ItemTransfer {
+	if x != nil {
+		return x.Transfer
+	}
+	return nil
+}
+
+func (x *GameMove) GetCall() bool {
+	if x != nil {
+		return x.Call
+	}
+	return false
+}
+
+func (x *GameMove) GetReverse() bool {
+	if x != nil {
+		return x.Reverse
+	}
+	return false
+}
+
+func (x *GameMove) GetAdmit() []uint64 {
+	if x != nil {
+		return x.Admit
+	}
+	return nil
+}
+
+func (x *GameMove) GetProposalKind() string {
+	if x != nil {
+		return x.ProposalKind
+	}
+	return ""
+}
+
 // LobbyTurns lists the running games in which it is the user's turn. A `stale` push reports when a game starts or ends
 // for the user, and when a turn of which they were notified begins or ends. For a lobby that the user is connected to,
 // follow its entries instead.
 type LobbyTurns struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// If true, also list the games in which the user waits for others.
-	All           bool `protobuf:"varint,1,opt,name=all,proto3" json:"all,omitempty"`
+	All bool `protobuf:"varint,1,opt,name=all,proto3" json:"all,omitempty"`
+	// If true, also list the user's finished games that are kept: see the setting `result_ms`.
+	Finished      bool `protobuf:"varint,2,opt,name=finished,proto3" json:"finished,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LobbyTurns) Reset() {
 	*x = LobbyTurns{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13450,7 +14237,7 @@ func (x *LobbyTurns) String() string {
 func (*LobbyTurns) ProtoMessage() {}
 
 func (x *LobbyTurns) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13463,7 +14250,7 @@ func (x *LobbyTurns) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyTurns.ProtoReflect.Descriptor instead.
 func (*LobbyTurns) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *LobbyTurns) GetAll() bool {
@@ -13473,10 +14260,17 @@ func (x *LobbyTurns) GetAll() bool {
 	return false
 }
 
+func (x *LobbyTurns) GetFinished() bool {
+	if x != nil {
+		return x.Finished
+	}
+	return false
+}
+
 // LobbyTurnsReply lists a user's running games.
 type LobbyTurnsReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The games, those in which it is the user's turn first, and then by `until`. At most 1,000.
+	// The games, those in which it is the user's turn first and finished ones last, and then by `until`. At most 1,000.
 	Games         []*OwnGame `protobuf:"bytes,1,rep,name=games,proto3" json:"games,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13484,7 +14278,7 @@ type LobbyTurnsReply struct {
 
 func (x *LobbyTurnsReply) Reset() {
 	*x = LobbyTurnsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13496,7 +14290,7 @@ func (x *LobbyTurnsReply) String() string {
 func (*LobbyTurnsReply) ProtoMessage() {}
 
 func (x *LobbyTurnsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13509,7 +14303,7 @@ func (x *LobbyTurnsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyTurnsReply.ProtoReflect.Descriptor instead.
 func (*LobbyTurnsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *LobbyTurnsReply) GetGames() []*OwnGame {
@@ -13519,7 +14313,7 @@ func (x *LobbyTurnsReply) GetGames() []*OwnGame {
 	return nil
 }
 
-// OwnGame is a running game in which a user plays.
+// OwnGame is a game in which a user plays, or has played.
 type OwnGame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The lobby's room ID.
@@ -13529,16 +14323,25 @@ type OwnGame struct {
 	// True if the user must move.
 	YourTurn bool `protobuf:"varint,3,opt,name=your_turn,json=yourTurn,proto3" json:"your_turn,omitempty"`
 	// When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds.
+	// For a finished game, until when it is kept.
 	Until uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
 	// The other players.
-	Opponents     []string `protobuf:"bytes,5,rep,name=opponents,proto3" json:"opponents,omitempty"`
+	Opponents []string `protobuf:"bytes,5,rep,name=opponents,proto3" json:"opponents,omitempty"`
+	// For a finished game, the offset of its first entry.
+	Start uint64 `protobuf:"varint,6,opt,name=start,proto3" json:"start,omitempty"`
+	// For a finished game, why it has ended, as in `game.cause`.
+	Cause string `protobuf:"bytes,7,opt,name=cause,proto3" json:"cause,omitempty"`
+	// For a finished game, its result.
+	Result *GameResult `protobuf:"bytes,8,opt,name=result,proto3" json:"result,omitempty"`
+	// True if the game has finished and the user is among its winners.
+	Won           bool `protobuf:"varint,9,opt,name=won,proto3" json:"won,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *OwnGame) Reset() {
 	*x = OwnGame{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13550,7 +14353,7 @@ func (x *OwnGame) String() string {
 func (*OwnGame) ProtoMessage() {}
 
 func (x *OwnGame) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13563,7 +14366,7 @@ func (x *OwnGame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnGame.ProtoReflect.Descriptor instead.
 func (*OwnGame) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *OwnGame) GetRoom() string {
@@ -13601,6 +14404,34 @@ func (x *OwnGame) GetOpponents() []string {
 	return nil
 }
 
+func (x *OwnGame) GetStart() uint64 {
+	if x != nil {
+		return x.Start
+	}
+	return 0
+}
+
+func (x *OwnGame) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+func (x *OwnGame) GetResult() *GameResult {
+	if x != nil {
+		return x.Result
+	}
+	return nil
+}
+
+func (x *OwnGame) GetWon() bool {
+	if x != nil {
+		return x.Won
+	}
+	return false
+}
+
 // LobbyToken returns the join token that a member presents to the game server. It is available while the lobby is in
 // the phase `in_game`.
 type LobbyToken struct {
@@ -13613,7 +14444,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13625,7 +14456,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13638,7 +14469,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -13674,7 +14505,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13686,7 +14517,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13699,7 +14530,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -13780,7 +14611,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13792,7 +14623,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13805,7 +14636,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -13858,7 +14689,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13870,7 +14701,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13883,7 +14714,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -13923,7 +14754,7 @@ type RoomList struct {
 
 func (x *RoomList) Reset() {
 	*x = RoomList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13935,7 +14766,7 @@ func (x *RoomList) String() string {
 func (*RoomList) ProtoMessage() {}
 
 func (x *RoomList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13948,7 +14779,7 @@ func (x *RoomList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomList.ProtoReflect.Descriptor instead.
 func (*RoomList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *RoomList) GetKind() string {
@@ -14006,7 +14837,7 @@ type RoomListReply struct {
 
 func (x *RoomListReply) Reset() {
 	*x = RoomListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14018,7 +14849,7 @@ func (x *RoomListReply) String() string {
 func (*RoomListReply) ProtoMessage() {}
 
 func (x *RoomListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14031,7 +14862,7 @@ func (x *RoomListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomListReply.ProtoReflect.Descriptor instead.
 func (*RoomListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *RoomListReply) GetRooms() []*RoomSummary {
@@ -14078,7 +14909,7 @@ type RoomSummary struct {
 
 func (x *RoomSummary) Reset() {
 	*x = RoomSummary{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14090,7 +14921,7 @@ func (x *RoomSummary) String() string {
 func (*RoomSummary) ProtoMessage() {}
 
 func (x *RoomSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14103,7 +14934,7 @@ func (x *RoomSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSummary.ProtoReflect.Descriptor instead.
 func (*RoomSummary) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *RoomSummary) GetRoom() string {
@@ -14200,7 +15031,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14212,7 +15043,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14225,7 +15056,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -14292,7 +15123,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14304,7 +15135,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14317,7 +15148,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -14364,7 +15195,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14376,7 +15207,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14389,7 +15220,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -14502,7 +15333,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14514,7 +15345,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14527,7 +15358,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Send) GetRoom() string {
@@ -14671,7 +15502,7 @@ type Recipients struct {
 
 func (x *Recipients) Reset() {
 	*x = Recipients{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14683,7 +15514,7 @@ func (x *Recipients) String() string {
 func (*Recipients) ProtoMessage() {}
 
 func (x *Recipients) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14696,7 +15527,7 @@ func (x *Recipients) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recipients.ProtoReflect.Descriptor instead.
 func (*Recipients) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Recipients) GetUsers() []string {
@@ -14738,7 +15569,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14750,7 +15581,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14763,7 +15594,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Forward) GetRoom() string {
@@ -14812,7 +15643,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14824,7 +15655,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14837,7 +15668,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -14885,7 +15716,7 @@ type Attachment struct {
 
 func (x *Attachment) Reset() {
 	*x = Attachment{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14897,7 +15728,7 @@ func (x *Attachment) String() string {
 func (*Attachment) ProtoMessage() {}
 
 func (x *Attachment) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14910,7 +15741,7 @@ func (x *Attachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attachment.ProtoReflect.Descriptor instead.
 func (*Attachment) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Attachment) GetId() string {
@@ -14964,7 +15795,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14976,7 +15807,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14989,7 +15820,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Upload) GetRoom() string {
@@ -15051,7 +15882,7 @@ type UploadReply struct {
 
 func (x *UploadReply) Reset() {
 	*x = UploadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15063,7 +15894,7 @@ func (x *UploadReply) String() string {
 func (*UploadReply) ProtoMessage() {}
 
 func (x *UploadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15076,7 +15907,7 @@ func (x *UploadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadReply.ProtoReflect.Descriptor instead.
 func (*UploadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *UploadReply) GetFile() *Attachment {
@@ -15120,7 +15951,7 @@ type UploadHeader struct {
 
 func (x *UploadHeader) Reset() {
 	*x = UploadHeader{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15132,7 +15963,7 @@ func (x *UploadHeader) String() string {
 func (*UploadHeader) ProtoMessage() {}
 
 func (x *UploadHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15145,7 +15976,7 @@ func (x *UploadHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadHeader.ProtoReflect.Descriptor instead.
 func (*UploadHeader) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *UploadHeader) GetName() string {
@@ -15178,7 +16009,7 @@ type Download struct {
 
 func (x *Download) Reset() {
 	*x = Download{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15190,7 +16021,7 @@ func (x *Download) String() string {
 func (*Download) ProtoMessage() {}
 
 func (x *Download) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15203,7 +16034,7 @@ func (x *Download) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Download.ProtoReflect.Descriptor instead.
 func (*Download) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Download) GetRoom() string {
@@ -15240,7 +16071,7 @@ type DownloadReply struct {
 
 func (x *DownloadReply) Reset() {
 	*x = DownloadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15252,7 +16083,7 @@ func (x *DownloadReply) String() string {
 func (*DownloadReply) ProtoMessage() {}
 
 func (x *DownloadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15265,7 +16096,7 @@ func (x *DownloadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadReply.ProtoReflect.Descriptor instead.
 func (*DownloadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *DownloadReply) GetFiles() []*DownloadLink {
@@ -15296,7 +16127,7 @@ type DownloadLink struct {
 
 func (x *DownloadLink) Reset() {
 	*x = DownloadLink{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15308,7 +16139,7 @@ func (x *DownloadLink) String() string {
 func (*DownloadLink) ProtoMessage() {}
 
 func (x *DownloadLink) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15321,7 +16152,7 @@ func (x *DownloadLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadLink.ProtoReflect.Descriptor instead.
 func (*DownloadLink) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *DownloadLink) GetFile() *Attachment {
@@ -15370,7 +16201,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15382,7 +16213,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15395,7 +16226,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Edit) GetRoom() string {
@@ -15482,7 +16313,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15494,7 +16325,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15507,7 +16338,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Delete) GetRoom() string {
@@ -15562,7 +16393,7 @@ type DeleteAll struct {
 
 func (x *DeleteAll) Reset() {
 	*x = DeleteAll{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15574,7 +16405,7 @@ func (x *DeleteAll) String() string {
 func (*DeleteAll) ProtoMessage() {}
 
 func (x *DeleteAll) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15587,7 +16418,7 @@ func (x *DeleteAll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAll.ProtoReflect.Descriptor instead.
 func (*DeleteAll) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *DeleteAll) GetRoom() string {
@@ -15622,7 +16453,7 @@ type DeleteAllReply struct {
 
 func (x *DeleteAllReply) Reset() {
 	*x = DeleteAllReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15634,7 +16465,7 @@ func (x *DeleteAllReply) String() string {
 func (*DeleteAllReply) ProtoMessage() {}
 
 func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15647,7 +16478,7 @@ func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAllReply.ProtoReflect.Descriptor instead.
 func (*DeleteAllReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *DeleteAllReply) GetPending() bool {
@@ -15686,7 +16517,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15698,7 +16529,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15711,7 +16542,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Report) GetRoom() string {
@@ -15781,7 +16612,7 @@ type ReportReply struct {
 
 func (x *ReportReply) Reset() {
 	*x = ReportReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15793,7 +16624,7 @@ func (x *ReportReply) String() string {
 func (*ReportReply) ProtoMessage() {}
 
 func (x *ReportReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15806,7 +16637,7 @@ func (x *ReportReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportReply.ProtoReflect.Descriptor instead.
 func (*ReportReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *ReportReply) GetId() uint64 {
@@ -15833,7 +16664,7 @@ type ReportList struct {
 
 func (x *ReportList) Reset() {
 	*x = ReportList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15845,7 +16676,7 @@ func (x *ReportList) String() string {
 func (*ReportList) ProtoMessage() {}
 
 func (x *ReportList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15858,7 +16689,7 @@ func (x *ReportList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportList.ProtoReflect.Descriptor instead.
 func (*ReportList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ReportList) GetAfter() uint64 {
@@ -15902,7 +16733,7 @@ type ReportListReply struct {
 
 func (x *ReportListReply) Reset() {
 	*x = ReportListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15914,7 +16745,7 @@ func (x *ReportListReply) String() string {
 func (*ReportListReply) ProtoMessage() {}
 
 func (x *ReportListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15927,7 +16758,7 @@ func (x *ReportListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportListReply.ProtoReflect.Descriptor instead.
 func (*ReportListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ReportListReply) GetReports() []*OpenReport {
@@ -15955,7 +16786,7 @@ type ReportGet struct {
 
 func (x *ReportGet) Reset() {
 	*x = ReportGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15967,7 +16798,7 @@ func (x *ReportGet) String() string {
 func (*ReportGet) ProtoMessage() {}
 
 func (x *ReportGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15980,7 +16811,7 @@ func (x *ReportGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportGet.ProtoReflect.Descriptor instead.
 func (*ReportGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *ReportGet) GetReport() uint64 {
@@ -16002,7 +16833,7 @@ type ReportFiles struct {
 
 func (x *ReportFiles) Reset() {
 	*x = ReportFiles{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16014,7 +16845,7 @@ func (x *ReportFiles) String() string {
 func (*ReportFiles) ProtoMessage() {}
 
 func (x *ReportFiles) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16027,7 +16858,7 @@ func (x *ReportFiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportFiles.ProtoReflect.Descriptor instead.
 func (*ReportFiles) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *ReportFiles) GetReport() uint64 {
@@ -16053,7 +16884,7 @@ type ReportResolve struct {
 
 func (x *ReportResolve) Reset() {
 	*x = ReportResolve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16065,7 +16896,7 @@ func (x *ReportResolve) String() string {
 func (*ReportResolve) ProtoMessage() {}
 
 func (x *ReportResolve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16078,7 +16909,7 @@ func (x *ReportResolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResolve.ProtoReflect.Descriptor instead.
 func (*ReportResolve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *ReportResolve) GetReports() []uint64 {
@@ -16139,7 +16970,7 @@ type OpenReport struct {
 
 func (x *OpenReport) Reset() {
 	*x = OpenReport{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16151,7 +16982,7 @@ func (x *OpenReport) String() string {
 func (*OpenReport) ProtoMessage() {}
 
 func (x *OpenReport) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16164,7 +16995,7 @@ func (x *OpenReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenReport.ProtoReflect.Descriptor instead.
 func (*OpenReport) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *OpenReport) GetId() uint64 {
@@ -16278,7 +17109,7 @@ type ReportAddition struct {
 
 func (x *ReportAddition) Reset() {
 	*x = ReportAddition{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16290,7 +17121,7 @@ func (x *ReportAddition) String() string {
 func (*ReportAddition) ProtoMessage() {}
 
 func (x *ReportAddition) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16303,7 +17134,7 @@ func (x *ReportAddition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportAddition.ProtoReflect.Descriptor instead.
 func (*ReportAddition) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *ReportAddition) GetAt() uint64 {
@@ -16372,7 +17203,7 @@ type ReportedContent struct {
 
 func (x *ReportedContent) Reset() {
 	*x = ReportedContent{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16384,7 +17215,7 @@ func (x *ReportedContent) String() string {
 func (*ReportedContent) ProtoMessage() {}
 
 func (x *ReportedContent) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16397,7 +17228,7 @@ func (x *ReportedContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportedContent.ProtoReflect.Descriptor instead.
 func (*ReportedContent) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ReportedContent) GetProfile() *Profile {
@@ -16503,7 +17334,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16515,7 +17346,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16528,7 +17359,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *React) GetRoom() string {
@@ -16595,7 +17426,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16607,7 +17438,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16620,7 +17451,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -16660,7 +17491,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16672,7 +17503,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16685,7 +17516,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Reaction) GetKey() string {
@@ -16728,7 +17559,7 @@ type Reactions struct {
 
 func (x *Reactions) Reset() {
 	*x = Reactions{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16740,7 +17571,7 @@ func (x *Reactions) String() string {
 func (*Reactions) ProtoMessage() {}
 
 func (x *Reactions) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16753,7 +17584,7 @@ func (x *Reactions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reactions.ProtoReflect.Descriptor instead.
 func (*Reactions) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Reactions) GetRoom() string {
@@ -16804,7 +17635,7 @@ type ReactionsReply struct {
 
 func (x *ReactionsReply) Reset() {
 	*x = ReactionsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16816,7 +17647,7 @@ func (x *ReactionsReply) String() string {
 func (*ReactionsReply) ProtoMessage() {}
 
 func (x *ReactionsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16829,7 +17660,7 @@ func (x *ReactionsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionsReply.ProtoReflect.Descriptor instead.
 func (*ReactionsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *ReactionsReply) GetReactors() []*Reactor {
@@ -16859,7 +17690,7 @@ type Reactor struct {
 
 func (x *Reactor) Reset() {
 	*x = Reactor{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16871,7 +17702,7 @@ func (x *Reactor) String() string {
 func (*Reactor) ProtoMessage() {}
 
 func (x *Reactor) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16884,7 +17715,7 @@ func (x *Reactor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reactor.ProtoReflect.Descriptor instead.
 func (*Reactor) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Reactor) GetUser() string {
@@ -16918,7 +17749,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16930,7 +17761,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16943,7 +17774,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Threads) GetRoom() string {
@@ -16987,7 +17818,7 @@ type ThreadsReply struct {
 
 func (x *ThreadsReply) Reset() {
 	*x = ThreadsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16999,7 +17830,7 @@ func (x *ThreadsReply) String() string {
 func (*ThreadsReply) ProtoMessage() {}
 
 func (x *ThreadsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17012,7 +17843,7 @@ func (x *ThreadsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadsReply.ProtoReflect.Descriptor instead.
 func (*ThreadsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ThreadsReply) GetThreads() []*RoomThread {
@@ -17049,7 +17880,7 @@ type ThreadRead struct {
 
 func (x *ThreadRead) Reset() {
 	*x = ThreadRead{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17061,7 +17892,7 @@ func (x *ThreadRead) String() string {
 func (*ThreadRead) ProtoMessage() {}
 
 func (x *ThreadRead) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17074,7 +17905,7 @@ func (x *ThreadRead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadRead.ProtoReflect.Descriptor instead.
 func (*ThreadRead) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ThreadRead) GetRoom() string {
@@ -17133,7 +17964,7 @@ type ThreadFollow struct {
 
 func (x *ThreadFollow) Reset() {
 	*x = ThreadFollow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17145,7 +17976,7 @@ func (x *ThreadFollow) String() string {
 func (*ThreadFollow) ProtoMessage() {}
 
 func (x *ThreadFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17158,7 +17989,7 @@ func (x *ThreadFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadFollow.ProtoReflect.Descriptor instead.
 func (*ThreadFollow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *ThreadFollow) GetRoom() string {
@@ -17207,7 +18038,7 @@ type UnreadThreads struct {
 
 func (x *UnreadThreads) Reset() {
 	*x = UnreadThreads{}
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17219,7 +18050,7 @@ func (x *UnreadThreads) String() string {
 func (*UnreadThreads) ProtoMessage() {}
 
 func (x *UnreadThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17232,7 +18063,7 @@ func (x *UnreadThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadThreads.ProtoReflect.Descriptor instead.
 func (*UnreadThreads) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *UnreadThreads) GetAfter() string {
@@ -17255,7 +18086,7 @@ type UnreadThreadsReply struct {
 
 func (x *UnreadThreadsReply) Reset() {
 	*x = UnreadThreadsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17267,7 +18098,7 @@ func (x *UnreadThreadsReply) String() string {
 func (*UnreadThreadsReply) ProtoMessage() {}
 
 func (x *UnreadThreadsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17280,7 +18111,7 @@ func (x *UnreadThreadsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadThreadsReply.ProtoReflect.Descriptor instead.
 func (*UnreadThreadsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *UnreadThreadsReply) GetThreads() []*RoomThread {
@@ -17327,7 +18158,7 @@ type RoomThread struct {
 
 func (x *RoomThread) Reset() {
 	*x = RoomThread{}
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17339,7 +18170,7 @@ func (x *RoomThread) String() string {
 func (*RoomThread) ProtoMessage() {}
 
 func (x *RoomThread) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17352,7 +18183,7 @@ func (x *RoomThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomThread.ProtoReflect.Descriptor instead.
 func (*RoomThread) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *RoomThread) GetRoom() string {
@@ -17444,7 +18275,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17456,7 +18287,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17469,7 +18300,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Pin) GetRoom() string {
@@ -17518,7 +18349,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17530,7 +18361,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17543,7 +18374,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -17589,7 +18420,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17601,7 +18432,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17614,7 +18445,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Pins) GetRoom() string {
@@ -17651,7 +18482,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17663,7 +18494,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17676,7 +18507,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -17709,7 +18540,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17721,7 +18552,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17734,7 +18565,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -17771,7 +18602,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17783,7 +18614,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17796,7 +18627,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -17829,7 +18660,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17841,7 +18672,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17854,7 +18685,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -17920,7 +18751,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17932,7 +18763,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17945,7 +18776,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Append) GetRoom() string {
@@ -18059,7 +18890,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18071,7 +18902,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18084,7 +18915,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -18129,7 +18960,7 @@ type BotClaim struct {
 
 func (x *BotClaim) Reset() {
 	*x = BotClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18141,7 +18972,7 @@ func (x *BotClaim) String() string {
 func (*BotClaim) ProtoMessage() {}
 
 func (x *BotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18154,7 +18985,7 @@ func (x *BotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotClaim.ProtoReflect.Descriptor instead.
 func (*BotClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *BotClaim) GetBot() string {
@@ -18224,7 +19055,7 @@ type BotClaimReply struct {
 
 func (x *BotClaimReply) Reset() {
 	*x = BotClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18236,7 +19067,7 @@ func (x *BotClaimReply) String() string {
 func (*BotClaimReply) ProtoMessage() {}
 
 func (x *BotClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18249,7 +19080,7 @@ func (x *BotClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotClaimReply.ProtoReflect.Descriptor instead.
 func (*BotClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *BotClaimReply) GetLeases() []*BotLease {
@@ -18297,7 +19128,7 @@ type BotLease struct {
 
 func (x *BotLease) Reset() {
 	*x = BotLease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18309,7 +19140,7 @@ func (x *BotLease) String() string {
 func (*BotLease) ProtoMessage() {}
 
 func (x *BotLease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18322,7 +19153,7 @@ func (x *BotLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotLease.ProtoReflect.Descriptor instead.
 func (*BotLease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *BotLease) GetRoom() string {
@@ -18436,7 +19267,7 @@ type BotRenew struct {
 
 func (x *BotRenew) Reset() {
 	*x = BotRenew{}
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18448,7 +19279,7 @@ func (x *BotRenew) String() string {
 func (*BotRenew) ProtoMessage() {}
 
 func (x *BotRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18461,7 +19292,7 @@ func (x *BotRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotRenew.ProtoReflect.Descriptor instead.
 func (*BotRenew) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *BotRenew) GetRoom() string {
@@ -18503,7 +19334,7 @@ type BotRenewReply struct {
 
 func (x *BotRenewReply) Reset() {
 	*x = BotRenewReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18515,7 +19346,7 @@ func (x *BotRenewReply) String() string {
 func (*BotRenewReply) ProtoMessage() {}
 
 func (x *BotRenewReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18528,7 +19359,7 @@ func (x *BotRenewReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotRenewReply.ProtoReflect.Descriptor instead.
 func (*BotRenewReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *BotRenewReply) GetLeaseMs() uint32 {
@@ -18563,7 +19394,7 @@ type BotDone struct {
 
 func (x *BotDone) Reset() {
 	*x = BotDone{}
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18575,7 +19406,7 @@ func (x *BotDone) String() string {
 func (*BotDone) ProtoMessage() {}
 
 func (x *BotDone) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18588,7 +19419,7 @@ func (x *BotDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotDone.ProtoReflect.Descriptor instead.
 func (*BotDone) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *BotDone) GetRoom() string {
@@ -18650,7 +19481,7 @@ type BotResult struct {
 
 func (x *BotResult) Reset() {
 	*x = BotResult{}
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18662,7 +19493,7 @@ func (x *BotResult) String() string {
 func (*BotResult) ProtoMessage() {}
 
 func (x *BotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18675,7 +19506,7 @@ func (x *BotResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BotResult.ProtoReflect.Descriptor instead.
 func (*BotResult) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *BotResult) GetRetry() bool {
@@ -18723,7 +19554,7 @@ type RoomStop struct {
 
 func (x *RoomStop) Reset() {
 	*x = RoomStop{}
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18735,7 +19566,7 @@ func (x *RoomStop) String() string {
 func (*RoomStop) ProtoMessage() {}
 
 func (x *RoomStop) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18748,7 +19579,7 @@ func (x *RoomStop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomStop.ProtoReflect.Descriptor instead.
 func (*RoomStop) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *RoomStop) GetRoom() string {
@@ -18813,7 +19644,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18825,7 +19656,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18838,7 +19669,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -18906,7 +19737,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18918,7 +19749,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18931,7 +19762,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -19010,7 +19841,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[175]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19022,7 +19853,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[175]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19035,7 +19866,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{175}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -19065,7 +19896,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[176]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19077,7 +19908,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[176]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19090,7 +19921,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{176}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -19135,7 +19966,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[177]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19147,7 +19978,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[177]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19160,7 +19991,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{177}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *Cast) GetRoom() string {
@@ -19236,7 +20067,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[178]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19248,7 +20079,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[178]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19261,7 +20092,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{178}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -19349,7 +20180,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[179]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19361,7 +20192,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[179]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19374,7 +20205,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{179}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *History) GetRoom() string {
@@ -19460,7 +20291,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[180]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19472,7 +20303,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[180]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19485,7 +20316,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{180}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -19513,7 +20344,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[181]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19525,7 +20356,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[181]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19538,7 +20369,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{181}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -19580,7 +20411,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_clients_wire_muster_proto_msgTypes[182]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19592,7 +20423,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[182]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19605,7 +20436,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{182}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Search) GetQuery() string {
@@ -19694,7 +20525,7 @@ type SearchReply struct {
 
 func (x *SearchReply) Reset() {
 	*x = SearchReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[183]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19706,7 +20537,7 @@ func (x *SearchReply) String() string {
 func (*SearchReply) ProtoMessage() {}
 
 func (x *SearchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[183]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19719,7 +20550,7 @@ func (x *SearchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchReply.ProtoReflect.Descriptor instead.
 func (*SearchReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{183}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *SearchReply) GetMessages() []*RoomMessage {
@@ -19756,7 +20587,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[184]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19768,7 +20599,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[184]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19781,7 +20612,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{184}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -19815,7 +20646,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[185]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19827,7 +20658,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[185]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19840,7 +20671,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{185}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *Read) GetRoom() string {
@@ -19887,7 +20718,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[186]
+	mi := &file_clients_wire_muster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19899,7 +20730,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[186]
+	mi := &file_clients_wire_muster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19912,7 +20743,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{186}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -19951,7 +20782,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[187]
+	mi := &file_clients_wire_muster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19963,7 +20794,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[187]
+	mi := &file_clients_wire_muster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19976,7 +20807,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{187}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -20053,7 +20884,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[188]
+	mi := &file_clients_wire_muster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20065,7 +20896,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[188]
+	mi := &file_clients_wire_muster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20078,7 +20909,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{188}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -20235,7 +21066,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[189]
+	mi := &file_clients_wire_muster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20247,7 +21078,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[189]
+	mi := &file_clients_wire_muster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20260,7 +21091,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{189}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -20334,7 +21165,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[190]
+	mi := &file_clients_wire_muster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20346,7 +21177,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[190]
+	mi := &file_clients_wire_muster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20359,7 +21190,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{190}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -20434,7 +21265,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_clients_wire_muster_proto_msgTypes[191]
+	mi := &file_clients_wire_muster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20446,7 +21277,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[191]
+	mi := &file_clients_wire_muster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20459,7 +21290,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{191}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{197}
 }
 
 // NotificationsSet replaces the user's notification settings.
@@ -20479,7 +21310,7 @@ type NotificationsSet struct {
 
 func (x *NotificationsSet) Reset() {
 	*x = NotificationsSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[192]
+	mi := &file_clients_wire_muster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20491,7 +21322,7 @@ func (x *NotificationsSet) String() string {
 func (*NotificationsSet) ProtoMessage() {}
 
 func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[192]
+	mi := &file_clients_wire_muster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20504,7 +21335,7 @@ func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationsSet.ProtoReflect.Descriptor instead.
 func (*NotificationsSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{192}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *NotificationsSet) GetLevel() string {
@@ -20541,7 +21372,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[193]
+	mi := &file_clients_wire_muster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20553,7 +21384,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[193]
+	mi := &file_clients_wire_muster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20566,7 +21397,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{193}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *NotificationSettings) GetLevel() string {
@@ -20612,7 +21443,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	mi := &file_clients_wire_muster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20624,7 +21455,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	mi := &file_clients_wire_muster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20637,7 +21468,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{194}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *QuietHours) GetStart() string {
@@ -20724,7 +21555,7 @@ type QuietPeriod struct {
 
 func (x *QuietPeriod) Reset() {
 	*x = QuietPeriod{}
-	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	mi := &file_clients_wire_muster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20736,7 +21567,7 @@ func (x *QuietPeriod) String() string {
 func (*QuietPeriod) ProtoMessage() {}
 
 func (x *QuietPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	mi := &file_clients_wire_muster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20749,7 +21580,7 @@ func (x *QuietPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietPeriod.ProtoReflect.Descriptor instead.
 func (*QuietPeriod) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{195}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *QuietPeriod) GetStart() string {
@@ -20802,7 +21633,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	mi := &file_clients_wire_muster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20814,7 +21645,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	mi := &file_clients_wire_muster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20827,7 +21658,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{196}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -21022,7 +21853,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	mi := &file_clients_wire_muster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21034,7 +21865,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	mi := &file_clients_wire_muster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21047,7 +21878,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{197}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -21329,7 +22160,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[198]
+	mi := &file_clients_wire_muster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21341,7 +22172,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[198]
+	mi := &file_clients_wire_muster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21354,7 +22185,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{198}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -21384,7 +22215,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[199]
+	mi := &file_clients_wire_muster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21396,7 +22227,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[199]
+	mi := &file_clients_wire_muster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21409,7 +22240,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{199}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -21439,7 +22270,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[200]
+	mi := &file_clients_wire_muster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21451,7 +22282,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[200]
+	mi := &file_clients_wire_muster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21464,7 +22295,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{200}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -21504,7 +22335,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[201]
+	mi := &file_clients_wire_muster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21516,7 +22347,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[201]
+	mi := &file_clients_wire_muster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21529,7 +22360,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{201}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -21593,7 +22424,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[202]
+	mi := &file_clients_wire_muster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21605,7 +22436,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[202]
+	mi := &file_clients_wire_muster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21618,7 +22449,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{202}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *Contact) GetUser() string {
@@ -21653,7 +22484,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[203]
+	mi := &file_clients_wire_muster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21665,7 +22496,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[203]
+	mi := &file_clients_wire_muster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21678,7 +22509,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{203}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -21701,7 +22532,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[204]
+	mi := &file_clients_wire_muster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21713,7 +22544,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[204]
+	mi := &file_clients_wire_muster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21726,7 +22557,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{204}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -21756,7 +22587,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[205]
+	mi := &file_clients_wire_muster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21768,7 +22599,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[205]
+	mi := &file_clients_wire_muster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21781,7 +22612,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{205}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -21821,7 +22652,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[206]
+	mi := &file_clients_wire_muster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21833,7 +22664,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[206]
+	mi := &file_clients_wire_muster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21846,7 +22677,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{206}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -21908,7 +22739,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[207]
+	mi := &file_clients_wire_muster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21920,7 +22751,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[207]
+	mi := &file_clients_wire_muster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21933,7 +22764,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{207}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *Block) GetAdd() []string {
@@ -21986,7 +22817,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[208]
+	mi := &file_clients_wire_muster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21998,7 +22829,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[208]
+	mi := &file_clients_wire_muster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22011,7 +22842,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{208}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *Publish) GetUser() string {
@@ -22076,7 +22907,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[209]
+	mi := &file_clients_wire_muster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22088,7 +22919,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[209]
+	mi := &file_clients_wire_muster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22101,7 +22932,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{209}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -22139,7 +22970,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[210]
+	mi := &file_clients_wire_muster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22151,7 +22982,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[210]
+	mi := &file_clients_wire_muster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22164,7 +22995,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{210}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -22208,7 +23039,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[211]
+	mi := &file_clients_wire_muster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22220,7 +23051,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[211]
+	mi := &file_clients_wire_muster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22233,7 +23064,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{211}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -22273,7 +23104,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[212]
+	mi := &file_clients_wire_muster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22285,7 +23116,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[212]
+	mi := &file_clients_wire_muster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22298,7 +23129,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{212}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -22354,7 +23185,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[213]
+	mi := &file_clients_wire_muster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22366,7 +23197,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[213]
+	mi := &file_clients_wire_muster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22379,7 +23210,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{213}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *Device) GetProvider() string {
@@ -22420,7 +23251,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[214]
+	mi := &file_clients_wire_muster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22432,7 +23263,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[214]
+	mi := &file_clients_wire_muster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22445,7 +23276,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{214}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{220}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -22459,7 +23290,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[215]
+	mi := &file_clients_wire_muster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22471,7 +23302,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[215]
+	mi := &file_clients_wire_muster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22484,7 +23315,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{215}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -22515,7 +23346,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[216]
+	mi := &file_clients_wire_muster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22527,7 +23358,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[216]
+	mi := &file_clients_wire_muster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22540,7 +23371,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{216}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -22594,7 +23425,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[217]
+	mi := &file_clients_wire_muster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22606,7 +23437,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[217]
+	mi := &file_clients_wire_muster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22619,7 +23450,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{217}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -22673,7 +23504,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[218]
+	mi := &file_clients_wire_muster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22685,7 +23516,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[218]
+	mi := &file_clients_wire_muster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22698,7 +23529,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{218}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -22789,7 +23620,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[219]
+	mi := &file_clients_wire_muster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22801,7 +23632,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[219]
+	mi := &file_clients_wire_muster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22814,7 +23645,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{219}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *Occupant) GetUser() string {
@@ -22858,7 +23689,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[220]
+	mi := &file_clients_wire_muster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22870,7 +23701,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[220]
+	mi := &file_clients_wire_muster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22883,7 +23714,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{220}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -22940,7 +23771,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[221]
+	mi := &file_clients_wire_muster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22952,7 +23783,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[221]
+	mi := &file_clients_wire_muster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22965,7 +23796,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{221}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *Presence) GetUser() string {
@@ -23089,7 +23920,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[222]
+	mi := &file_clients_wire_muster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23101,7 +23932,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[222]
+	mi := &file_clients_wire_muster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23114,7 +23945,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{222}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -23185,7 +24016,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[223]
+	mi := &file_clients_wire_muster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23197,7 +24028,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[223]
+	mi := &file_clients_wire_muster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23210,7 +24041,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{223}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -23277,7 +24108,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[224]
+	mi := &file_clients_wire_muster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23289,7 +24120,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[224]
+	mi := &file_clients_wire_muster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23302,7 +24133,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{224}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -23374,7 +24205,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[225]
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23386,7 +24217,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[225]
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23399,7 +24230,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{225}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -23432,7 +24263,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[226]
+	mi := &file_clients_wire_muster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23444,7 +24275,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[226]
+	mi := &file_clients_wire_muster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23457,7 +24288,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{226}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -23498,7 +24329,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[227]
+	mi := &file_clients_wire_muster_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23510,7 +24341,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[227]
+	mi := &file_clients_wire_muster_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23523,7 +24354,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{227}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -23565,7 +24396,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[228]
+	mi := &file_clients_wire_muster_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23577,7 +24408,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[228]
+	mi := &file_clients_wire_muster_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23590,7 +24421,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{228}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -23615,7 +24446,7 @@ type StaleQuery struct {
 
 func (x *StaleQuery) Reset() {
 	*x = StaleQuery{}
-	mi := &file_clients_wire_muster_proto_msgTypes[229]
+	mi := &file_clients_wire_muster_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23627,7 +24458,7 @@ func (x *StaleQuery) String() string {
 func (*StaleQuery) ProtoMessage() {}
 
 func (x *StaleQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[229]
+	mi := &file_clients_wire_muster_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23640,7 +24471,7 @@ func (x *StaleQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaleQuery.ProtoReflect.Descriptor instead.
 func (*StaleQuery) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{229}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *StaleQuery) GetCommand() string {
@@ -23720,7 +24551,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[230]
+	mi := &file_clients_wire_muster_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23732,7 +24563,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[230]
+	mi := &file_clients_wire_muster_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23745,7 +24576,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{230}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -23944,7 +24775,7 @@ type LinePart struct {
 
 func (x *LinePart) Reset() {
 	*x = LinePart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	mi := &file_clients_wire_muster_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23956,7 +24787,7 @@ func (x *LinePart) String() string {
 func (*LinePart) ProtoMessage() {}
 
 func (x *LinePart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	mi := &file_clients_wire_muster_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23969,7 +24800,7 @@ func (x *LinePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinePart.ProtoReflect.Descriptor instead.
 func (*LinePart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{231}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *LinePart) GetText() string {
@@ -24001,7 +24832,7 @@ type QueueRules_Undo struct {
 
 func (x *QueueRules_Undo) Reset() {
 	*x = QueueRules_Undo{}
-	mi := &file_clients_wire_muster_proto_msgTypes[232]
+	mi := &file_clients_wire_muster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24013,7 +24844,7 @@ func (x *QueueRules_Undo) String() string {
 func (*QueueRules_Undo) ProtoMessage() {}
 
 func (x *QueueRules_Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[232]
+	mi := &file_clients_wire_muster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24553,7 +25384,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"lobby_move\x18\xac\x02 \x01(\v2\x14.muster.v1.LobbyMoveB\xf3\x01\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa0\x01\x01\xa2\xb5\x18\xc9\x01\n" +
 	"\n" +
-	"lobby-move\x12\x1dPOST /v1/lobbies/{room}/moves\x1a6Make a move in a game with turns, or decide its result\"[With user, it moves for that player. Without, it requires result and ends the game with it.R\alobbies\xf0\xb6\x18\x04H\x00R\n" +
+	"lobby-move\x12\x1dPOST /v1/lobbies/{room}/moves\x1a6Make a move in a game with turns, or decide its result\"[With user, it moves for that player. Without, it ends the game with result, or corrects it.R\alobbies\xf0\xb6\x18\x04H\x00R\n" +
 	"lobby.move\x12\xb0\x01\n" +
 	"\vlobby_turns\x18\xad\x02 \x01(\v2\x15.muster.v1.LobbyTurnsBt\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x018\x01\xa2\xb5\x18\\\n" +
 	"\n" +
@@ -25019,7 +25850,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_threadsB\x10\n" +
 	"\x0e_wake_on_replyB\x13\n" +
-	"\x11_private_messages\"\xec\v\n" +
+	"\x11_private_messages\"\xe2\x11\n" +
 	"\rLobbySettings\x12\x1f\n" +
 	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12)\n" +
 	"\x05types\x18\x14 \x03(\v2\x13.muster.v1.SeatTypeR\x05types\x12#\n" +
@@ -25054,12 +25885,27 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"on_timeout\x18\xaf\x02 \x01(\tB\x04\xf0\xb6\x18\x04R\tonTimeout\x12$\n" +
 	"\n" +
 	"turn_order\x18\xb0\x02 \x01(\tB\x04\xf0\xb6\x18\x04R\tturnOrder\x12,\n" +
-	"\x05piles\x18\xb1\x02 \x03(\v2\x0f.muster.v1.PileB\x04\xf0\xb6\x18\x04R\x05piles\x12\x1b\n" +
-	"\x06listed\x182 \x01(\bH\x14R\x06listed\x88\x01\x01\x12\x17\n" +
-	"\x04code\x183 \x01(\bH\x15R\x04code\x88\x01\x01\x12\x1f\n" +
-	"\bjoinable\x184 \x01(\bH\x16R\bjoinable\x88\x01\x01\x12\x14\n" +
+	"\x05piles\x18\xb1\x02 \x03(\v2\x0f.muster.v1.PileB\x04\xf0\xb6\x18\x04R\x05piles\x122\n" +
+	"\x05zones\x18\x88\x04 \x03(\v2\x15.muster.v1.SharedZoneB\x04\xf0\xb6\x18\x05R\x05zones\x12<\n" +
+	"\ttransfers\x18\x89\x04 \x03(\v2\x17.muster.v1.TransferRuleB\x04\xf0\xb6\x18\x05R\ttransfers\x12 \n" +
+	"\x05calls\x18\x8a\x04 \x01(\rB\x04\xf0\xb6\x18\x05H\x14R\x05calls\x88\x01\x01\x12'\n" +
+	"\tlate_join\x18\x8b\x04 \x01(\bB\x04\xf0\xb6\x18\x05H\x15R\blateJoin\x88\x01\x01\x12%\n" +
+	"\babort_ms\x18\x8c\x04 \x01(\x04B\x04\xf0\xb6\x18\x05H\x16R\aabortMs\x88\x01\x01\x12!\n" +
+	"\x06lag_ms\x18\x8d\x04 \x01(\x04B\x04\xf0\xb6\x18\x05H\x17R\x05lagMs\x88\x01\x01\x12+\n" +
+	"\vfresh_turns\x18\x8e\x04 \x01(\rB\x04\xf0\xb6\x18\x05H\x18R\n" +
+	"freshTurns\x88\x01\x01\x123\n" +
+	"\x0falternate_teams\x18\x8f\x04 \x01(\bB\x04\xf0\xb6\x18\x05H\x19R\x0ealternateTeams\x88\x01\x01\x12-\n" +
+	"\frotate_first\x18\x90\x04 \x01(\bB\x04\xf0\xb6\x18\x05H\x1aR\vrotateFirst\x88\x01\x01\x12'\n" +
+	"\tresult_ms\x18\x91\x04 \x01(\x04B\x04\xf0\xb6\x18\x05H\x1bR\bresultMs\x88\x01\x01\x12)\n" +
+	"\n" +
+	"rematch_ms\x18\x92\x04 \x01(\x04B\x04\xf0\xb6\x18\x05H\x1cR\trematchMs\x88\x01\x01\x12.\n" +
+	"\rpush_per_game\x18\x93\x04 \x01(\bB\x04\xf0\xb6\x18\x05H\x1dR\vpushPerGame\x88\x01\x01\x121\n" +
+	"\x0estrict_results\x18\x94\x04 \x01(\bB\x04\xf0\xb6\x18\x05H\x1eR\rstrictResults\x88\x01\x01\x12\x1b\n" +
+	"\x06listed\x182 \x01(\bH\x1fR\x06listed\x88\x01\x01\x12\x17\n" +
+	"\x04code\x183 \x01(\bH R\x04code\x88\x01\x01\x12\x1f\n" +
+	"\bjoinable\x184 \x01(\bH!R\bjoinable\x88\x01\x01\x12\x14\n" +
 	"\x05group\x18< \x01(\tR\x05group\x12$\n" +
-	"\vgroup_seats\x18= \x01(\rH\x17R\n" +
+	"\vgroup_seats\x18= \x01(\rH\"R\n" +
 	"groupSeats\x88\x01\x01B\v\n" +
 	"\t_capacityB\r\n" +
 	"\v_spectatorsB\t\n" +
@@ -25083,7 +25929,20 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_turn_msB\v\n" +
 	"\t_clock_msB\x0f\n" +
-	"\r_increment_msB\t\n" +
+	"\r_increment_msB\b\n" +
+	"\x06_callsB\f\n" +
+	"\n" +
+	"_late_joinB\v\n" +
+	"\t_abort_msB\t\n" +
+	"\a_lag_msB\x0e\n" +
+	"\f_fresh_turnsB\x12\n" +
+	"\x10_alternate_teamsB\x0f\n" +
+	"\r_rotate_firstB\f\n" +
+	"\n" +
+	"_result_msB\r\n" +
+	"\v_rematch_msB\x10\n" +
+	"\x0e_push_per_gameB\x11\n" +
+	"\x0f_strict_resultsB\t\n" +
 	"\a_listedB\a\n" +
 	"\x05_codeB\v\n" +
 	"\t_joinableB\x0e\n" +
@@ -25411,12 +26270,23 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04data\x18\x05 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\bR\x04data\x12(\n" +
 	"\bbackfill\x18\x06 \x01(\rB\a\x92\xb8\x18\x03endH\x00R\bbackfill\x88\x01\x01\x12\x10\n" +
 	"\x03end\x18\a \x01(\bR\x03endB\v\n" +
-	"\t_backfill\"\x88\x01\n" +
+	"\t_backfill\"\xc8\x01\n" +
 	"\x04Pile\x12\x1c\n" +
 	"\x04name\x18\x01 \x01(\tB\b\xa8\xb5\x18\x01\xc0\xb7\x18\bR\x04name\x12\x1e\n" +
 	"\x05items\x18\x02 \x03(\tB\b\xa8\xb5\x18\x01\xc0\xb7\x18\bR\x05items\x12\x12\n" +
 	"\x04deal\x18\x03 \x01(\rR\x04deal\x12.\n" +
-	"\x06refill\x18\x04 \x01(\tB\x16\xb2\xb5\x18\x12never always emptyR\x06refill\"\xc3\x02\n" +
+	"\x06refill\x18\x04 \x01(\tB\x16\xb2\xb5\x18\x12never always emptyR\x06refill\x12 \n" +
+	"\x06allies\x18\x05 \x03(\tB\b\xf0\xb6\x18\x05\xc0\xb7\x18\bR\x06allies\x12\x1c\n" +
+	"\x06reveal\x18\x06 \x01(\bB\x04\xf0\xb6\x18\x05R\x06reveal\">\n" +
+	"\n" +
+	"SharedZone\x12\x1c\n" +
+	"\x04name\x18\x01 \x01(\tB\b\xa8\xb5\x18\x01\xc0\xb7\x18\bR\x04name\x12\x12\n" +
+	"\x04open\x18\x02 \x01(\bR\x04open\"r\n" +
+	"\fTransferRule\x12\x1c\n" +
+	"\x04from\x18\x01 \x01(\tB\b\xa8\xb5\x18\x01\xc0\xb7\x18\bR\x04from\x12\x14\n" +
+	"\x02to\x18\x02 \x01(\tB\x04\xc0\xb7\x18\bR\x02to\x12\x10\n" +
+	"\x03max\x18\x03 \x01(\rR\x03max\x12\x1c\n" +
+	"\x06holder\x18\x04 \x01(\tB\x04\xc0\xb7\x18\bR\x06holder\"\xb2\x04\n" +
 	"\tLobbyMove\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x18\n" +
@@ -25428,7 +26298,36 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04show\x18\b \x03(\v2\x13.muster.v1.GameItemR\x04show\x12-\n" +
 	"\x06result\x18\t \x01(\v2\x15.muster.v1.GameResultR\x06result\x12\x16\n" +
 	"\x06resign\x18\n" +
-	" \x01(\bR\x06resign\"^\n" +
+	" \x01(\bR\x06resign\x129\n" +
+	"\btransfer\x18\v \x03(\v2\x17.muster.v1.ItemTransferB\x04\xf0\xb6\x18\x05R\btransfer\x12\x18\n" +
+	"\x04call\x18\f \x01(\bB\x04\xf0\xb6\x18\x05R\x04call\x12\x1e\n" +
+	"\areverse\x18\r \x01(\bB\x04\xf0\xb6\x18\x05R\areverse\x12\x1a\n" +
+	"\x05admit\x18\x0e \x03(\x04B\x04\xf0\xb6\x18\x05R\x05admit\x12<\n" +
+	"\rproposal_kind\x18\x0f \x01(\tB\x17\xb2\xb5\x18\vclaim offer\xf0\xb6\x18\x05\xc0\xb7\x18\fR\fproposalKind\x12\x1e\n" +
+	"\acorrect\x18\x10 \x01(\bB\x04\xf0\xb6\x18\x05R\acorrect\"\xf0\x01\n" +
+	"\fItemTransfer\x12\x1c\n" +
+	"\x04from\x18\x01 \x01(\tB\b\xa8\xb5\x18\x01\xc0\xb7\x18\fR\x04from\x12\x1b\n" +
+	"\tfrom_seat\x18\x02 \x01(\x04R\bfromSeat\x12\x14\n" +
+	"\x02to\x18\x03 \x01(\tB\x04\xc0\xb7\x18\fR\x02to\x12\x17\n" +
+	"\ato_seat\x18\x04 \x01(\x04R\x06toSeat\x12\x17\n" +
+	"\ashow_to\x18\x05 \x03(\x04R\x06showTo\x12)\n" +
+	"\x05items\x18\x06 \x03(\v2\x13.muster.v1.GameItemR\x05items\x12\x14\n" +
+	"\x05count\x18\a \x01(\rR\x05count\x12\x1c\n" +
+	"\x06holder\x18\b \x01(\tB\x04\xc0\xb7\x18\fR\x06holder\"w\n" +
+	"\bGameZone\x12\x18\n" +
+	"\x04name\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04name\x12\x12\n" +
+	"\x04open\x18\x02 \x01(\bR\x04open\x12\x12\n" +
+	"\x04size\x18\x03 \x01(\rR\x04size\x12)\n" +
+	"\x05items\x18\x04 \x03(\v2\x13.muster.v1.GameItemR\x05items\"\x86\x01\n" +
+	"\bSeenItem\x12\x18\n" +
+	"\x04turn\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04turn\x12\x18\n" +
+	"\x04zone\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04zone\x12\x12\n" +
+	"\x04seat\x18\x03 \x01(\x04R\x04seat\x12\x18\n" +
+	"\x04pile\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pile\x12\x18\n" +
+	"\x04item\x18\x05 \x01(\tB\x04\xa8\xb5\x18\x01R\x04item\"P\n" +
+	"\tGameClaim\x12\x14\n" +
+	"\x05seats\x18\x01 \x03(\x04R\x05seats\x12-\n" +
+	"\x06result\x18\x02 \x01(\v2\x15.muster.v1.GameResultR\x06result\"^\n" +
 	"\x04Draw\x12\x1c\n" +
 	"\x04pile\x18\x01 \x01(\tB\b\xa8\xb5\x18\x01\xc0\xb7\x18\fR\x04pile\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\rR\x05count\x12\x0e\n" +
@@ -25440,11 +26339,12 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"GameResult\x12\x18\n" +
 	"\awinners\x18\x01 \x03(\x04R\awinners\x12\x1c\n" +
-	"\x04data\x18\x02 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\fR\x04data\"n\n" +
+	"\x04data\x18\x02 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\fR\x04data\"\x97\x01\n" +
 	"\x0eLobbyMoveReply\x12\x18\n" +
 	"\x04head\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04head\x12'\n" +
 	"\x04hand\x18\x02 \x03(\v2\x13.muster.v1.GameItemR\x04hand\x12\x19\n" +
-	"\bhand_ver\x18\x03 \x01(\x04R\ahandVer\"\xa7\x04\n" +
+	"\bhand_ver\x18\x03 \x01(\x04R\ahandVer\x12'\n" +
+	"\x04seen\x18\x04 \x03(\v2\x13.muster.v1.SeenItemR\x04seen\"\x9e\x06\n" +
 	"\x04Game\x12\x1a\n" +
 	"\x05start\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x05start\x12\x18\n" +
 	"\x04turn\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04turn\x12#\n" +
@@ -25465,7 +26365,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05cause\x18\x0e \x01(\tR\x05cause\x12\x1a\n" +
 	"\x05state\x18\x0f \x01(\tB\x04\x88\xb5\x18\x01R\x05state\x12'\n" +
 	"\x04hand\x18\x10 \x03(\v2\x13.muster.v1.GameItemR\x04hand\x12+\n" +
-	"\x06sealed\x18\x11 \x01(\v2\x13.muster.v1.GameMoveR\x06sealed\"\x9f\x01\n" +
+	"\x06sealed\x18\x11 \x01(\v2\x13.muster.v1.GameMoveR\x06sealed\x12)\n" +
+	"\x05zones\x18\x12 \x03(\v2\x13.muster.v1.GameZoneR\x05zones\x12'\n" +
+	"\x04seen\x18\x13 \x03(\v2\x13.muster.v1.SeenItemR\x04seen\x12\x16\n" +
+	"\x06allies\x18\x14 \x03(\x04R\x06allies\x12\x1a\n" +
+	"\breversed\x18\x15 \x01(\bR\breversed\x12#\n" +
+	"\rproposal_kind\x18\x16 \x01(\tR\fproposalKind\x12,\n" +
+	"\x06claims\x18\x17 \x03(\v2\x14.muster.v1.GameClaimR\x06claims\x12\x1a\n" +
+	"\brevision\x18\x18 \x01(\rR\brevision\"\xd0\x01\n" +
 	"\n" +
 	"GamePlayer\x12\x18\n" +
 	"\x04seat\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04seat\x12\x12\n" +
@@ -25473,7 +26380,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bclock_ms\x18\x03 \x01(\x04R\aclockMs\x12\x1b\n" +
 	"\thand_size\x18\x04 \x01(\rR\bhandSize\x12\x19\n" +
 	"\bhand_ver\x18\x05 \x01(\x04R\ahandVer\x12\x10\n" +
-	"\x03out\x18\x06 \x01(\tR\x03out\"\xe2\x02\n" +
+	"\x03out\x18\x06 \x01(\tR\x03out\x12/\n" +
+	"\brevealed\x18\a \x03(\v2\x13.muster.v1.GameItemR\brevealed\"\x80\x04\n" +
 	"\bGameMove\x12\x18\n" +
 	"\x04turn\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04turn\x12\x18\n" +
 	"\x04seat\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04seat\x12\x16\n" +
@@ -25486,18 +26394,28 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04show\x18\t \x03(\v2\x13.muster.v1.GameItemR\x04show\x12-\n" +
 	"\x06result\x18\n" +
 	" \x01(\v2\x15.muster.v1.GameResultR\x06result\x12\x18\n" +
-	"\adeleted\x18\v \x01(\bR\adeleted\"\x1e\n" +
+	"\adeleted\x18\v \x01(\bR\adeleted\x123\n" +
+	"\btransfer\x18\f \x03(\v2\x17.muster.v1.ItemTransferR\btransfer\x12\x12\n" +
+	"\x04call\x18\r \x01(\bR\x04call\x12\x18\n" +
+	"\areverse\x18\x0e \x01(\bR\areverse\x12\x14\n" +
+	"\x05admit\x18\x0f \x03(\x04R\x05admit\x12#\n" +
+	"\rproposal_kind\x18\x10 \x01(\tR\fproposalKind\"@\n" +
 	"\n" +
 	"LobbyTurns\x12\x10\n" +
-	"\x03all\x18\x01 \x01(\bR\x03all\";\n" +
+	"\x03all\x18\x01 \x01(\bR\x03all\x12 \n" +
+	"\bfinished\x18\x02 \x01(\bB\x04\xf0\xb6\x18\x05R\bfinished\";\n" +
 	"\x0fLobbyTurnsReply\x12(\n" +
-	"\x05games\x18\x01 \x03(\v2\x12.muster.v1.OwnGameR\x05games\"\x94\x01\n" +
+	"\x05games\x18\x01 \x03(\v2\x12.muster.v1.OwnGameR\x05games\"\x81\x02\n" +
 	"\aOwnGame\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x18\n" +
 	"\x04turn\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04turn\x12\x1b\n" +
 	"\tyour_turn\x18\x03 \x01(\bR\byourTurn\x12\x1a\n" +
 	"\x05until\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x05until\x12\x1c\n" +
-	"\topponents\x18\x05 \x03(\tR\topponents\"&\n" +
+	"\topponents\x18\x05 \x03(\tR\topponents\x12\x14\n" +
+	"\x05start\x18\x06 \x01(\x04R\x05start\x12\x14\n" +
+	"\x05cause\x18\a \x01(\tR\x05cause\x12-\n" +
+	"\x06result\x18\b \x01(\v2\x15.muster.v1.GameResultR\x06result\x12\x10\n" +
+	"\x03won\x18\t \x01(\bR\x03won\"&\n" +
 	"\n" +
 	"LobbyToken\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xe6\x01\n" +
@@ -26375,7 +27293,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 233)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 239)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -26489,143 +27407,149 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*LobbyOwner)(nil),                // 109: muster.v1.LobbyOwner
 	(*LobbyServer)(nil),               // 110: muster.v1.LobbyServer
 	(*Pile)(nil),                      // 111: muster.v1.Pile
-	(*LobbyMove)(nil),                 // 112: muster.v1.LobbyMove
-	(*Draw)(nil),                      // 113: muster.v1.Draw
-	(*GameItem)(nil),                  // 114: muster.v1.GameItem
-	(*GameResult)(nil),                // 115: muster.v1.GameResult
-	(*LobbyMoveReply)(nil),            // 116: muster.v1.LobbyMoveReply
-	(*Game)(nil),                      // 117: muster.v1.Game
-	(*GamePlayer)(nil),                // 118: muster.v1.GamePlayer
-	(*GameMove)(nil),                  // 119: muster.v1.GameMove
-	(*LobbyTurns)(nil),                // 120: muster.v1.LobbyTurns
-	(*LobbyTurnsReply)(nil),           // 121: muster.v1.LobbyTurnsReply
-	(*OwnGame)(nil),                   // 122: muster.v1.OwnGame
-	(*LobbyToken)(nil),                // 123: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 124: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 125: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 126: muster.v1.RoomEnd
-	(*RoomList)(nil),                  // 127: muster.v1.RoomList
-	(*RoomListReply)(nil),             // 128: muster.v1.RoomListReply
-	(*RoomSummary)(nil),               // 129: muster.v1.RoomSummary
-	(*RoomMembers)(nil),               // 130: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 131: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 132: muster.v1.RoomMember
-	(*Send)(nil),                      // 133: muster.v1.Send
-	(*Recipients)(nil),                // 134: muster.v1.Recipients
-	(*Forward)(nil),                   // 135: muster.v1.Forward
-	(*SendReply)(nil),                 // 136: muster.v1.SendReply
-	(*Attachment)(nil),                // 137: muster.v1.Attachment
-	(*Upload)(nil),                    // 138: muster.v1.Upload
-	(*UploadReply)(nil),               // 139: muster.v1.UploadReply
-	(*UploadHeader)(nil),              // 140: muster.v1.UploadHeader
-	(*Download)(nil),                  // 141: muster.v1.Download
-	(*DownloadReply)(nil),             // 142: muster.v1.DownloadReply
-	(*DownloadLink)(nil),              // 143: muster.v1.DownloadLink
-	(*Edit)(nil),                      // 144: muster.v1.Edit
-	(*Delete)(nil),                    // 145: muster.v1.Delete
-	(*DeleteAll)(nil),                 // 146: muster.v1.DeleteAll
-	(*DeleteAllReply)(nil),            // 147: muster.v1.DeleteAllReply
-	(*Report)(nil),                    // 148: muster.v1.Report
-	(*ReportReply)(nil),               // 149: muster.v1.ReportReply
-	(*ReportList)(nil),                // 150: muster.v1.ReportList
-	(*ReportListReply)(nil),           // 151: muster.v1.ReportListReply
-	(*ReportGet)(nil),                 // 152: muster.v1.ReportGet
-	(*ReportFiles)(nil),               // 153: muster.v1.ReportFiles
-	(*ReportResolve)(nil),             // 154: muster.v1.ReportResolve
-	(*OpenReport)(nil),                // 155: muster.v1.OpenReport
-	(*ReportAddition)(nil),            // 156: muster.v1.ReportAddition
-	(*ReportedContent)(nil),           // 157: muster.v1.ReportedContent
-	(*React)(nil),                     // 158: muster.v1.React
-	(*Reacted)(nil),                   // 159: muster.v1.Reacted
-	(*Reaction)(nil),                  // 160: muster.v1.Reaction
-	(*Reactions)(nil),                 // 161: muster.v1.Reactions
-	(*ReactionsReply)(nil),            // 162: muster.v1.ReactionsReply
-	(*Reactor)(nil),                   // 163: muster.v1.Reactor
-	(*Threads)(nil),                   // 164: muster.v1.Threads
-	(*ThreadsReply)(nil),              // 165: muster.v1.ThreadsReply
-	(*ThreadRead)(nil),                // 166: muster.v1.ThreadRead
-	(*ThreadFollow)(nil),              // 167: muster.v1.ThreadFollow
-	(*UnreadThreads)(nil),             // 168: muster.v1.UnreadThreads
-	(*UnreadThreadsReply)(nil),        // 169: muster.v1.UnreadThreadsReply
-	(*RoomThread)(nil),                // 170: muster.v1.RoomThread
-	(*Pin)(nil),                       // 171: muster.v1.Pin
-	(*Unpin)(nil),                     // 172: muster.v1.Unpin
-	(*Pins)(nil),                      // 173: muster.v1.Pins
-	(*PinsReply)(nil),                 // 174: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 175: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 176: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 177: muster.v1.Ticks
-	(*Append)(nil),                    // 178: muster.v1.Append
-	(*AppendReply)(nil),               // 179: muster.v1.AppendReply
-	(*BotClaim)(nil),                  // 180: muster.v1.BotClaim
-	(*BotClaimReply)(nil),             // 181: muster.v1.BotClaimReply
-	(*BotLease)(nil),                  // 182: muster.v1.BotLease
-	(*BotRenew)(nil),                  // 183: muster.v1.BotRenew
-	(*BotRenewReply)(nil),             // 184: muster.v1.BotRenewReply
-	(*BotDone)(nil),                   // 185: muster.v1.BotDone
-	(*BotResult)(nil),                 // 186: muster.v1.BotResult
-	(*RoomStop)(nil),                  // 187: muster.v1.RoomStop
-	(*AppendPush)(nil),                // 188: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 189: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 190: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 191: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 192: muster.v1.Cast
-	(*CastPush)(nil),                  // 193: muster.v1.CastPush
-	(*History)(nil),                   // 194: muster.v1.History
-	(*Histories)(nil),                 // 195: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 196: muster.v1.HistoriesReply
-	(*Search)(nil),                    // 197: muster.v1.Search
-	(*SearchReply)(nil),               // 198: muster.v1.SearchReply
-	(*RoomOffset)(nil),                // 199: muster.v1.RoomOffset
-	(*Read)(nil),                      // 200: muster.v1.Read
-	(*Conversations)(nil),             // 201: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 202: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 203: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 204: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 205: muster.v1.ConversationSet
-	(*Notifications)(nil),             // 206: muster.v1.Notifications
-	(*NotificationsSet)(nil),          // 207: muster.v1.NotificationsSet
-	(*NotificationSettings)(nil),      // 208: muster.v1.NotificationSettings
-	(*QuietHours)(nil),                // 209: muster.v1.QuietHours
-	(*QuietPeriod)(nil),               // 210: muster.v1.QuietPeriod
-	(*HistoryReply)(nil),              // 211: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 212: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 213: muster.v1.Reload
-	(*Trimmed)(nil),                   // 214: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 215: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 216: muster.v1.MemberChange
-	(*Contact)(nil),                   // 217: muster.v1.Contact
-	(*ContactReply)(nil),              // 218: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 219: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 220: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 221: muster.v1.ContactRow
-	(*Block)(nil),                     // 222: muster.v1.Block
-	(*Publish)(nil),                   // 223: muster.v1.Publish
-	(*PublishReply)(nil),              // 224: muster.v1.PublishReply
-	(*Ack)(nil),                       // 225: muster.v1.Ack
-	(*RoomAck)(nil),                   // 226: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 227: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 228: muster.v1.Device
-	(*WebpushKey)(nil),                // 229: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 230: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 231: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 232: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 233: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 234: muster.v1.Occupant
-	(*DeviceState)(nil),               // 235: muster.v1.DeviceState
-	(*Presence)(nil),                  // 236: muster.v1.Presence
-	(*Self)(nil),                      // 237: muster.v1.Self
-	(*TypingPush)(nil),                // 238: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 239: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 240: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 241: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 242: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 243: muster.v1.SessionRevokedPush
-	(*StaleQuery)(nil),                // 244: muster.v1.StaleQuery
-	(*Push)(nil),                      // 245: muster.v1.Push
-	(*LinePart)(nil),                  // 246: muster.v1.LinePart
-	(*QueueRules_Undo)(nil),           // 247: muster.v1.QueueRules.Undo
-	(*descriptorpb.FieldOptions)(nil), // 248: google.protobuf.FieldOptions
+	(*SharedZone)(nil),                // 112: muster.v1.SharedZone
+	(*TransferRule)(nil),              // 113: muster.v1.TransferRule
+	(*LobbyMove)(nil),                 // 114: muster.v1.LobbyMove
+	(*ItemTransfer)(nil),              // 115: muster.v1.ItemTransfer
+	(*GameZone)(nil),                  // 116: muster.v1.GameZone
+	(*SeenItem)(nil),                  // 117: muster.v1.SeenItem
+	(*GameClaim)(nil),                 // 118: muster.v1.GameClaim
+	(*Draw)(nil),                      // 119: muster.v1.Draw
+	(*GameItem)(nil),                  // 120: muster.v1.GameItem
+	(*GameResult)(nil),                // 121: muster.v1.GameResult
+	(*LobbyMoveReply)(nil),            // 122: muster.v1.LobbyMoveReply
+	(*Game)(nil),                      // 123: muster.v1.Game
+	(*GamePlayer)(nil),                // 124: muster.v1.GamePlayer
+	(*GameMove)(nil),                  // 125: muster.v1.GameMove
+	(*LobbyTurns)(nil),                // 126: muster.v1.LobbyTurns
+	(*LobbyTurnsReply)(nil),           // 127: muster.v1.LobbyTurnsReply
+	(*OwnGame)(nil),                   // 128: muster.v1.OwnGame
+	(*LobbyToken)(nil),                // 129: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 130: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 131: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 132: muster.v1.RoomEnd
+	(*RoomList)(nil),                  // 133: muster.v1.RoomList
+	(*RoomListReply)(nil),             // 134: muster.v1.RoomListReply
+	(*RoomSummary)(nil),               // 135: muster.v1.RoomSummary
+	(*RoomMembers)(nil),               // 136: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 137: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 138: muster.v1.RoomMember
+	(*Send)(nil),                      // 139: muster.v1.Send
+	(*Recipients)(nil),                // 140: muster.v1.Recipients
+	(*Forward)(nil),                   // 141: muster.v1.Forward
+	(*SendReply)(nil),                 // 142: muster.v1.SendReply
+	(*Attachment)(nil),                // 143: muster.v1.Attachment
+	(*Upload)(nil),                    // 144: muster.v1.Upload
+	(*UploadReply)(nil),               // 145: muster.v1.UploadReply
+	(*UploadHeader)(nil),              // 146: muster.v1.UploadHeader
+	(*Download)(nil),                  // 147: muster.v1.Download
+	(*DownloadReply)(nil),             // 148: muster.v1.DownloadReply
+	(*DownloadLink)(nil),              // 149: muster.v1.DownloadLink
+	(*Edit)(nil),                      // 150: muster.v1.Edit
+	(*Delete)(nil),                    // 151: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 152: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 153: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 154: muster.v1.Report
+	(*ReportReply)(nil),               // 155: muster.v1.ReportReply
+	(*ReportList)(nil),                // 156: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 157: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 158: muster.v1.ReportGet
+	(*ReportFiles)(nil),               // 159: muster.v1.ReportFiles
+	(*ReportResolve)(nil),             // 160: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 161: muster.v1.OpenReport
+	(*ReportAddition)(nil),            // 162: muster.v1.ReportAddition
+	(*ReportedContent)(nil),           // 163: muster.v1.ReportedContent
+	(*React)(nil),                     // 164: muster.v1.React
+	(*Reacted)(nil),                   // 165: muster.v1.Reacted
+	(*Reaction)(nil),                  // 166: muster.v1.Reaction
+	(*Reactions)(nil),                 // 167: muster.v1.Reactions
+	(*ReactionsReply)(nil),            // 168: muster.v1.ReactionsReply
+	(*Reactor)(nil),                   // 169: muster.v1.Reactor
+	(*Threads)(nil),                   // 170: muster.v1.Threads
+	(*ThreadsReply)(nil),              // 171: muster.v1.ThreadsReply
+	(*ThreadRead)(nil),                // 172: muster.v1.ThreadRead
+	(*ThreadFollow)(nil),              // 173: muster.v1.ThreadFollow
+	(*UnreadThreads)(nil),             // 174: muster.v1.UnreadThreads
+	(*UnreadThreadsReply)(nil),        // 175: muster.v1.UnreadThreadsReply
+	(*RoomThread)(nil),                // 176: muster.v1.RoomThread
+	(*Pin)(nil),                       // 177: muster.v1.Pin
+	(*Unpin)(nil),                     // 178: muster.v1.Unpin
+	(*Pins)(nil),                      // 179: muster.v1.Pins
+	(*PinsReply)(nil),                 // 180: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 181: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 182: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 183: muster.v1.Ticks
+	(*Append)(nil),                    // 184: muster.v1.Append
+	(*AppendReply)(nil),               // 185: muster.v1.AppendReply
+	(*BotClaim)(nil),                  // 186: muster.v1.BotClaim
+	(*BotClaimReply)(nil),             // 187: muster.v1.BotClaimReply
+	(*BotLease)(nil),                  // 188: muster.v1.BotLease
+	(*BotRenew)(nil),                  // 189: muster.v1.BotRenew
+	(*BotRenewReply)(nil),             // 190: muster.v1.BotRenewReply
+	(*BotDone)(nil),                   // 191: muster.v1.BotDone
+	(*BotResult)(nil),                 // 192: muster.v1.BotResult
+	(*RoomStop)(nil),                  // 193: muster.v1.RoomStop
+	(*AppendPush)(nil),                // 194: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 195: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 196: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 197: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 198: muster.v1.Cast
+	(*CastPush)(nil),                  // 199: muster.v1.CastPush
+	(*History)(nil),                   // 200: muster.v1.History
+	(*Histories)(nil),                 // 201: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 202: muster.v1.HistoriesReply
+	(*Search)(nil),                    // 203: muster.v1.Search
+	(*SearchReply)(nil),               // 204: muster.v1.SearchReply
+	(*RoomOffset)(nil),                // 205: muster.v1.RoomOffset
+	(*Read)(nil),                      // 206: muster.v1.Read
+	(*Conversations)(nil),             // 207: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 208: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 209: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 210: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 211: muster.v1.ConversationSet
+	(*Notifications)(nil),             // 212: muster.v1.Notifications
+	(*NotificationsSet)(nil),          // 213: muster.v1.NotificationsSet
+	(*NotificationSettings)(nil),      // 214: muster.v1.NotificationSettings
+	(*QuietHours)(nil),                // 215: muster.v1.QuietHours
+	(*QuietPeriod)(nil),               // 216: muster.v1.QuietPeriod
+	(*HistoryReply)(nil),              // 217: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 218: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 219: muster.v1.Reload
+	(*Trimmed)(nil),                   // 220: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 221: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 222: muster.v1.MemberChange
+	(*Contact)(nil),                   // 223: muster.v1.Contact
+	(*ContactReply)(nil),              // 224: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 225: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 226: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 227: muster.v1.ContactRow
+	(*Block)(nil),                     // 228: muster.v1.Block
+	(*Publish)(nil),                   // 229: muster.v1.Publish
+	(*PublishReply)(nil),              // 230: muster.v1.PublishReply
+	(*Ack)(nil),                       // 231: muster.v1.Ack
+	(*RoomAck)(nil),                   // 232: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 233: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 234: muster.v1.Device
+	(*WebpushKey)(nil),                // 235: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 236: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 237: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 238: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 239: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 240: muster.v1.Occupant
+	(*DeviceState)(nil),               // 241: muster.v1.DeviceState
+	(*Presence)(nil),                  // 242: muster.v1.Presence
+	(*Self)(nil),                      // 243: muster.v1.Self
+	(*TypingPush)(nil),                // 244: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 245: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 246: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 247: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 248: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 249: muster.v1.SessionRevokedPush
+	(*StaleQuery)(nil),                // 250: muster.v1.StaleQuery
+	(*Push)(nil),                      // 251: muster.v1.Push
+	(*LinePart)(nil),                  // 252: muster.v1.LinePart
+	(*QueueRules_Undo)(nil),           // 253: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 254: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	5,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -26638,7 +27562,7 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	10,  // 7: muster.v1.CommandSpec.reaches:type_name -> muster.v1.CommandSpec.Reach
 	11,  // 8: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
 	12,  // 9: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
-	247, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	253, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
 	14,  // 11: muster.v1.Route.body:type_name -> muster.v1.Route.Body
 	24,  // 12: muster.v1.Command.connect:type_name -> muster.v1.Connect
 	29,  // 13: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
@@ -26657,72 +27581,72 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	52,  // 26: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	54,  // 27: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	55,  // 28: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	217, // 29: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	219, // 30: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	222, // 31: muster.v1.Command.block:type_name -> muster.v1.Block
-	223, // 32: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	225, // 33: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	227, // 34: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	228, // 35: muster.v1.Command.device:type_name -> muster.v1.Device
+	223, // 29: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	225, // 30: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	228, // 31: muster.v1.Command.block:type_name -> muster.v1.Block
+	229, // 32: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	231, // 33: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	233, // 34: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	234, // 35: muster.v1.Command.device:type_name -> muster.v1.Device
 	57,  // 36: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	60,  // 37: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	133, // 38: muster.v1.Command.send:type_name -> muster.v1.Send
-	194, // 39: muster.v1.Command.history:type_name -> muster.v1.History
-	127, // 40: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
-	146, // 41: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
-	148, // 42: muster.v1.Command.report:type_name -> muster.v1.Report
-	150, // 43: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
-	152, // 44: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
-	153, // 45: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
-	154, // 46: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	139, // 38: muster.v1.Command.send:type_name -> muster.v1.Send
+	200, // 39: muster.v1.Command.history:type_name -> muster.v1.History
+	133, // 40: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
+	152, // 41: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	154, // 42: muster.v1.Command.report:type_name -> muster.v1.Report
+	156, // 43: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	158, // 44: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	159, // 45: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
+	160, // 46: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
 	96,  // 47: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
 	104, // 48: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
 	105, // 49: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
 	106, // 50: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	130, // 51: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	200, // 52: muster.v1.Command.read:type_name -> muster.v1.Read
-	201, // 53: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	205, // 54: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	136, // 51: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	206, // 52: muster.v1.Command.read:type_name -> muster.v1.Read
+	207, // 53: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	211, // 54: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	39,  // 55: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
 	40,  // 56: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
-	206, // 57: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
-	207, // 58: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
+	212, // 57: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
+	213, // 58: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
 	58,  // 59: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
 	59,  // 60: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
-	161, // 61: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
-	164, // 62: muster.v1.Command.threads:type_name -> muster.v1.Threads
-	167, // 63: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
-	168, // 64: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
-	166, // 65: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
+	167, // 61: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
+	170, // 62: muster.v1.Command.threads:type_name -> muster.v1.Threads
+	173, // 63: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
+	174, // 64: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
+	172, // 65: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
 	63,  // 66: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	126, // 67: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	138, // 68: muster.v1.Command.upload:type_name -> muster.v1.Upload
-	141, // 69: muster.v1.Command.download:type_name -> muster.v1.Download
-	144, // 70: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	145, // 71: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	192, // 72: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	195, // 73: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	197, // 74: muster.v1.Command.search:type_name -> muster.v1.Search
-	158, // 75: muster.v1.Command.react:type_name -> muster.v1.React
-	175, // 76: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	180, // 77: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
-	183, // 78: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
-	185, // 79: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
-	187, // 80: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
-	178, // 81: muster.v1.Command.append:type_name -> muster.v1.Append
-	189, // 82: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	125, // 83: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	132, // 67: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	144, // 68: muster.v1.Command.upload:type_name -> muster.v1.Upload
+	147, // 69: muster.v1.Command.download:type_name -> muster.v1.Download
+	150, // 70: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	151, // 71: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	198, // 72: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	201, // 73: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	203, // 74: muster.v1.Command.search:type_name -> muster.v1.Search
+	164, // 75: muster.v1.Command.react:type_name -> muster.v1.React
+	181, // 76: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	186, // 77: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
+	189, // 78: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
+	191, // 79: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
+	193, // 80: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
+	184, // 81: muster.v1.Command.append:type_name -> muster.v1.Append
+	195, // 82: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	131, // 83: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
 	107, // 84: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
 	108, // 85: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
 	109, // 86: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
 	110, // 87: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	112, // 88: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
-	120, // 89: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
-	123, // 90: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	114, // 88: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
+	126, // 89: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
+	129, // 90: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
 	69,  // 91: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
 	71,  // 92: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
 	72,  // 93: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	229, // 94: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	235, // 94: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
 	99,  // 95: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
 	78,  // 96: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
 	82,  // 97: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
@@ -26731,9 +27655,9 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	92,  // 100: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
 	95,  // 101: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
 	87,  // 102: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	171, // 103: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	172, // 104: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	173, // 105: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	177, // 103: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	178, // 104: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	179, // 105: muster.v1.Command.pins:type_name -> muster.v1.Pins
 	23,  // 106: muster.v1.Reply.error:type_name -> muster.v1.Error
 	26,  // 107: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
 	30,  // 108: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
@@ -26752,73 +27676,73 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	53,  // 121: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
 	22,  // 122: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
 	56,  // 123: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	218, // 124: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	220, // 125: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	224, // 124: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	226, // 125: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
 	22,  // 126: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	224, // 127: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	230, // 127: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
 	22,  // 128: muster.v1.Reply.ack:type_name -> muster.v1.Empty
 	22,  // 129: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
 	22,  // 130: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	245, // 131: muster.v1.Reply.push:type_name -> muster.v1.Push
+	251, // 131: muster.v1.Reply.push:type_name -> muster.v1.Push
 	61,  // 132: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
 	61,  // 133: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	136, // 134: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	211, // 135: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	142, // 134: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	217, // 135: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
 	61,  // 136: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
 	22,  // 137: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
 	61,  // 138: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
 	61,  // 139: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	131, // 140: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	128, // 141: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	147, // 142: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	149, // 143: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	151, // 144: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	155, // 145: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	142, // 146: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
+	137, // 140: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	134, // 141: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	153, // 142: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	155, // 143: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	157, // 144: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	161, // 145: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	148, // 146: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
 	22,  // 147: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	203, // 148: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	202, // 149: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	209, // 148: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	208, // 149: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
 	22,  // 150: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
 	38,  // 151: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
 	41,  // 152: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
-	208, // 153: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
-	208, // 154: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
+	214, // 153: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
+	214, // 154: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
 	61,  // 155: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
-	203, // 156: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
-	162, // 157: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
-	165, // 158: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
-	170, // 159: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
-	170, // 160: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
-	169, // 161: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
+	209, // 156: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
+	168, // 157: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
+	171, // 158: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
+	176, // 159: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
+	176, // 160: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
+	175, // 161: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
 	61,  // 162: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
 	22,  // 163: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	139, // 164: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	142, // 165: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	136, // 166: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	136, // 167: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	145, // 164: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	148, // 165: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	142, // 166: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	142, // 167: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
 	22,  // 168: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	196, // 169: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	198, // 170: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
-	159, // 171: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	176, // 172: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	179, // 173: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	181, // 174: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
-	184, // 175: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
+	202, // 169: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	204, // 170: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	165, // 171: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	182, // 172: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	185, // 173: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	187, // 174: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
+	190, // 175: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
 	22,  // 176: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
 	22,  // 177: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
-	190, // 178: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	196, // 178: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
 	22,  // 179: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
 	61,  // 180: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
 	61,  // 181: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
 	61,  // 182: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
 	61,  // 183: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	116, // 184: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
-	121, // 185: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
-	124, // 186: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	122, // 184: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
+	127, // 185: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
+	130, // 186: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
 	22,  // 187: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
 	61,  // 188: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
 	22,  // 189: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	230, // 190: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	236, // 190: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
 	101, // 191: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
 	79,  // 192: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
 	84,  // 193: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
@@ -26829,22 +27753,22 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	88,  // 198: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
 	22,  // 199: muster.v1.Reply.pin:type_name -> muster.v1.Empty
 	22,  // 200: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	174, // 201: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	180, // 201: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
 	102, // 202: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
 	1,   // 203: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
 	52,  // 204: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
 	25,  // 205: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	236, // 206: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	242, // 206: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
 	53,  // 207: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	237, // 208: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	231, // 209: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	202, // 210: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	243, // 208: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	237, // 209: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	208, // 210: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
 	27,  // 211: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
 	28,  // 212: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
 	28,  // 213: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
 	28,  // 214: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
-	236, // 215: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	236, // 216: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	242, // 215: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	242, // 216: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
 	38,  // 217: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
 	48,  // 218: muster.v1.Audience.state:type_name -> muster.v1.Rule
 	48,  // 219: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
@@ -26856,193 +27780,206 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	50,  // 225: muster.v1.Audience.grant:type_name -> muster.v1.Grant
 	48,  // 226: muster.v1.Audience.add:type_name -> muster.v1.Rule
 	48,  // 227: muster.v1.Audience.profile:type_name -> muster.v1.Rule
-	234, // 228: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	240, // 228: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
 	23,  // 229: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	234, // 230: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	240, // 230: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
 	64,  // 231: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
 	62,  // 232: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
 	67,  // 233: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
 	64,  // 234: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
 	62,  // 235: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
 	73,  // 236: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	117, // 237: muster.v1.RoomState.game:type_name -> muster.v1.Game
+	123, // 237: muster.v1.RoomState.game:type_name -> muster.v1.Game
 	76,  // 238: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
 	64,  // 239: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
 	62,  // 240: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
 	65,  // 241: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
 	66,  // 242: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
 	111, // 243: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
-	68,  // 244: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
-	70,  // 245: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	67,  // 246: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	74,  // 247: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	75,  // 248: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	77,  // 249: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	81,  // 250: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	84,  // 251: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	84,  // 252: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	80,  // 253: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
-	85,  // 254: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
-	86,  // 255: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
-	85,  // 256: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	103, // 257: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	85,  // 258: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	86,  // 259: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
-	84,  // 260: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	89,  // 261: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	93,  // 262: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	86,  // 263: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
-	67,  // 264: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	97,  // 265: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	99,  // 266: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	100, // 267: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	98,  // 268: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	64,  // 269: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	62,  // 270: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	100, // 271: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	102, // 272: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	103, // 273: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	113, // 274: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
-	114, // 275: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
-	115, // 276: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
-	114, // 277: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
-	118, // 278: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
-	115, // 279: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
-	115, // 280: muster.v1.Game.result:type_name -> muster.v1.GameResult
-	114, // 281: muster.v1.Game.hand:type_name -> muster.v1.GameItem
-	119, // 282: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
-	113, // 283: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
-	114, // 284: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
-	114, // 285: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
-	115, // 286: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
-	122, // 287: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
-	129, // 288: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	64,  // 289: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	132, // 290: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	134, // 291: muster.v1.Send.only:type_name -> muster.v1.Recipients
-	135, // 292: muster.v1.Send.forward:type_name -> muster.v1.Forward
-	186, // 293: muster.v1.Send.done:type_name -> muster.v1.BotResult
-	137, // 294: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	140, // 295: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	143, // 296: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	137, // 297: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	155, // 298: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	212, // 299: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	157, // 300: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
-	156, // 301: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
-	212, // 302: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
-	157, // 303: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
-	38,  // 304: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
-	62,  // 305: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
-	160, // 306: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	163, // 307: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
-	170, // 308: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
-	170, // 309: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
-	212, // 310: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
-	212, // 311: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
-	212, // 312: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	186, // 313: muster.v1.Append.done:type_name -> muster.v1.BotResult
-	182, // 314: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
-	212, // 315: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
-	212, // 316: muster.v1.BotLease.context:type_name -> muster.v1.RoomMessage
-	191, // 317: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	133, // 318: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	134, // 319: muster.v1.Cast.only:type_name -> muster.v1.Recipients
-	134, // 320: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
-	199, // 321: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	211, // 322: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	212, // 323: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
-	203, // 324: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	203, // 325: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
-	212, // 326: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	204, // 327: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	177, // 328: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	209, // 329: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
-	209, // 330: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
-	210, // 331: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
-	210, // 332: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
-	210, // 333: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
-	210, // 334: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
-	210, // 335: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
-	210, // 336: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
-	210, // 337: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
-	212, // 338: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	23,  // 339: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	177, // 340: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	170, // 341: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
-	216, // 342: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	134, // 343: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
-	137, // 344: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	215, // 345: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	160, // 346: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	159, // 347: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	73,  // 348: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	119, // 349: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
-	117, // 350: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
-	213, // 351: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	64,  // 352: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	62,  // 353: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	74,  // 354: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	221, // 355: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	221, // 356: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	226, // 357: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	233, // 358: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	232, // 359: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 360: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 361: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 362: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 363: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 364: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	235, // 365: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 366: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	236, // 367: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	44,  // 368: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	49,  // 369: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	234, // 370: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	234, // 371: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	240, // 372: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 373: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	236, // 374: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	237, // 375: muster.v1.Push.self:type_name -> muster.v1.Self
-	238, // 376: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	239, // 377: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	241, // 378: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	242, // 379: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	243, // 380: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	231, // 381: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	221, // 382: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	212, // 383: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	203, // 384: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	193, // 385: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	38,  // 386: muster.v1.Push.profiles:type_name -> muster.v1.Profile
-	208, // 387: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
-	170, // 388: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
-	177, // 389: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	159, // 390: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	188, // 391: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	101, // 392: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	84,  // 393: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	214, // 394: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	244, // 395: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
-	246, // 396: muster.v1.Push.part:type_name -> muster.v1.LinePart
-	13,  // 397: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
-	248, // 398: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	248, // 399: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	248, // 400: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	248, // 401: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	248, // 402: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	248, // 403: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	248, // 404: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	248, // 405: muster.v1.shown:extendee -> google.protobuf.FieldOptions
-	248, // 406: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
-	16,  // 407: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	19,  // 408: muster.v1.http:type_name -> muster.v1.Route
-	4,   // 409: muster.v1.shown:type_name -> muster.v1.Content.Kind
-	410, // [410:410] is the sub-list for method output_type
-	410, // [410:410] is the sub-list for method input_type
-	407, // [407:410] is the sub-list for extension type_name
-	398, // [398:407] is the sub-list for extension extendee
-	0,   // [0:398] is the sub-list for field type_name
+	112, // 244: muster.v1.LobbySettings.zones:type_name -> muster.v1.SharedZone
+	113, // 245: muster.v1.LobbySettings.transfers:type_name -> muster.v1.TransferRule
+	68,  // 246: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
+	70,  // 247: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	67,  // 248: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	74,  // 249: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	75,  // 250: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	77,  // 251: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	81,  // 252: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	84,  // 253: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	84,  // 254: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	80,  // 255: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
+	85,  // 256: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
+	86,  // 257: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
+	85,  // 258: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	103, // 259: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	85,  // 260: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	86,  // 261: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
+	84,  // 262: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	89,  // 263: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	93,  // 264: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	86,  // 265: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
+	67,  // 266: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	97,  // 267: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	99,  // 268: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	100, // 269: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	98,  // 270: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	64,  // 271: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	62,  // 272: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	100, // 273: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	102, // 274: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	103, // 275: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	119, // 276: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
+	120, // 277: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
+	121, // 278: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
+	115, // 279: muster.v1.LobbyMove.transfer:type_name -> muster.v1.ItemTransfer
+	120, // 280: muster.v1.ItemTransfer.items:type_name -> muster.v1.GameItem
+	120, // 281: muster.v1.GameZone.items:type_name -> muster.v1.GameItem
+	121, // 282: muster.v1.GameClaim.result:type_name -> muster.v1.GameResult
+	120, // 283: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
+	117, // 284: muster.v1.LobbyMoveReply.seen:type_name -> muster.v1.SeenItem
+	124, // 285: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
+	121, // 286: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
+	121, // 287: muster.v1.Game.result:type_name -> muster.v1.GameResult
+	120, // 288: muster.v1.Game.hand:type_name -> muster.v1.GameItem
+	125, // 289: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
+	116, // 290: muster.v1.Game.zones:type_name -> muster.v1.GameZone
+	117, // 291: muster.v1.Game.seen:type_name -> muster.v1.SeenItem
+	118, // 292: muster.v1.Game.claims:type_name -> muster.v1.GameClaim
+	120, // 293: muster.v1.GamePlayer.revealed:type_name -> muster.v1.GameItem
+	119, // 294: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
+	120, // 295: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
+	120, // 296: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
+	121, // 297: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
+	115, // 298: muster.v1.GameMove.transfer:type_name -> muster.v1.ItemTransfer
+	128, // 299: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
+	121, // 300: muster.v1.OwnGame.result:type_name -> muster.v1.GameResult
+	135, // 301: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	64,  // 302: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	138, // 303: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	140, // 304: muster.v1.Send.only:type_name -> muster.v1.Recipients
+	141, // 305: muster.v1.Send.forward:type_name -> muster.v1.Forward
+	192, // 306: muster.v1.Send.done:type_name -> muster.v1.BotResult
+	143, // 307: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	146, // 308: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	149, // 309: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	143, // 310: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	161, // 311: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	218, // 312: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	163, // 313: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
+	162, // 314: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
+	218, // 315: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
+	163, // 316: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
+	38,  // 317: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
+	62,  // 318: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
+	166, // 319: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	169, // 320: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
+	176, // 321: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
+	176, // 322: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
+	218, // 323: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
+	218, // 324: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
+	218, // 325: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	192, // 326: muster.v1.Append.done:type_name -> muster.v1.BotResult
+	188, // 327: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
+	218, // 328: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
+	218, // 329: muster.v1.BotLease.context:type_name -> muster.v1.RoomMessage
+	197, // 330: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	139, // 331: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	140, // 332: muster.v1.Cast.only:type_name -> muster.v1.Recipients
+	140, // 333: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
+	205, // 334: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	217, // 335: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	218, // 336: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	209, // 337: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	209, // 338: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
+	218, // 339: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	210, // 340: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	183, // 341: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	215, // 342: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
+	215, // 343: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
+	216, // 344: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
+	216, // 345: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
+	216, // 346: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
+	216, // 347: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
+	216, // 348: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
+	216, // 349: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
+	216, // 350: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
+	218, // 351: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	23,  // 352: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	183, // 353: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	176, // 354: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
+	222, // 355: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	140, // 356: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
+	143, // 357: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	221, // 358: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	166, // 359: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	165, // 360: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	73,  // 361: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	125, // 362: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
+	123, // 363: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
+	219, // 364: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	64,  // 365: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	62,  // 366: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	74,  // 367: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	227, // 368: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	227, // 369: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	232, // 370: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	239, // 371: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	238, // 372: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 373: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 374: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 375: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 376: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 377: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	241, // 378: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 379: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	242, // 380: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	44,  // 381: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	49,  // 382: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	240, // 383: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	240, // 384: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	246, // 385: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 386: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	242, // 387: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	243, // 388: muster.v1.Push.self:type_name -> muster.v1.Self
+	244, // 389: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	245, // 390: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	247, // 391: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	248, // 392: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	249, // 393: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	237, // 394: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	227, // 395: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	218, // 396: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	209, // 397: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	199, // 398: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	38,  // 399: muster.v1.Push.profiles:type_name -> muster.v1.Profile
+	214, // 400: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
+	176, // 401: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
+	183, // 402: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	165, // 403: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	194, // 404: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	101, // 405: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	84,  // 406: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	220, // 407: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	250, // 408: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
+	252, // 409: muster.v1.Push.part:type_name -> muster.v1.LinePart
+	13,  // 410: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	254, // 411: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	254, // 412: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	254, // 413: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	254, // 414: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	254, // 415: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	254, // 416: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	254, // 417: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	254, // 418: muster.v1.shown:extendee -> google.protobuf.FieldOptions
+	254, // 419: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
+	16,  // 420: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	19,  // 421: muster.v1.http:type_name -> muster.v1.Route
+	4,   // 422: muster.v1.shown:type_name -> muster.v1.Content.Kind
+	423, // [423:423] is the sub-list for method output_type
+	423, // [423:423] is the sub-list for method input_type
+	420, // [420:423] is the sub-list for extension type_name
+	411, // [411:420] is the sub-list for extension extendee
+	0,   // [0:411] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -27254,18 +28191,18 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[50].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[73].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[95].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[165].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[168].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[179].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[186].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[190].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[171].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[174].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[185].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[192].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[196].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      15,
-			NumMessages:   233,
+			NumMessages:   239,
 			NumExtensions: 9,
 			NumServices:   0,
 		},

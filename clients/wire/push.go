@@ -24,6 +24,7 @@ const (
 	LobbyLaunched = "launch"
 	LobbyYourTurn = "turn"
 	LobbyGameOver = "result"
+	LobbyRematch  = "rematch"
 	LobbyRinging  = "ring"     // only in a push; the outbox entry is an invite
 	LobbyAnswered = "answered" // only in an outbox entry
 )
@@ -45,6 +46,9 @@ func (q *QuietHours) Weekdays() [7]*QuietPeriod {
 
 // RingKey follows a lobby's ID in the collapse key of the notification for its ringing invite.
 const RingKey = "#ring"
+
+// GameKey follows a lobby's ID in the collapse key of the notifications for its game, with the setting push_per_game.
+const GameKey = "#game"
 
 // ThreadsKey follows a room's ID in the collapse key of the notifications for its followed threads.
 const ThreadsKey = "#threads"

@@ -24,5 +24,11 @@ func ChangeSettings(of, change *RoomSettings) {
 	if of.Lobby != nil && len(change.GetLobby().GetPiles()) > 0 {
 		of.Lobby.Piles = nil
 	}
+	if of.Lobby != nil && len(change.GetLobby().GetZones()) > 0 {
+		of.Lobby.Zones = nil
+	}
+	if of.Lobby != nil && len(change.GetLobby().GetTransfers()) > 0 {
+		of.Lobby.Transfers = nil
+	}
 	proto.Merge(of, change)
 }

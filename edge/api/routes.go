@@ -859,7 +859,7 @@ func (a *API) addCommandRoutes() {
 	handle(a, access.Writes(access.Lobbies), huma.Operation{
 		OperationID: "lobby-move", Method: "POST", Path: "/v1/lobbies/{room}/moves", Tags: []string{"lobbies"},
 		Summary:     "Make a move in a game with turns, or decide its result",
-		Description: "With user, it moves for that player. Without, it requires result and ends the game with it.",
+		Description: "With user, it moves for that player. Without, it ends the game with result, or corrects it.",
 		RequestBody: commandBody(new(wire.LobbyMove), "room", "user"),
 	}, func(ctx context.Context, in *struct {
 		RoomPath
@@ -877,10 +877,12 @@ func (a *API) addCommandRoutes() {
 		Description: "",
 	}, func(ctx context.Context, in *struct {
 		UserPath
-		All bool `query:"all" doc:"If true, also list the games in which the user waits for others."`
+		All      bool `query:"all" doc:"If true, also list the games in which the user waits for others."`
+		Finished bool `query:"finished" doc:"If true, also list the user's finished games that are kept: see the setting result_ms."`
 	}) (reply[wire.LobbyTurnsReply, *wire.LobbyTurnsReply], error) {
 		m := new(wire.LobbyTurns)
 		m.All = in.All
+		m.Finished = in.Finished
 		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_LobbyTurns{LobbyTurns: m}})
 		return reply[wire.LobbyTurnsReply, *wire.LobbyTurnsReply]{r.GetLobbyTurns()}, err
 	})

@@ -19,6 +19,14 @@ func checkTurnSettings(m *wire.LobbySettings) *Fault {
 		oneOf(m.OnTimeout, "forfeit", "skip").In("on_timeout"),
 		oneOf(m.TurnOrder, "seats", "random", "together").In("turn_order"),
 		checkPiles(m.Piles).In("piles"),
+		checkZones(m.Zones, m.Piles).In("zones"),
+		checkTransferRules(m.Transfers, m.Piles).In("transfers"),
+		zeroOrBetween(uint64(m.GetCalls()), 1, wire.MaxCalls).In("calls"),
+		zeroOrBetween(uint64(m.GetFreshTurns()), 1, wire.MaxFreshTurns).In("fresh_turns"),
+		zeroOrBetween(m.GetAbortMs(), 1000, wire.MaxTurnMs).In("abort_ms"),
+		timeBetween(m.LagMs, 0, wire.MaxLagMs).In("lag_ms"),
+		timeBetween(m.ResultMs, 0, wire.MaxTurnMs).In("result_ms"),
+		timeBetween(m.RematchMs, 0, wire.MaxTurnMs).In("rematch_ms"),
 	)
 }
 
@@ -42,6 +50,10 @@ func checkPiles(piles []*wire.Pile) *Fault {
 			return Bad("items: missing")
 		case p.Deal > wire.MaxDraw:
 			return Bad("deal: must be at most %d", wire.MaxDraw)
+		case len(p.Allies) > wire.MaxPlayers:
+			return Over("allies: at most %d items are allowed", wire.MaxPlayers)
+		case slices.ContainsFunc(p.Allies, func(item string) bool { return !slices.Contains(p.Items, item) }):
+			return Bad("allies: each must be among the pile's items")
 		}
 		bad := cmp.Or(checkPileName(p.Name).In("name"), oneOf(p.Refill, "never", "always", "empty").In("refill"))
 		for _, item := range p.Items {
@@ -49,6 +61,9 @@ func checkPiles(piles []*wire.Pile) *Fault {
 		}
 		if bad != nil {
 			return bad
+		}
+		for _, item := range p.Allies {
+			bytes += len(item)
 		}
 	}
 	if items > wire.MaxItems || bytes > wire.MaxItemBytes {
@@ -78,7 +93,8 @@ func checkItem(item string) *Fault {
 const maxMoveDepth = wire.MaxRawDepth - 2
 
 func checkLobbyMove(from Caller, m *wire.LobbyMove) *Fault {
-	plays := m.Body+m.State != "" || len(m.Next)+len(m.Draw)+len(m.Show) > 0
+	usesTurn := m.State != "" || len(m.Next)+len(m.Admit) > 0 || m.Reverse || m.ProposalKind != ""
+	plays := usesTurn || m.Body != "" || len(m.Draw)+len(m.Show)+len(m.Transfer) > 0 || m.Call
 	switch {
 	case m.Turn == 0:
 		return Bad("lobby.move.turn: missing")
@@ -86,17 +102,22 @@ func checkLobbyMove(from Caller, m *wire.LobbyMove) *Fault {
 		return Bad("lobby.move.resign: cannot be combined with a move")
 	case from.User == "" && (plays || m.Result == nil):
 		return Bad("lobby.move: without a user, it requires result and allows nothing else")
+	case m.Correct && from.User != "":
+		return Bad("lobby.move.correct: only the backend can set it, without a user")
+	case m.Call && (usesTurn || m.Result != nil):
+		return Bad("lobby.move.call: a call can have only body, show, draw and transfer")
+	case m.ProposalKind != "" && m.Result == nil:
+		return Bad("lobby.move.proposal_kind: requires result")
 	case len(m.Show) > wire.MaxDraw:
 		return Over("lobby.move.show: at most %d items are allowed", wire.MaxDraw)
 	case len(m.Result.GetData()) > wire.MaxResultData:
 		return Bad("lobby.move.result.data: must be at most %d bytes", wire.MaxResultData)
 	}
-	for _, shown := range m.Show {
-		if bad := cmp.Or(checkPileName(shown.Pile).In("pile"), checkItem(shown.Item).In("item")); bad != nil {
-			return bad.In("lobby.move.show")
-		}
-	}
 	return cmp.Or(
+		checkGameItems(m.Show).In("lobby.move.show"),
+		checkTransfers(m.Transfer).In("lobby.move.transfer"),
+		checkSeatNumbers(m.Admit).In("lobby.move.admit"),
+		oneOf(m.ProposalKind, "claim", "offer").In("lobby.move.proposal_kind"),
 		checkMoveJSON(from, m.Body).In("lobby.move.body"),
 		checkMergePatch(from, m.State, maxMoveDepth).In("lobby.move.state"),
 		checkSeatNumbers(m.Next).In("lobby.move.next"),

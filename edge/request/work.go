@@ -56,7 +56,7 @@ func Work(c *wire.Command) int {
 	case *wire.Command_LobbyTurns:
 		return link.WorkPerRoom * link.Shards
 	case *wire.Command_LobbyMove:
-		return link.WorkPerJSONKiB * len(m.LobbyMove.State) >> 10
+		return link.WorkPerJSONKiB*len(m.LobbyMove.State)>>10 + link.WorkPerItemTransfer*len(m.LobbyMove.Transfer)
 	case *wire.Command_LobbyList:
 		return filterWork(m.LobbyList.Filters)
 	case *wire.Command_RoomJoin:

@@ -11,6 +11,8 @@ package turnshost
 import (
 	crand "crypto/rand"
 	"math/rand/v2"
+	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -23,6 +25,7 @@ import (
 	"muster/actors/shard"
 	"muster/actors/turns"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 type host struct {
@@ -48,20 +51,32 @@ func Register(s *shard.Shard, rooms *roomhost.Host) {
 }
 
 func (h *host) prepare(step *roomhost.Step, now time.Time) {
-	step.Env.Turns = turns.World{Downtime: h.downtime.total(now), Random: h.random}
+	legacy := h.shard.Config.Level() < release.V05
+	step.Env.Turns = turns.World{Downtime: h.downtime.total(now), Random: h.random, Legacy: legacy}
 }
 
 func indexOf(user core.Key) core.Actor { return core.Actor{Kind: turns.ShardKind, Key: user} }
 
 func playingRow(room string) core.Row { return core.Row{Kind: turns.OfPlaying, ID: room} }
 
+// finishedRow joins a game's start and its room with a space, which the start cannot contain.
+func finishedRow(room string, start uint64) core.Row {
+	return core.Row{Kind: turns.OfFinished, ID: strconv.FormatUint(start, 10) + " " + room}
+}
+
 func (h *host) appendIndex(step *roomhost.Step, writes []row.Write) (all []row.Write, force bool) {
-	for _, p := range step.Change.Effects.Playing {
-		put := core.Put{Row: playingRow(step.Key.ID)}
-		if p.Plays {
+	index := func(user string, at core.Row, present bool) {
+		put := core.Put{Row: at}
+		if present {
 			put.Value = &wire.Empty{}
 		}
-		writes = row.Puts(writes, indexOf(core.Key{App: step.Key.App, ID: p.User}), []core.Put{put})
+		writes = row.Puts(writes, indexOf(core.Key{App: step.Key.App, ID: user}), []core.Put{put})
+	}
+	for _, p := range step.Change.Effects.Playing {
+		index(p.User, playingRow(step.Key.ID), p.Plays)
+	}
+	for _, f := range step.Change.Effects.Finished {
+		index(f.User, finishedRow(step.Key.ID, f.Start), f.Kept)
 	}
 	if len(step.Change.Effects.Playing) > 0 {
 		writes = h.downtime.appendRow(writes)
@@ -85,8 +100,27 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 		}
 		return len(a.Games) < wire.MaxOwnGames
 	})
+	if m.Finished {
+		h.listFinished(q, m.User)
+	}
 	if a.Work > 0 { // it may have read a move that is only proposed
 		q.SendWhenDurable(link.Code_MOVING)
 	}
 	return true
+}
+
+// listFinished adds a user's kept games to the answer.
+func (h *host) listFinished(q *shard.Query, user string) {
+	a, index := &q.Answer, h.shard.Storage.Rows(indexOf(q.Key(user)))
+	first, last := core.Row{Kind: turns.OfFinished}, core.Row{Kind: turns.OfFinished, ID: "\xff"}
+	index.Each(first, last, func(at core.Row, _ func(proto.Message)) bool {
+		a.Work += link.WorkPerRoom
+		number, room, _ := strings.Cut(at.ID, " ")
+		start, _ := strconv.ParseUint(number, 10, 64) // finishedRow has formatted it
+		if game := turns.SummarizeKept(h.rooms.Rows(q.Key(room)), user, start); game != nil {
+			game.Room = room
+			a.Games = append(a.Games, game)
+		}
+		return len(a.Games) < wire.MaxOwnGames
+	})
 }

@@ -96,13 +96,14 @@ func (s *Step) grace() int64 {
 	if s.Running() {
 		return msOrDefault(s.Settings.GameGraceMs, defaultGameGrace)
 	}
-	return msOrDefault(s.Settings.GraceMs, defaultGrace)
+	return max(msOrDefault(s.Settings.GraceMs, defaultGrace), s.rematchGrace())
 }
 
 // graceEnd returns the end of a grace period that starts at a given time, or 0 if it never ends. A party waits as long
-// as its member has a seat in a game, and a game with turns as long as it runs.
+// as its member has a seat in a game, and a game with turns as long as it runs, unless it drops absent players.
 func (s *Step) graceEnd(seat *Seat, from int64) int64 {
-	if seat.Reservation.GetPlays() || s.hasTurns() && s.Running() && seat.Shown.Type != wire.Spectator {
+	takesTurns := s.hasTurns() && s.Running() && seat.Shown.Type != wire.Spectator
+	if seat.Reservation.GetPlays() || takesTurns && !s.dropsAbsentPlayers() {
 		return 0
 	}
 	return endOf(from, s.grace())
@@ -121,9 +122,9 @@ func (s *Step) setInGame(user string, on bool) {
 }
 
 // unreadyAt returns when a disconnected member stops being ready, or 0. In a lobby with turns that waits for them
-// without limit, they stay ready, so that the players need never be online together.
+// without limit or for a rematch, they stay ready, so that the players need never be online together.
 func (s *Step) unreadyAt(seat *Seat) int64 {
-	if s.hasTurns() && s.Settings.GetGraceMs() == wire.NoEnd {
+	if s.rematchGrace() != 0 || s.hasTurns() && s.Settings.GetGraceMs() == wire.NoEnd {
 		return 0
 	}
 	return seat.Lost + msOrDefault(s.Settings.UnreadyMs, defaultUnready)
@@ -136,7 +137,7 @@ func (s *Step) updateGraces() {
 		seat := s.seats[user]
 		until := s.graceEnd(seat, seat.Lost)
 		if !s.Running() && until != 0 {
-			until = core.Earlier(int64(seat.Shown.Until), s.Now+s.ResultGrace())
+			until = max(core.Earlier(int64(seat.Shown.Until), s.Now+s.ResultGrace()), s.Now+s.rematchGrace())
 		}
 		if seat.Shown.Until != uint64(until) {
 			seat.Shown.Until = uint64(until)

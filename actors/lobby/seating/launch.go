@@ -169,7 +169,7 @@ func (s *Step) CheckBackfill(wants ...Want) kernel.Reply {
 			n++
 		}
 	}
-	if s.Running() && n > int(s.shown().Backfill) {
+	if s.Running() && !s.joinsLate() && n > int(s.shown().Backfill) {
 		return kernel.Reject(core.Locked, "the game is running and accepts %d more players", s.shown().Backfill)
 	}
 	return kernel.Reply{}

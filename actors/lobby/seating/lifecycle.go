@@ -157,6 +157,9 @@ func (s *Step) settleEmpty() {
 		ms = max(msOrDefault(s.Settings.EmptyMs, 0), neverJoined)
 	}
 	ends := endOf(s.Now, ms)
+	if ends != 0 {
+		ends = max(ends, life.KeptUntil)
+	}
 	if len(s.ringing()) > 0 {
 		ends = 0
 	}

@@ -36,6 +36,7 @@ type Life struct {
 	Server        string                 `protobuf:"bytes,7,opt,name=server,proto3" json:"server,omitempty"`                         // where the current game runs
 	Launches      uint64                 `protobuf:"varint,8,opt,name=launches,proto3" json:"launches,omitempty"`
 	RulesChange   *RulesChange           `protobuf:"bytes,9,opt,name=rules_change,json=rulesChange,proto3" json:"rules_change,omitempty"`
+	KeptUntil     int64                  `protobuf:"varint,20,opt,name=kept_until,json=keptUntil,proto3" json:"kept_until,omitempty"` // the lobby keeps a finished game, and does not end before this time
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -133,6 +134,13 @@ func (x *Life) GetRulesChange() *RulesChange {
 	return nil
 }
 
+func (x *Life) GetKeptUntil() int64 {
+	if x != nil {
+		return x.KeptUntil
+	}
+	return 0
+}
+
 // RulesChange locates the last change that players must have seen before they get ready.
 type RulesChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -206,7 +214,7 @@ var File_actors_lobby_seating_lifecycle_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_lifecycle_proto_rawDesc = "" +
 	"\n" +
-	"$actors/lobby/seating/lifecycle.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x93\x02\n" +
+	"$actors/lobby/seating/lifecycle.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\xb2\x02\n" +
 	"\x04Life\x12&\n" +
 	"\x05shown\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x05shown\x12\x14\n" +
 	"\x05owned\x18\x02 \x01(\bR\x05owned\x12\x12\n" +
@@ -217,7 +225,9 @@ const file_actors_lobby_seating_lifecycle_proto_rawDesc = "" +
 	"\x04held\x18\x06 \x01(\bR\x04held\x12\x16\n" +
 	"\x06server\x18\a \x01(\tR\x06server\x12\x1a\n" +
 	"\blaunches\x18\b \x01(\x04R\blaunches\x12<\n" +
-	"\frules_change\x18\t \x01(\v2\x19.muster.lobby.RulesChangeR\vrulesChange\"t\n" +
+	"\frules_change\x18\t \x01(\v2\x19.muster.lobby.RulesChangeR\vrulesChange\x12\x1d\n" +
+	"\n" +
+	"kept_until\x18\x14 \x01(\x03R\tkeptUntil\"t\n" +
 	"\vRulesChange\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\x04R\x02by\x12\x18\n" +

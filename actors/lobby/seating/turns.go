@@ -1,6 +1,10 @@
 package seating
 
-import "muster/clients/wire"
+import (
+	"cmp"
+
+	"muster/clients/wire"
+)
 
 // hasTurns reports whether the lobby's games are those of package turns, whose clocks replace the grace period.
 func (s *Step) hasTurns() bool { return s.Settings.GetTurnMs() != 0 }
@@ -24,6 +28,47 @@ func (l *Lobby) IsDisconnected(user string) bool {
 	return l.seats[user].GetShown().GetState() == Disconnected
 }
 
-// ResultGrace returns how long a disconnected member keeps their seat after a game, in ms. With turns, that is at least
-// the time for a move, so that they can see the result.
-func (s *Step) ResultGrace() int64 { return max(s.grace(), int64(s.Settings.GetTurnMs())) }
+// longestLiveMove is the longest time for a move with which a game is played in one sitting, in ms.
+const longestLiveMove = 3 * 3_600_000
+
+// dropsAbsentPlayers reports whether game_grace_ms applies to a game with turns. A game over days ignores it.
+func (s *Step) dropsAbsentPlayers() bool {
+	move := min(s.Settings.GetTurnMs(), cmp.Or(s.Settings.GetClockMs(), wire.NoEnd))
+	return s.Settings.GameGraceMs != nil && *s.Settings.GameGraceMs != wire.NoEnd && move <= longestLiveMove &&
+		s.Settings.GetGraceMs() != wire.NoEnd
+}
+
+// ResultGrace returns how long a disconnected member keeps their seat after a game, in ms. If a game with turns has
+// waited for them, that is at least the time for a move, so that they can see the result.
+func (s *Step) ResultGrace() int64 {
+	if s.dropsAbsentPlayers() {
+		return s.grace()
+	}
+	return max(s.grace(), int64(s.Settings.GetTurnMs()))
+}
+
+// rematchGrace returns how long disconnected members keep their seats and stay ready for a rematch, in ms.
+func (s *Step) rematchGrace() int64 {
+	if !s.hasTurns() || s.life().Launches == 0 {
+		return 0
+	}
+	return int64(s.Settings.GetRematchMs())
+}
+
+// joinsLate reports whether a running game leaves its seats open.
+func (s *Step) joinsLate() bool { return s.hasTurns() && s.Settings.GetLateJoin() }
+
+// CanSitDown reports whether a user is a spectator who may take a player's seat during a game.
+func (s *Step) CanSitDown(user string) bool { return s.joinsLate() && !s.isPlayer(user) }
+
+// KeepLobby keeps the lobby from ending before a time, even if it is empty.
+func (s *Step) KeepLobby(until int64) {
+	life := s.life()
+	if until <= life.KeptUntil {
+		return
+	}
+	life.KeptUntil, s.headDirty = until, true
+	if life.Ends != 0 {
+		life.Ends = max(life.Ends, until)
+	}
+}

@@ -2085,7 +2085,7 @@ namespace Muster {
 		public bool? Ring;
 		/// <summary>How long a disconnected member keeps their seat, in milliseconds: 0 to 900,000 (15 minutes), or 9,007,199,254,740,991 for no limit. Defaults to 30,000.</summary>
 		public ulong? GraceMs;
-		/// <summary>How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000.</summary>
+		/// <summary>How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. With turns, there is no limit unless you set one and the game is live: `turn_ms` or `clock_ms` is at most 3 hours, and `grace_ms` has a limit.</summary>
 		public ulong? GameGraceMs;
 		/// <summary>How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000.</summary>
 		public ulong? UnreadyMs;
@@ -2113,7 +2113,7 @@ namespace Muster {
 		public ulong? LaunchMs;
 		/// <summary>How long a game continues without a request from the game server that the launch hook started, in milliseconds: 5,000 to 300,000. Defaults to 30,000.</summary>
 		public ulong? LeaseMs;
-		/// <summary>Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while they are disconnected.</summary>
+		/// <summary>Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while they are disconnected, unless `game_grace_ms` applies.</summary>
 		public ulong? TurnMs;
 		/// <summary>A chess clock: each player's time for the whole game, in milliseconds: 1,000 to 31,536,000,000 (365 days), or 0 (the default) for no clock. `turn_ms` still limits each move. A player whose clock runs out forfeits.</summary>
 		public ulong? ClockMs;
@@ -2125,6 +2125,32 @@ namespace Muster {
 		public string TurnOrder = "";
 		/// <summary>The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total. Setting this replaces the whole list.</summary>
 		public List<Pile> Piles = new List<Pile>();
+		/// <summary>More places for the items of `piles`, besides `hand` and `table`: at most 16. They start empty, and require `transfers`. Setting this replaces the whole list.</summary>
+		public List<SharedZone> Zones = new List<SharedZone>();
+		/// <summary>The ways in which a move can transfer or look at items: at most 64. It enables `transfer` in a move, and also limits `draw` and `show`. Setting this replaces the whole list.</summary>
+		public List<TransferRule> Transfers = new List<TransferRule>();
+		/// <summary>How many moves with `call` each player can make during one turn: 0 (the default) to 10.</summary>
+		public uint? Calls;
+		/// <summary>If true, users can take a player's seat while a game with turns runs. They play once a move names them in `admit`.</summary>
+		public bool? LateJoin;
+		/// <summary>The time for each player's first move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default). If set, a player who times out, resigns or leaves before their first move ends the game as `aborted`.</summary>
+		public ulong? AbortMs;
+		/// <summary>An allowance for network lag: the clocks start this long after the turn, in milliseconds. 0 (the default) to 5,000.</summary>
+		public ulong? LagMs;
+		/// <summary>How many times in a row a player who names only themselves in `next` gets new time: 0 (the default) to 100.</summary>
+		public uint? FreshTurns;
+		/// <summary>If true, the order of turns alternates between the seat types.</summary>
+		public bool? AlternateTeams;
+		/// <summary>If true, each game starts with the player who follows the first player of the previous game.</summary>
+		public bool? RotateFirst;
+		/// <summary>How long a finished game is kept, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). Until then, its log stays, `lobby.turns` lists it, and only your backend can end the lobby. A disputed game is kept for at least a day.</summary>
+		public ulong? ResultMs;
+		/// <summary>How long disconnected players keep their seats and stay ready after a game with turns, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). If set, the first player who gets ready offers the others a rematch.</summary>
+		public ulong? RematchMs;
+		/// <summary>If true, a game with turns has a push notification of its own, which names the opponent. Otherwise a user gets one for the latest notice of all their lobbies.</summary>
+		public bool? PushPerGame;
+		/// <summary>If true, a timeout never confirms a proposed result, so a false claim cannot win through an opponent's absence.</summary>
+		public bool? StrictResults;
 		/// <summary>If true, the lobby and the `public` part of its document appear in `lobby.list` for its kind, and anyone may join.</summary>
 		public bool? Listed;
 		/// <summary>If true, the lobby has a join code, and anyone who knows the code may join.</summary>
@@ -2165,6 +2191,19 @@ namespace Muster {
 			OnTimeout = Codec.String(json["on_timeout"]),
 			TurnOrder = Codec.String(json["turn_order"]),
 			Piles = Codec.List(json["piles"], v => Muster.Pile.FromJson(v)),
+			Zones = Codec.List(json["zones"], v => Muster.SharedZone.FromJson(v)),
+			Transfers = Codec.List(json["transfers"], v => Muster.TransferRule.FromJson(v)),
+			Calls = json["calls"].IsNull ? (uint?)null : Codec.Uint32(json["calls"]),
+			LateJoin = json["late_join"].IsNull ? (bool?)null : Codec.Bool(json["late_join"]),
+			AbortMs = json["abort_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["abort_ms"]),
+			LagMs = json["lag_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["lag_ms"]),
+			FreshTurns = json["fresh_turns"].IsNull ? (uint?)null : Codec.Uint32(json["fresh_turns"]),
+			AlternateTeams = json["alternate_teams"].IsNull ? (bool?)null : Codec.Bool(json["alternate_teams"]),
+			RotateFirst = json["rotate_first"].IsNull ? (bool?)null : Codec.Bool(json["rotate_first"]),
+			ResultMs = json["result_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["result_ms"]),
+			RematchMs = json["rematch_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["rematch_ms"]),
+			PushPerGame = json["push_per_game"].IsNull ? (bool?)null : Codec.Bool(json["push_per_game"]),
+			StrictResults = json["strict_results"].IsNull ? (bool?)null : Codec.Bool(json["strict_results"]),
 			Listed = json["listed"].IsNull ? (bool?)null : Codec.Bool(json["listed"]),
 			Code = json["code"].IsNull ? (bool?)null : Codec.Bool(json["code"]),
 			Joinable = json["joinable"].IsNull ? (bool?)null : Codec.Bool(json["joinable"]),
@@ -2201,6 +2240,19 @@ namespace Muster {
 			Codec.Put(json, "on_timeout", OnTimeout);
 			Codec.Put(json, "turn_order", TurnOrder);
 			Codec.Put(json, "piles", Piles);
+			Codec.Put(json, "zones", Zones);
+			Codec.Put(json, "transfers", Transfers);
+			Codec.Put(json, "calls", Calls);
+			Codec.Put(json, "late_join", LateJoin);
+			Codec.Put(json, "abort_ms", AbortMs);
+			Codec.Put(json, "lag_ms", LagMs);
+			Codec.Put(json, "fresh_turns", FreshTurns);
+			Codec.Put(json, "alternate_teams", AlternateTeams);
+			Codec.Put(json, "rotate_first", RotateFirst);
+			Codec.Put(json, "result_ms", ResultMs);
+			Codec.Put(json, "rematch_ms", RematchMs);
+			Codec.Put(json, "push_per_game", PushPerGame);
+			Codec.Put(json, "strict_results", StrictResults);
 			Codec.Put(json, "listed", Listed);
 			Codec.Put(json, "code", Code);
 			Codec.Put(json, "joinable", Joinable);
@@ -3738,14 +3790,20 @@ namespace Muster {
 		public List<string> Items = new List<string>();
 		/// <summary>How many items each player gets when the game starts, as far as the pile lasts. At most 200.</summary>
 		public uint Deal;
-		/// <summary>When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile is empty, all items that are in no hand).</summary>
+		/// <summary>When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile is empty, its items on the table).</summary>
 		public string Refill = "";
+		/// <summary>Items whose holders know each other, such as `wolf`. Players who are dealt the same one get `game.allies`.</summary>
+		public List<string> Allies = new List<string>();
+		/// <summary>If true, a player's items from this pile are published in their `revealed` when they forfeit or the game ends.</summary>
+		public bool Reveal;
 
 		public static Pile FromJson(JsonValue json) => !Codec.Has(json) ? null : new Pile {
 			Name = Codec.String(json["name"]),
 			Items = Codec.List(json["items"], v => Codec.String(v)),
 			Deal = Codec.Uint32(json["deal"]),
 			Refill = Codec.String(json["refill"]),
+			Allies = Codec.List(json["allies"], v => Codec.String(v)),
+			Reveal = Codec.Bool(json["reveal"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3753,6 +3811,54 @@ namespace Muster {
 			Codec.Put(json, "items", Items);
 			Codec.Put(json, "deal", Deal);
 			Codec.Put(json, "refill", Refill);
+			Codec.Put(json, "allies", Allies);
+			Codec.Put(json, "reveal", Reveal);
+			return json;
+		}
+	}
+
+	/// <summary>SharedZone is a place for items that no player owns, such as a discard pile or a ballot box.</summary>
+	public sealed class SharedZone : Message {
+		/// <summary>The name of the zone: 1 to 32 letters, digits, `-` or `_`. It must differ from `hand`, `hands`, `table` and the names of the piles.</summary>
+		public string Name = "";
+		/// <summary>If true, everyone sees the zone's items. Otherwise nobody does.</summary>
+		public bool Open;
+
+		public static SharedZone FromJson(JsonValue json) => !Codec.Has(json) ? null : new SharedZone {
+			Name = Codec.String(json["name"]),
+			Open = Codec.Bool(json["open"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "name", Name);
+			Codec.Put(json, "open", Open);
+			return json;
+		}
+	}
+
+	/// <summary>TransferRule allows one kind of transfer. It names a zone as a pile, a zone, `table`, `hand` (that of the player who moves) or `hands` (that of any player).</summary>
+	public sealed class TransferRule : Message {
+		/// <summary>The zone that the items are in.</summary>
+		public string From = "";
+		/// <summary>The zone that they move to. Without it, the rule allows a look with `show_to`.</summary>
+		public string To = "";
+		/// <summary>How many items one move can request under this rule: 1 to 200 (the default).</summary>
+		public uint Max;
+		/// <summary>If set, the rule is for the anonymous transfers of players who hold this item.</summary>
+		public string Holder = "";
+
+		public static TransferRule FromJson(JsonValue json) => !Codec.Has(json) ? null : new TransferRule {
+			From = Codec.String(json["from"]),
+			To = Codec.String(json["to"]),
+			Max = Codec.Uint32(json["max"]),
+			Holder = Codec.String(json["holder"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "from", From);
+			Codec.Put(json, "to", To);
+			Codec.Put(json, "max", Max);
+			Codec.Put(json, "holder", Holder);
 			return json;
 		}
 	}
@@ -3769,16 +3875,28 @@ namespace Muster {
 		public JsonValue Body = JsonValue.Null;
 		/// <summary>A JSON merge patch for the game's shared `state`, which can have at most 16 KiB.</summary>
 		public JsonValue State = JsonValue.Null;
-		/// <summary>The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only themselves continues with a new turn number, but gets no new time. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn.</summary>
+		/// <summary>The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only themselves continues with a new turn number, but gets no new time beyond `fresh_turns`. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn.</summary>
 		public List<ulong> Next = new List<ulong>();
 		/// <summary>Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total.</summary>
 		public List<Draw> Draw = new List<Draw>();
 		/// <summary>Items to take from the player's hand and publish, at most 200. The request fails with `CONFLICT` unless the hand has them all.</summary>
 		public List<GameItem> Show = new List<GameItem>();
-		/// <summary>Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has confirmed it or let their turn time out. A move without the same result rejects the proposal.</summary>
+		/// <summary>Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has confirmed it. A move without the same result rejects the proposal. See also `proposal_kind`.</summary>
 		public GameResult Result;
 		/// <summary>If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only with `turn`.</summary>
 		public bool Resign;
+		/// <summary>Items to move or look at, in order, after `show` and `draw`. It requires the setting `transfers`. At most 100 transfers, of 200 items in total.</summary>
+		public List<ItemTransfer> Transfer = new List<ItemTransfer>();
+		/// <summary>If true, this is a call: any player can make it during the current turn, which continues. It requires the setting `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`.</summary>
+		public bool Call;
+		/// <summary>If true, reverse the order of turns, starting with the next one. Not allowed in a sealed turn.</summary>
+		public bool Reverse;
+		/// <summary>The seat numbers of members who become players with this move, at the end of the order. It requires the setting `late_join`. Not allowed in a sealed turn.</summary>
+		public List<ulong> Admit = new List<ulong>();
+		/// <summary>What `result` means. `claim`: the rules have ended the game, and a standoff ends it as `disputed`. `offer`: the others may decline, and a timeout does so. By default, a result with winners is a claim and one without is an offer. Unless you set `offer` or the lobby has `strict_results`, a timeout confirms the proposal.</summary>
+		public string ProposalKind = "";
+		/// <summary>If true, your backend replaces the result of the finished game that `turn` belongs to. That must be the lobby's last game, or one that is still kept.</summary>
+		public bool Correct;
 
 		internal override string Method => "lobby.move";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -3794,6 +3912,12 @@ namespace Muster {
 			Show = Codec.List(json["show"], v => Muster.GameItem.FromJson(v)),
 			Result = Muster.GameResult.FromJson(json["result"]),
 			Resign = Codec.Bool(json["resign"]),
+			Transfer = Codec.List(json["transfer"], v => Muster.ItemTransfer.FromJson(v)),
+			Call = Codec.Bool(json["call"]),
+			Reverse = Codec.Bool(json["reverse"]),
+			Admit = Codec.List(json["admit"], v => Codec.Uint64(v)),
+			ProposalKind = Codec.String(json["proposal_kind"]),
+			Correct = Codec.Bool(json["correct"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3807,6 +3931,132 @@ namespace Muster {
 			Codec.Put(json, "show", Show);
 			Codec.Put(json, "result", Result);
 			Codec.Put(json, "resign", Resign);
+			Codec.Put(json, "transfer", Transfer);
+			Codec.Put(json, "call", Call);
+			Codec.Put(json, "reverse", Reverse);
+			Codec.Put(json, "admit", Admit);
+			Codec.Put(json, "proposal_kind", ProposalKind);
+			Codec.Put(json, "correct", Correct);
+			return json;
+		}
+	}
+
+	/// <summary>ItemTransfer moves items from one zone to another, or shows them to some players. A zone is a pile, one of the setting `zones`, `table` or `hand`.</summary>
+	public sealed class ItemTransfer : Message {
+		/// <summary>The zone that the items are in.</summary>
+		public string From = "";
+		/// <summary>If `from` is `hand`, the seat number of its player. Defaults to the player who moves.</summary>
+		public ulong FromSeat;
+		/// <summary>The zone that the items move to. A pile accepts only its own items. Set either this or `show_to`.</summary>
+		public string To = "";
+		/// <summary>If `to` is `hand`, the seat number of its player. Defaults to the player who moves.</summary>
+		public ulong ToSeat;
+		/// <summary>The seat numbers of the players who get to see the items, in `game.seen`. The items stay where they are.</summary>
+		public List<ulong> ShowTo = new List<ulong>();
+		/// <summary>The chosen items, from the player's own hand, an open zone, or a pile with `refill: always`. The request fails with `CONFLICT` unless the zone has them all. In an entry, the items if `from` or `to` is open.</summary>
+		public List<GameItem> Items = new List<GameItem>();
+		/// <summary>Without `items`, the number of random items: 1 (the default) to 200. Fewer are taken if the zone runs out or the hand is full. In an entry, the actual number.</summary>
+		public uint Count;
+		/// <summary>An item in the player's hand, such as `seer`, which makes the transfer anonymous. After the turn's moves, it appears without any seats in a move whose `seat` is 0.</summary>
+		public string Holder = "";
+
+		public static ItemTransfer FromJson(JsonValue json) => !Codec.Has(json) ? null : new ItemTransfer {
+			From = Codec.String(json["from"]),
+			FromSeat = Codec.Uint64(json["from_seat"]),
+			To = Codec.String(json["to"]),
+			ToSeat = Codec.Uint64(json["to_seat"]),
+			ShowTo = Codec.List(json["show_to"], v => Codec.Uint64(v)),
+			Items = Codec.List(json["items"], v => Muster.GameItem.FromJson(v)),
+			Count = Codec.Uint32(json["count"]),
+			Holder = Codec.String(json["holder"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "from", From);
+			Codec.Put(json, "from_seat", FromSeat);
+			Codec.Put(json, "to", To);
+			Codec.Put(json, "to_seat", ToSeat);
+			Codec.Put(json, "show_to", ShowTo);
+			Codec.Put(json, "items", Items);
+			Codec.Put(json, "count", Count);
+			Codec.Put(json, "holder", Holder);
+			return json;
+		}
+	}
+
+	/// <summary>GameZone is the table or one of the setting `zones`.</summary>
+	public sealed class GameZone : Message {
+		/// <summary>The name of the zone.</summary>
+		public string Name = "";
+		/// <summary>True if everyone sees the zone's items.</summary>
+		public bool Open;
+		/// <summary>The number of items in the zone.</summary>
+		public uint Size;
+		/// <summary>The items of an open zone, in the order of their arrival. Absent in a log entry: for each item of a move's transfers that have `to`, remove the first equal item from `from`, and append it to `to`.</summary>
+		public List<GameItem> Items = new List<GameItem>();
+
+		public static GameZone FromJson(JsonValue json) => !Codec.Has(json) ? null : new GameZone {
+			Name = Codec.String(json["name"]),
+			Open = Codec.Bool(json["open"]),
+			Size = Codec.Uint32(json["size"]),
+			Items = Codec.List(json["items"], v => Muster.GameItem.FromJson(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "name", Name);
+			Codec.Put(json, "open", Open);
+			Codec.Put(json, "size", Size);
+			Codec.Put(json, "items", Items);
+			return json;
+		}
+	}
+
+	/// <summary>SeenItem is an item that a transfer has shown to a player. It may have moved since.</summary>
+	public sealed class SeenItem : Message {
+		/// <summary>The number of the turn in which it was shown.</summary>
+		public ulong Turn;
+		/// <summary>The zone that it was in.</summary>
+		public string Zone = "";
+		/// <summary>If `zone` is `hand`, the seat number of its player.</summary>
+		public ulong Seat;
+		/// <summary>The name of the pile that the item is from.</summary>
+		public string Pile = "";
+		/// <summary>The item.</summary>
+		public string Item = "";
+
+		public static SeenItem FromJson(JsonValue json) => !Codec.Has(json) ? null : new SeenItem {
+			Turn = Codec.Uint64(json["turn"]),
+			Zone = Codec.String(json["zone"]),
+			Seat = Codec.Uint64(json["seat"]),
+			Pile = Codec.String(json["pile"]),
+			Item = Codec.String(json["item"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "turn", Turn);
+			Codec.Put(json, "zone", Zone);
+			Codec.Put(json, "seat", Seat);
+			Codec.Put(json, "pile", Pile);
+			Codec.Put(json, "item", Item);
+			return json;
+		}
+	}
+
+	/// <summary>GameClaim is a result that some players say the rules have produced.</summary>
+	public sealed class GameClaim : Message {
+		/// <summary>The seat numbers of the players whose last move has claimed it.</summary>
+		public List<ulong> Seats = new List<ulong>();
+		/// <summary>The result.</summary>
+		public GameResult Result;
+
+		public static GameClaim FromJson(JsonValue json) => !Codec.Has(json) ? null : new GameClaim {
+			Seats = Codec.List(json["seats"], v => Codec.Uint64(v)),
+			Result = Muster.GameResult.FromJson(json["result"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "seats", Seats);
+			Codec.Put(json, "result", Result);
 			return json;
 		}
 	}
@@ -3884,17 +4134,21 @@ namespace Muster {
 		public List<GameItem> Hand = new List<GameItem>();
 		/// <summary>The `hand_ver` of that hand.</summary>
 		public ulong HandVer;
+		/// <summary>The items that the player has been shown, as in `game.seen`.</summary>
+		public List<SeenItem> Seen = new List<SeenItem>();
 
 		public static LobbyMoveReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyMoveReply {
 			Head = Codec.Uint64(json["head"]),
 			Hand = Codec.List(json["hand"], v => Muster.GameItem.FromJson(v)),
 			HandVer = Codec.Uint64(json["hand_ver"]),
+			Seen = Codec.List(json["seen"], v => Muster.SeenItem.FromJson(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "head", Head);
 			Codec.Put(json, "hand", Hand);
 			Codec.Put(json, "hand_ver", HandVer);
+			Codec.Put(json, "seen", Seen);
 			return json;
 		}
 	}
@@ -3927,7 +4181,7 @@ namespace Muster {
 		public List<ulong> Agreed = new List<ulong>();
 		/// <summary>The result, once the game has ended.</summary>
 		public GameResult Result;
-		/// <summary>Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none), `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent while it runs.</summary>
+		/// <summary>Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none), `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend set the result), `cancelled` (your backend ended the launch, or closed or ended the room), `disputed` (the players disagree about a claim, and nobody has won) or `aborted` (see `abort_ms`). Absent while it runs.</summary>
 		public string Cause = "";
 		/// <summary>The shared state: a JSON object that starts empty, and that only moves can patch. Absent in a log entry.</summary>
 		public JsonValue State = JsonValue.Null;
@@ -3935,6 +4189,20 @@ namespace Muster {
 		public List<GameItem> Hand = new List<GameItem>();
 		/// <summary>The user's own move in the current turn, while it is sealed. Absent in a log entry.</summary>
 		public GameMove Sealed;
+		/// <summary>With the setting `transfers`: the table, and then the setting `zones`.</summary>
+		public List<GameZone> Zones = new List<GameZone>();
+		/// <summary>The items that the user has been shown, oldest first. The players share a limit of 1,000 equally, beyond which the oldest are dropped. Absent in a log entry.</summary>
+		public List<SeenItem> Seen = new List<SeenItem>();
+		/// <summary>The seat numbers of the other players who were dealt the same item of a pile's `allies` as the user. Absent in a log entry.</summary>
+		public List<ulong> Allies = new List<ulong>();
+		/// <summary>True while turns go through `players` backward.</summary>
+		public bool Reversed;
+		/// <summary>The `proposal_kind` of the move that made `proposal`.</summary>
+		public string ProposalKind = "";
+		/// <summary>The claims that stand. After the end, they remain only if the game was disputed.</summary>
+		public List<GameClaim> Claims = new List<GameClaim>();
+		/// <summary>How many times your backend has corrected the result.</summary>
+		public uint Revision;
 
 		public static GameStatus FromJson(JsonValue json) => !Codec.Has(json) ? null : new GameStatus {
 			Start = Codec.Uint64(json["start"]),
@@ -3954,6 +4222,13 @@ namespace Muster {
 			State = json["state"],
 			Hand = Codec.List(json["hand"], v => Muster.GameItem.FromJson(v)),
 			Sealed = Muster.GameMove.FromJson(json["sealed"]),
+			Zones = Codec.List(json["zones"], v => Muster.GameZone.FromJson(v)),
+			Seen = Codec.List(json["seen"], v => Muster.SeenItem.FromJson(v)),
+			Allies = Codec.List(json["allies"], v => Codec.Uint64(v)),
+			Reversed = Codec.Bool(json["reversed"]),
+			ProposalKind = Codec.String(json["proposal_kind"]),
+			Claims = Codec.List(json["claims"], v => Muster.GameClaim.FromJson(v)),
+			Revision = Codec.Uint32(json["revision"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3974,6 +4249,13 @@ namespace Muster {
 			Codec.Put(json, "state", State);
 			Codec.Put(json, "hand", Hand);
 			Codec.Put(json, "sealed", Sealed);
+			Codec.Put(json, "zones", Zones);
+			Codec.Put(json, "seen", Seen);
+			Codec.Put(json, "allies", Allies);
+			Codec.Put(json, "reversed", Reversed);
+			Codec.Put(json, "proposal_kind", ProposalKind);
+			Codec.Put(json, "claims", Claims);
+			Codec.Put(json, "revision", Revision);
 			return json;
 		}
 	}
@@ -3988,10 +4270,12 @@ namespace Muster {
 		public ulong ClockMs;
 		/// <summary>The number of items in the player's hand.</summary>
 		public uint HandSize;
-		/// <summary>Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of the hand that you have, fetch the hand with `room.get`.</summary>
+		/// <summary>Increases whenever the player's hand changes or their `seen` may have, also from one game to the next. If your own exceeds that of the hand that you have, fetch both with `room.get`.</summary>
 		public ulong HandVer;
 		/// <summary>Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play.</summary>
 		public string Out = "";
+		/// <summary>Once the player has forfeited or the game has ended, their items from piles with `reveal`.</summary>
+		public List<GameItem> Revealed = new List<GameItem>();
 
 		public static GamePlayer FromJson(JsonValue json) => !Codec.Has(json) ? null : new GamePlayer {
 			Seat = Codec.Uint64(json["seat"]),
@@ -4000,6 +4284,7 @@ namespace Muster {
 			HandSize = Codec.Uint32(json["hand_size"]),
 			HandVer = Codec.Uint64(json["hand_ver"]),
 			Out = Codec.String(json["out"]),
+			Revealed = Codec.List(json["revealed"], v => Muster.GameItem.FromJson(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4009,15 +4294,16 @@ namespace Muster {
 			Codec.Put(json, "hand_size", HandSize);
 			Codec.Put(json, "hand_ver", HandVer);
 			Codec.Put(json, "out", Out);
+			Codec.Put(json, "revealed", Revealed);
 			return json;
 		}
 	}
 
-	/// <summary>GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless the game ended first. A player who forfeits out of turn also has one.</summary>
+	/// <summary>GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless the game ended first. A call, a forfeit out of turn and a player's anonymous transfers also have one.</summary>
 	public sealed class GameMove : Message {
 		/// <summary>The number of the turn.</summary>
 		public ulong Turn;
-		/// <summary>The player's seat number.</summary>
+		/// <summary>The player's seat number, or 0 for anonymous transfers.</summary>
 		public ulong Seat;
 		/// <summary>Set if the player did not move: `timeout`, `resigned` or `left`. The entry then has no `from`.</summary>
 		public string Missed = "";
@@ -4037,6 +4323,16 @@ namespace Muster {
 		public GameResult Result;
 		/// <summary>True if your backend or an erasure has removed the move's `body`, `state` and the `data` of its result.</summary>
 		public bool Deleted;
+		/// <summary>With the setting `transfers`, all that the move did to items, in order. That includes `show`, `draw` and refills.</summary>
+		public List<ItemTransfer> Transfer = new List<ItemTransfer>();
+		/// <summary>True if the move is a call, which did not use the turn.</summary>
+		public bool Call;
+		/// <summary>True if the move reversed the order of turns.</summary>
+		public bool Reverse;
+		/// <summary>The seat numbers of the players whom the move admitted.</summary>
+		public List<ulong> Admit = new List<ulong>();
+		/// <summary>The `proposal_kind` of the move.</summary>
+		public string ProposalKind = "";
 
 		public static GameMove FromJson(JsonValue json) => !Codec.Has(json) ? null : new GameMove {
 			Turn = Codec.Uint64(json["turn"]),
@@ -4050,6 +4346,11 @@ namespace Muster {
 			Show = Codec.List(json["show"], v => Muster.GameItem.FromJson(v)),
 			Result = Muster.GameResult.FromJson(json["result"]),
 			Deleted = Codec.Bool(json["deleted"]),
+			Transfer = Codec.List(json["transfer"], v => Muster.ItemTransfer.FromJson(v)),
+			Call = Codec.Bool(json["call"]),
+			Reverse = Codec.Bool(json["reverse"]),
+			Admit = Codec.List(json["admit"], v => Codec.Uint64(v)),
+			ProposalKind = Codec.String(json["proposal_kind"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4064,6 +4365,11 @@ namespace Muster {
 			Codec.Put(json, "show", Show);
 			Codec.Put(json, "result", Result);
 			Codec.Put(json, "deleted", Deleted);
+			Codec.Put(json, "transfer", Transfer);
+			Codec.Put(json, "call", Call);
+			Codec.Put(json, "reverse", Reverse);
+			Codec.Put(json, "admit", Admit);
+			Codec.Put(json, "proposal_kind", ProposalKind);
 			return json;
 		}
 	}
@@ -4072,23 +4378,27 @@ namespace Muster {
 	public sealed class LobbyTurns : Request<LobbyTurnsReply> {
 		/// <summary>If true, also list the games in which the user waits for others.</summary>
 		public bool All;
+		/// <summary>If true, also list the user's finished games that are kept: see the setting `result_ms`.</summary>
+		public bool Finished;
 
 		internal override string Method => "lobby.turns";
 		internal override Repeat Repeat => Repeat.AsItIs;
 		internal override LobbyTurnsReply AnswerIn(Reply reply) => reply.LobbyTurns;
 		public static LobbyTurns FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyTurns {
 			All = Codec.Bool(json["all"]),
+			Finished = Codec.Bool(json["finished"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "all", All);
+			Codec.Put(json, "finished", Finished);
 			return json;
 		}
 	}
 
 	/// <summary>LobbyTurnsReply lists a user's running games.</summary>
 	public sealed class LobbyTurnsReply : Message {
-		/// <summary>The games, those in which it is the user's turn first, and then by `until`. At most 1,000.</summary>
+		/// <summary>The games, those in which it is the user's turn first and finished ones last, and then by `until`. At most 1,000.</summary>
 		public List<OwnGame> Games = new List<OwnGame>();
 
 		public static LobbyTurnsReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyTurnsReply {
@@ -4101,7 +4411,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>OwnGame is a running game in which a user plays.</summary>
+	/// <summary>OwnGame is a game in which a user plays, or has played.</summary>
 	public sealed class OwnGame : Message {
 		/// <summary>The lobby's room ID.</summary>
 		public string Room = "";
@@ -4109,10 +4419,18 @@ namespace Muster {
 		public ulong Turn;
 		/// <summary>True if the user must move.</summary>
 		public bool YourTurn;
-		/// <summary>When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds.</summary>
+		/// <summary>When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds. For a finished game, until when it is kept.</summary>
 		public ulong Until;
 		/// <summary>The other players.</summary>
 		public List<string> Opponents = new List<string>();
+		/// <summary>For a finished game, the offset of its first entry.</summary>
+		public ulong Start;
+		/// <summary>For a finished game, why it has ended, as in `game.cause`.</summary>
+		public string Cause = "";
+		/// <summary>For a finished game, its result.</summary>
+		public GameResult Result;
+		/// <summary>True if the game has finished and the user is among its winners.</summary>
+		public bool Won;
 
 		public static OwnGame FromJson(JsonValue json) => !Codec.Has(json) ? null : new OwnGame {
 			Room = Codec.String(json["room"]),
@@ -4120,6 +4438,10 @@ namespace Muster {
 			YourTurn = Codec.Bool(json["your_turn"]),
 			Until = Codec.Uint64(json["until"]),
 			Opponents = Codec.List(json["opponents"], v => Codec.String(v)),
+			Start = Codec.Uint64(json["start"]),
+			Cause = Codec.String(json["cause"]),
+			Result = Muster.GameResult.FromJson(json["result"]),
+			Won = Codec.Bool(json["won"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4128,6 +4450,10 @@ namespace Muster {
 			Codec.Put(json, "your_turn", YourTurn);
 			Codec.Put(json, "until", Until);
 			Codec.Put(json, "opponents", Opponents);
+			Codec.Put(json, "start", Start);
+			Codec.Put(json, "cause", Cause);
+			Codec.Put(json, "result", Result);
+			Codec.Put(json, "won", Won);
 			return json;
 		}
 	}

@@ -213,7 +213,7 @@ func (c *Client) ListLobbies(ctx context.Context, r ListLobbiesRequest) (LobbyPa
 }
 
 // LobbyMove calls POST /v1/lobbies/{room}/moves. Make a move in a game with turns, or decide its result. With
-// user, it moves for that player. Without, it requires result and ends the game with it.
+// user, it moves for that player. Without, it ends the game with result, or corrects it.
 func (c *Client) LobbyMove(ctx context.Context, room string, r LobbyMoveRequest) (LobbyMoveReply, error) {
 	return ask[LobbyMoveReply](ctx, c, call{
 		method: "POST", path: "/v1/lobbies/{room}/moves",
@@ -1355,7 +1355,7 @@ func (c *Client) UserTurns(ctx context.Context, user string, r UserTurnsRequest)
 	return ask[LobbyTurnsReply](ctx, c, call{
 		method: "GET", path: "/v1/users/{id}/turns",
 		args:  []any{user},
-		query: map[string]any{"all": r.All},
+		query: map[string]any{"all": r.All, "finished": r.Finished},
 	})
 }
 
@@ -2353,11 +2353,17 @@ type FreeSeats struct {
 type Game struct {
 	// The seat numbers of the players who have agreed to `proposal`.
 	Agreed []int64 `json:"agreed,omitzero"`
+	// The seat numbers of the other players who were dealt the same item of a pile's `allies` as the user. Absent
+	// in a log entry.
+	Allies []int64 `json:"allies,omitzero"`
 	// Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none),
 	// `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your
-	// backend set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent
+	// backend set the result), `cancelled` (your backend ended the launch, or closed or ended the room),
+	// `disputed` (the players disagree about a claim, and nobody has won) or `aborted` (see `abort_ms`). Absent
 	// while it runs.
 	Cause string `json:"cause,omitzero"`
+	// The claims that stand. After the end, they remain only if the game was disputed.
+	Claims []GameClaim `json:"claims,omitzero"`
 	// The number of this game's first turn.
 	FirstTurn int64 `json:"first_turn"`
 	// The user's own hand, in the order in which they received the items. Absent in a log entry.
@@ -2370,12 +2376,21 @@ type Game struct {
 	Players []GamePlayer `json:"players,omitzero"`
 	// The result that a player has proposed, while it waits for the other players.
 	Proposal *GameResult `json:"proposal,omitzero"`
+	// The `proposal_kind` of the move that made `proposal`.
+	ProposalKind string `json:"proposal_kind,omitzero"`
 	// The result, once the game has ended.
 	Result *GameResult `json:"result,omitzero"`
+	// True while turns go through `players` backward.
+	Reversed bool `json:"reversed,omitzero"`
+	// How many times your backend has corrected the result.
+	Revision int64 `json:"revision,omitzero"`
 	// The user's own move in the current turn, while it is sealed. Absent in a log entry.
 	Sealed *GameMove `json:"sealed,omitzero"`
 	// True if the turn is sealed, because it began with several players to move.
 	SealedTurn bool `json:"sealed_turn,omitzero"`
+	// The items that the user has been shown, oldest first. The players share a limit of 1,000 equally, beyond
+	// which the oldest are dropped. Absent in a log entry.
+	Seen []SeenItem `json:"seen,omitzero"`
 	// When the clocks of the players in `waiting` started, in Unix milliseconds. An outage of Muster moves it
 	// forward.
 	Since int64 `json:"since,omitzero"`
@@ -2391,6 +2406,16 @@ type Game struct {
 	Until int64 `json:"until,omitzero"`
 	// The seat numbers of the players who must still move in this turn. Empty once the game has ended.
 	Waiting []int64 `json:"waiting,omitzero"`
+	// With the setting `transfers`: the table, and then the setting `zones`.
+	Zones []GameZone `json:"zones,omitzero"`
+}
+
+// GameClaim is a result that some players say the rules have produced.
+type GameClaim struct {
+	// The result.
+	Result *GameResult `json:"result,omitzero"`
+	// The seat numbers of the players whose last move has claimed it.
+	Seats []int64 `json:"seats,omitzero"`
 }
 
 // GameItem is an item of a pile.
@@ -2402,10 +2427,14 @@ type GameItem struct {
 }
 
 // GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless
-// the game ended first. A player who forfeits out of turn also has one.
+// the game ended first. A call, a forfeit out of turn and a player's anonymous transfers also have one.
 type GameMove struct {
+	// The seat numbers of the players whom the move admitted.
+	Admit []int64 `json:"admit,omitzero"`
 	// The `body` of the move.
 	Body json.RawMessage `json:"body,omitzero"`
+	// True if the move is a call, which did not use the turn.
+	Call bool `json:"call,omitzero"`
 	// True if your backend or an erasure has removed the move's `body`, `state` and the `data` of its result.
 	Deleted bool `json:"deleted,omitzero"`
 	// The draws, each with the actual `count` and, unless it is open, with `to`.
@@ -2416,14 +2445,21 @@ type GameMove struct {
 	Missed string `json:"missed,omitzero"`
 	// The `next` of the move.
 	Next []int64 `json:"next,omitzero"`
+	// The `proposal_kind` of the move.
+	ProposalKind string `json:"proposal_kind,omitzero"`
 	// The result that the move proposed or confirmed.
 	Result *GameResult `json:"result,omitzero"`
-	// The player's seat number.
+	// True if the move reversed the order of turns.
+	Reverse bool `json:"reverse,omitzero"`
+	// The player's seat number, or 0 for anonymous transfers.
 	Seat int64 `json:"seat"`
 	// The items that the player has shown. The server has checked that they were in the player's hand.
 	Show []GameItem `json:"show,omitzero"`
 	// The merge patch that the move applied to the game's `state`.
 	State json.RawMessage `json:"state,omitzero"`
+	// With the setting `transfers`, all that the move did to items, in order. That includes `show`, `draw` and
+	// refills.
+	Transfer []ItemTransfer `json:"transfer,omitzero"`
 	// The number of the turn.
 	Turn int64 `json:"turn"`
 }
@@ -2435,11 +2471,13 @@ type GamePlayer struct {
 	ClockMs int64 `json:"clock_ms,omitzero"`
 	// The number of items in the player's hand.
 	HandSize int64 `json:"hand_size,omitzero"`
-	// Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of
-	// the hand that you have, fetch the hand with `room.get`.
+	// Increases whenever the player's hand changes or their `seen` may have, also from one game to the next. If
+	// your own exceeds that of the hand that you have, fetch both with `room.get`.
 	HandVer int64 `json:"hand_ver,omitzero"`
 	// Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play.
 	Out string `json:"out,omitzero"`
+	// Once the player has forfeited or the game has ended, their items from piles with `reveal`.
+	Revealed []GameItem `json:"revealed,omitzero"`
 	// The number of the player's seat when the game started. Games refer to players by this number.
 	Seat int64 `json:"seat"`
 	// The user ID. Absent in a log entry, and if the user has been erased.
@@ -2452,6 +2490,19 @@ type GameResult struct {
 	Data json.RawMessage `json:"data,omitzero"`
 	// The seat numbers of the winners, in ascending order. Empty if nobody has won, as in a draw.
 	Winners []int64 `json:"winners,omitzero"`
+}
+
+// GameZone is the table or one of the setting `zones`.
+type GameZone struct {
+	// The items of an open zone, in the order of their arrival. Absent in a log entry: for each item of a move's
+	// transfers that have `to`, remove the first equal item from `from`, and append it to `to`.
+	Items []GameItem `json:"items,omitzero"`
+	// The name of the zone.
+	Name string `json:"name"`
+	// True if everyone sees the zone's items.
+	Open bool `json:"open,omitzero"`
+	// The number of items in the zone.
+	Size int64 `json:"size,omitzero"`
 }
 
 type GhostAudit struct {
@@ -2587,6 +2638,30 @@ type InviteRequest struct {
 	// The users to invite. At most 64. As in `room.add`, users who do not allow the caller to add them are
 	// skipped.
 	Users []string `json:"users"`
+}
+
+// ItemTransfer moves items from one zone to another, or shows them to some players. A zone is a pile, one of
+// the setting `zones`, `table` or `hand`.
+type ItemTransfer struct {
+	// Without `items`, the number of random items: 1 (the default) to 200. Fewer are taken if the zone runs out or
+	// the hand is full. In an entry, the actual number.
+	Count int64 `json:"count,omitzero"`
+	// The zone that the items are in.
+	From string `json:"from"`
+	// If `from` is `hand`, the seat number of its player. Defaults to the player who moves.
+	FromSeat int64 `json:"from_seat,omitzero"`
+	// An item in the player's hand, such as `seer`, which makes the transfer anonymous. After the turn's moves, it
+	// appears without any seats in a move whose `seat` is 0.
+	Holder string `json:"holder,omitzero"`
+	// The chosen items, from the player's own hand, an open zone, or a pile with `refill: always`. The request
+	// fails with `CONFLICT` unless the zone has them all. In an entry, the items if `from` or `to` is open.
+	Items []GameItem `json:"items,omitzero"`
+	// The seat numbers of the players who get to see the items, in `game.seen`. The items stay where they are.
+	ShowTo []int64 `json:"show_to,omitzero"`
+	// The zone that the items move to. A pile accepts only its own items. Set either this or `show_to`.
+	To string `json:"to,omitzero"`
+	// If `to` is `hand`, the seat number of its player. Defaults to the player who moves.
+	ToSeat int64 `json:"to_seat,omitzero"`
 }
 
 // JoinQueueRequest holds the parameters of JoinQueue.
@@ -2887,31 +2962,53 @@ type LobbyMoveReply struct {
 	HandVer int64 `json:"hand_ver,omitzero"`
 	// The offset of the latest entry in the room's log. A client that has reached it has seen the move's effects.
 	Head int64 `json:"head"`
+	// The items that the player has been shown, as in `game.seen`.
+	Seen []SeenItem `json:"seen,omitzero"`
 }
 
 // LobbyMoveRequest holds the parameters of LobbyMove.
 type LobbyMoveRequest struct {
+	// The seat numbers of members who become players with this move, at the end of the order. It requires the
+	// setting `late_join`. Not allowed in a sealed turn.
+	Admit []int64 `json:"admit,omitzero"`
 	// The move: any JSON value of at most 16 KiB.
 	Body any `json:"body,omitzero"`
+	// If true, this is a call: any player can make it during the current turn, which continues. It requires the
+	// setting `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`.
+	Call bool `json:"call,omitzero"`
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. With it, a retry of a move that was
 	// applied succeeds instead of failing with `CONFLICT`.
 	ClientID string `json:"client_id,omitzero"`
+	// If true, your backend replaces the result of the finished game that `turn` belongs to. That must be the
+	// lobby's last game, or one that is still kept.
+	Correct bool `json:"correct,omitzero"`
 	// Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total.
 	Draw []Draw `json:"draw,omitzero"`
 	// The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who
-	// names only themselves continues with a new turn number, but gets no new time. After a sealed turn, it
-	// applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn.
+	// names only themselves continues with a new turn number, but gets no new time beyond `fresh_turns`. After a
+	// sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began
+	// the sealed turn.
 	Next []int64 `json:"next,omitzero"`
+	// What `result` means. `claim`: the rules have ended the game, and a standoff ends it as `disputed`. `offer`:
+	// the others may decline, and a timeout does so. By default, a result with winners is a claim and one without
+	// is an offer. Unless you set `offer` or the lobby has `strict_results`, a timeout confirms the proposal. One
+	// of claim, offer.
+	ProposalKind string `json:"proposal_kind,omitzero"`
 	// If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only with `turn`.
 	Resign bool `json:"resign,omitzero"`
 	// Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other
-	// player has confirmed it or let their turn time out. A move without the same result rejects the proposal.
+	// player has confirmed it. A move without the same result rejects the proposal. See also `proposal_kind`.
 	Result *GameResult `json:"result,omitzero"`
+	// If true, reverse the order of turns, starting with the next one. Not allowed in a sealed turn.
+	Reverse bool `json:"reverse,omitzero"`
 	// Items to take from the player's hand and publish, at most 200. The request fails with `CONFLICT` unless the
 	// hand has them all.
 	Show []GameItem `json:"show,omitzero"`
 	// A JSON merge patch for the game's shared `state`, which can have at most 16 KiB.
 	State any `json:"state,omitzero"`
+	// Items to move or look at, in order, after `show` and `draw`. It requires the setting `transfers`. At most
+	// 100 transfers, of 200 items in total.
+	Transfer []ItemTransfer `json:"transfer,omitzero"`
 	// The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result from your
 	// backend, any turn of the current game is accepted.
 	Turn int64 `json:"turn"`
@@ -2977,8 +3074,16 @@ type LobbyServerRequest struct {
 
 // LobbySettings holds the rules of a lobby. An omitted setting keeps its current or default value.
 type LobbySettings struct {
+	// The time for each player's first move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the
+	// default). If set, a player who times out, resigns or leaves before their first move ends the game as
+	// `aborted`.
+	AbortMs *int64 `json:"abort_ms,omitzero"`
+	// If true, the order of turns alternates between the seat types.
+	AlternateTeams *bool `json:"alternate_teams,omitzero"`
 	// The game build that joining users must match. At most 64 bytes.
 	Build string `json:"build,omitzero"`
+	// How many moves with `call` each player can make during one turn: 0 (the default) to 10.
+	Calls *int64 `json:"calls,omitzero"`
 	// The number of seats, not counting spectators: 1 to 1,000. Defaults to the total capacity of `types`, or 8
 	// without types. It cannot be lowered below the number of seats in use.
 	Capacity *int64 `json:"capacity,omitzero"`
@@ -2999,8 +3104,12 @@ type LobbySettings struct {
 	// no limit. Defaults to 60,000. A lobby that has never had a seat in use ends after 15 seconds, unless you set
 	// a longer time here.
 	EmptyMs *int64 `json:"empty_ms,omitzero"`
+	// How many times in a row a player who names only themselves in `next` gets new time: 0 (the default) to 100.
+	FreshTurns *int64 `json:"fresh_turns,omitzero"`
 	// How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0
-	// to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000.
+	// to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. With turns, there is no
+	// limit unless you set one and the game is live: `turn_ms` or `clock_ms` is at most 3 hours, and `grace_ms`
+	// has a limit.
 	GameGraceMs *int64 `json:"game_grace_ms,omitzero"`
 	// How long a disconnected member keeps their seat, in milliseconds: 0 to 900,000 (15 minutes), or
 	// 9,007,199,254,740,991 for no limit. Defaults to 30,000.
@@ -3021,6 +3130,12 @@ type LobbySettings struct {
 	// If true, the members' presence shows `joinable` while the lobby is open and has a free seat, and anyone who
 	// sees that may join. Works only with a capacity of up to 100.
 	Joinable *bool `json:"joinable,omitzero"`
+	// An allowance for network lag: the clocks start this long after the turn, in milliseconds. 0 (the default) to
+	// 5,000.
+	LagMs *int64 `json:"lag_ms,omitzero"`
+	// If true, users can take a player's seat while a game with turns runs. They play once a move names them in
+	// `admit`.
+	LateJoin *bool `json:"late_join,omitzero"`
 	// How long a game server has to attach to the lobby, in milliseconds: 5,000 to 300,000. Defaults to 30,000.
 	LaunchMs *int64 `json:"launch_ms,omitzero"`
 	// How long a game continues without a request from the game server that the launch hook started, in
@@ -3049,9 +3164,22 @@ type LobbySettings struct {
 	// The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total.
 	// Setting this replaces the whole list.
 	Piles []Pile `json:"piles,omitzero"`
+	// If true, a game with turns has a push notification of its own, which names the opponent. Otherwise a user
+	// gets one for the latest notice of all their lobbies.
+	PushPerGame *bool `json:"push_per_game,omitzero"`
+	// How long disconnected players keep their seats and stay ready after a game with turns, in milliseconds: 0
+	// (the default) to 2,592,000,000 (30 days). If set, the first player who gets ready offers the others a
+	// rematch.
+	RematchMs *int64 `json:"rematch_ms,omitzero"`
+	// How long a finished game is kept, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). Until then,
+	// its log stays, `lobby.turns` lists it, and only your backend can end the lobby. A disputed game is kept for
+	// at least a day.
+	ResultMs *int64 `json:"result_ms,omitzero"`
 	// If true, an invite rings on all of the user's devices. It stops when no seat is left for it, or when the
 	// caller gives up.
 	Ring *bool `json:"ring,omitzero"`
+	// If true, each game starts with the player who follows the first player of the previous game.
+	RotateFirst *bool `json:"rotate_first,omitzero"`
 	// Where the game runs: `hook` (Muster requests a game server from `--launch-hook`), `owner` (on the owner's
 	// device) or `none`. Defaults to `hook` if a launch hook is configured, and to `none` otherwise. Only your
 	// backend can override a value set for the room's kind.
@@ -3061,9 +3189,15 @@ type LobbySettings struct {
 	// How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when
 	// enough players are ready.
 	Start string `json:"start,omitzero"`
+	// If true, a timeout never confirms a proposed result, so a false claim cannot win through an opponent's
+	// absence.
+	StrictResults *bool `json:"strict_results,omitzero"`
+	// The ways in which a move can transfer or look at items: at most 64. It enables `transfer` in a move, and
+	// also limits `draw` and `show`. Setting this replaces the whole list.
+	Transfers []TransferRule `json:"transfers,omitzero"`
 	// Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0
 	// (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their
-	// seats while they are disconnected.
+	// seats while they are disconnected, unless `game_grace_ms` applies.
 	TurnMs *int64 `json:"turn_ms,omitzero"`
 	// Who moves unless a move sets `next`. `seats` (the default): one player after another, by seat number.
 	// `random`: likewise, in an order that is shuffled for each game. `together`: all players, in sealed turns.
@@ -3073,6 +3207,9 @@ type LobbySettings struct {
 	Types []SeatType `json:"types,omitzero"`
 	// How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000.
 	UnreadyMs *int64 `json:"unready_ms,omitzero"`
+	// More places for the items of `piles`, besides `hand` and `table`: at most 16. They start empty, and require
+	// `transfers`. Setting this replaces the whole list.
+	Zones []SharedZone `json:"zones,omitzero"`
 }
 
 // LobbyStartRequest holds the parameters of LobbyStart.
@@ -3090,7 +3227,8 @@ type LobbyStartRequest struct {
 
 // LobbyTurnsReply lists a user's running games.
 type LobbyTurnsReply struct {
-	// The games, those in which it is the user's turn first, and then by `until`. At most 1,000.
+	// The games, those in which it is the user's turn first and finished ones last, and then by `until`. At most
+	// 1,000.
 	Games []OwnGame `json:"games,omitzero"`
 }
 
@@ -3386,17 +3524,25 @@ type OutboxRequest struct {
 	Linearizable bool `json:"-"`
 }
 
-// OwnGame is a running game in which a user plays.
+// OwnGame is a game in which a user plays, or has played.
 type OwnGame struct {
+	// For a finished game, why it has ended, as in `game.cause`.
+	Cause string `json:"cause,omitzero"`
 	// The other players.
 	Opponents []string `json:"opponents,omitzero"`
+	// For a finished game, its result.
+	Result *GameResult `json:"result,omitzero"`
 	// The lobby's room ID.
 	Room string `json:"room"`
+	// For a finished game, the offset of its first entry.
+	Start int64 `json:"start,omitzero"`
 	// The number of the current turn.
 	Turn int64 `json:"turn"`
 	// When the user's time for the move ends or, if it is not their turn, that of another player, in Unix
-	// milliseconds.
+	// milliseconds. For a finished game, until when it is kept.
 	Until int64 `json:"until"`
+	// True if the game has finished and the user is among its winners.
+	Won bool `json:"won,omitzero"`
 	// True if the user must move.
 	YourTurn bool `json:"your_turn,omitzero"`
 }
@@ -3412,6 +3558,8 @@ type OwnSeat struct {
 // Pile is a set of items from which the server draws at random, such as a deck of cards or the faces of a die.
 // Everyone knows which items it starts with, but not who has drawn which.
 type Pile struct {
+	// Items whose holders know each other, such as `wolf`. Players who are dealt the same one get `game.allies`.
+	Allies []string `json:"allies,omitzero"`
 	// How many items each player gets when the game starts, as far as the pile lasts. At most 200.
 	Deal int64 `json:"deal,omitzero"`
 	// The items, each 1 to 64 bytes. An item can be listed more than once.
@@ -3419,8 +3567,11 @@ type Pile struct {
 	// The name of the pile: 1 to 32 letters, digits, `-` or `_`.
 	Name string `json:"name"`
 	// When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when
-	// the pile is empty, all items that are in no hand). One of never, always, empty.
+	// the pile is empty, its items on the table). One of never, always, empty.
 	Refill string `json:"refill,omitzero"`
+	// If true, a player's items from this pile are published in their `revealed` when they forfeit or the game
+	// ends.
+	Reveal bool `json:"reveal,omitzero"`
 }
 
 // PinMessageRequest holds the parameters of PinMessage.
@@ -4580,6 +4731,20 @@ type SeatType struct {
 	Type string `json:"type"`
 }
 
+// SeenItem is an item that a transfer has shown to a player. It may have moved since.
+type SeenItem struct {
+	// The item.
+	Item string `json:"item"`
+	// The name of the pile that the item is from.
+	Pile string `json:"pile"`
+	// If `zone` is `hand`, the seat number of its player.
+	Seat int64 `json:"seat,omitzero"`
+	// The number of the turn in which it was shown.
+	Turn int64 `json:"turn"`
+	// The zone that it was in.
+	Zone string `json:"zone"`
+}
+
 // Send sends a message to a persistent room. A successful reply means that the message is durably stored.
 type Send struct {
 	// The message content: any JSON value of at most 16 KiB.
@@ -4897,6 +5062,15 @@ type ShardUsage struct {
 	Shard int64 `json:"shard"`
 }
 
+// SharedZone is a place for items that no player owns, such as a discard pile or a ballot box.
+type SharedZone struct {
+	// The name of the zone: 1 to 32 letters, digits, `-` or `_`. It must differ from `hand`, `hands`, `table` and
+	// the names of the piles.
+	Name string `json:"name"`
+	// If true, everyone sees the zone's items. Otherwise nobody does.
+	Open bool `json:"open,omitzero"`
+}
+
 type SickDoc struct {
 	// One of unreachable, actor_port, raft_port, gossip_port, client_port, api_port, cut_link, hung_disk,
 	// slow_disk, slow, crashed and flapping. Later releases may add more.
@@ -5048,6 +5222,19 @@ type Traffic struct {
 	Raft   int64 `json:"raft"`
 }
 
+// TransferRule allows one kind of transfer. It names a zone as a pile, a zone, `table`, `hand` (that of the
+// player who moves) or `hands` (that of any player).
+type TransferRule struct {
+	// The zone that the items are in.
+	From string `json:"from"`
+	// If set, the rule is for the anonymous transfers of players who hold this item.
+	Holder string `json:"holder,omitzero"`
+	// How many items one move can request under this rule: 1 to 200 (the default).
+	Max int64 `json:"max,omitzero"`
+	// The zone that they move to. Without it, the rule allows a look with `show_to`.
+	To string `json:"to,omitzero"`
+}
+
 // UnreadThreadsReply is one page of a user's unread threads.
 type UnreadThreadsReply struct {
 	// The cursor to pass as `after` for the next page. Absent on the last page.
@@ -5170,6 +5357,8 @@ type UserRequest struct {
 type UserTurnsRequest struct {
 	// If true, also list the games in which the user waits for others.
 	All bool `json:"-"`
+	// If true, also list the user's finished games that are kept: see the setting result_ms.
+	Finished bool `json:"-"`
 }
 
 // Vacancy is a match's lobby that is waiting for backfill.

@@ -14,7 +14,7 @@
  * without duplicates. See {@link Outbox}.
  */
 declare namespace wire_d_exports {
-  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameItem, GameMove, GamePlayer, GameResult, Grant, Histories, HistoriesReply, History, HistoryReply, JoinToken, LeaveReason, LinePart, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, Self, Send, SendReply, SessionLimits, SessionRevokedPush, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
+  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, Grant, Histories, HistoriesReply, History, HistoryReply, ItemTransfer, JoinToken, LeaveReason, LinePart, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, SeenItem, Self, Send, SendReply, SessionLimits, SessionRevokedPush, SharedZone, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, TransferRule, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
 }
 /** State is a user's presence state. Only the user sees their own `invisible` state. `unknown` means that the cluster cannot report on the user at the moment. */
 type State = "online" | "away" | "dnd" | "offline" | "invisible" | "unknown";
@@ -809,7 +809,7 @@ interface LobbySettings {
   ring?: boolean;
   /** How long a disconnected member keeps their seat, in milliseconds: 0 to 900,000 (15 minutes), or 9,007,199,254,740,991 for no limit. Defaults to 30,000. */
   grace_ms?: number;
-  /** How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. */
+  /** How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. With turns, there is no limit unless you set one and the game is live: `turn_ms` or `clock_ms` is at most 3 hours, and `grace_ms` has a limit. */
   game_grace_ms?: number;
   /** How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000. */
   unready_ms?: number;
@@ -837,7 +837,7 @@ interface LobbySettings {
   launch_ms?: number;
   /** How long a game continues without a request from the game server that the launch hook started, in milliseconds: 5,000 to 300,000. Defaults to 30,000. */
   lease_ms?: number;
-  /** Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while they are disconnected. */
+  /** Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while they are disconnected, unless `game_grace_ms` applies. */
   turn_ms?: number;
   /** A chess clock: each player's time for the whole game, in milliseconds: 1,000 to 31,536,000,000 (365 days), or 0 (the default) for no clock. `turn_ms` still limits each move. A player whose clock runs out forfeits. */
   clock_ms?: number;
@@ -849,6 +849,32 @@ interface LobbySettings {
   turn_order?: string;
   /** The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total. Setting this replaces the whole list. */
   piles?: Pile[];
+  /** More places for the items of `piles`, besides `hand` and `table`: at most 16. They start empty, and require `transfers`. Setting this replaces the whole list. */
+  zones?: SharedZone[];
+  /** The ways in which a move can transfer or look at items: at most 64. It enables `transfer` in a move, and also limits `draw` and `show`. Setting this replaces the whole list. */
+  transfers?: TransferRule[];
+  /** How many moves with `call` each player can make during one turn: 0 (the default) to 10. */
+  calls?: number;
+  /** If true, users can take a player's seat while a game with turns runs. They play once a move names them in `admit`. */
+  late_join?: boolean;
+  /** The time for each player's first move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default). If set, a player who times out, resigns or leaves before their first move ends the game as `aborted`. */
+  abort_ms?: number;
+  /** An allowance for network lag: the clocks start this long after the turn, in milliseconds. 0 (the default) to 5,000. */
+  lag_ms?: number;
+  /** How many times in a row a player who names only themselves in `next` gets new time: 0 (the default) to 100. */
+  fresh_turns?: number;
+  /** If true, the order of turns alternates between the seat types. */
+  alternate_teams?: boolean;
+  /** If true, each game starts with the player who follows the first player of the previous game. */
+  rotate_first?: boolean;
+  /** How long a finished game is kept, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). Until then, its log stays, `lobby.turns` lists it, and only your backend can end the lobby. A disputed game is kept for at least a day. */
+  result_ms?: number;
+  /** How long disconnected players keep their seats and stay ready after a game with turns, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). If set, the first player who gets ready offers the others a rematch. */
+  rematch_ms?: number;
+  /** If true, a game with turns has a push notification of its own, which names the opponent. Otherwise a user gets one for the latest notice of all their lobbies. */
+  push_per_game?: boolean;
+  /** If true, a timeout never confirms a proposed result, so a false claim cannot win through an opponent's absence. */
+  strict_results?: boolean;
   /** If true, the lobby and the `public` part of its document appear in `lobby.list` for its kind, and anyone may join. */
   listed?: boolean;
   /** If true, the lobby has a join code, and anyone who knows the code may join. */
@@ -1486,8 +1512,30 @@ interface Pile {
   items: string[];
   /** How many items each player gets when the game starts, as far as the pile lasts. At most 200. */
   deal?: number;
-  /** When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile is empty, all items that are in no hand). */
+  /** When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile is empty, its items on the table). */
   refill?: "never" | "always" | "empty";
+  /** Items whose holders know each other, such as `wolf`. Players who are dealt the same one get `game.allies`. */
+  allies?: string[];
+  /** If true, a player's items from this pile are published in their `revealed` when they forfeit or the game ends. */
+  reveal?: boolean;
+}
+/** SharedZone is a place for items that no player owns, such as a discard pile or a ballot box. */
+interface SharedZone {
+  /** The name of the zone: 1 to 32 letters, digits, `-` or `_`. It must differ from `hand`, `hands`, `table` and the names of the piles. */
+  name: string;
+  /** If true, everyone sees the zone's items. Otherwise nobody does. */
+  open?: boolean;
+}
+/** TransferRule allows one kind of transfer. It names a zone as a pile, a zone, `table`, `hand` (that of the player who moves) or `hands` (that of any player). */
+interface TransferRule {
+  /** The zone that the items are in. */
+  from: string;
+  /** The zone that they move to. Without it, the rule allows a look with `show_to`. */
+  to?: string;
+  /** How many items one move can request under this rule: 1 to 200 (the default). */
+  max?: number;
+  /** If set, the rule is for the anonymous transfers of players who hold this item. */
+  holder?: string;
 }
 /** LobbyMove makes a player's move in a lobby with `turn_ms`. One write checks that it is their turn, appends the move to the log and passes the turn. Muster does not know the game's rules. The request fails with `CONFLICT` if `turn` is not the current turn or the player is not to move, and with `EXPIRED` if no game is running. If several players are to move, the turn is sealed: their moves stay hidden until the last one or the deadline, and then take effect in the order of `players`. A sealed move cannot have `state`, and its fields are limited to 2 KiB. */
 interface LobbyMove {
@@ -1501,16 +1549,78 @@ interface LobbyMove {
   body?: unknown;
   /** A JSON merge patch for the game's shared `state`, which can have at most 16 KiB. */
   state?: unknown;
-  /** The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only themselves continues with a new turn number, but gets no new time. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn. */
+  /** The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only themselves continues with a new turn number, but gets no new time beyond `fresh_turns`. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn. */
   next?: number[];
   /** Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total. */
   draw?: Draw[];
   /** Items to take from the player's hand and publish, at most 200. The request fails with `CONFLICT` unless the hand has them all. */
   show?: GameItem[];
-  /** Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has confirmed it or let their turn time out. A move without the same result rejects the proposal. */
+  /** Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has confirmed it. A move without the same result rejects the proposal. See also `proposal_kind`. */
   result?: GameResult;
   /** If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only with `turn`. */
   resign?: boolean;
+  /** Items to move or look at, in order, after `show` and `draw`. It requires the setting `transfers`. At most 100 transfers, of 200 items in total. */
+  transfer?: ItemTransfer[];
+  /** If true, this is a call: any player can make it during the current turn, which continues. It requires the setting `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`. */
+  call?: boolean;
+  /** If true, reverse the order of turns, starting with the next one. Not allowed in a sealed turn. */
+  reverse?: boolean;
+  /** The seat numbers of members who become players with this move, at the end of the order. It requires the setting `late_join`. Not allowed in a sealed turn. */
+  admit?: number[];
+  /** What `result` means. `claim`: the rules have ended the game, and a standoff ends it as `disputed`. `offer`: the others may decline, and a timeout does so. By default, a result with winners is a claim and one without is an offer. Unless you set `offer` or the lobby has `strict_results`, a timeout confirms the proposal. */
+  proposal_kind?: "claim" | "offer";
+  /** If true, your backend replaces the result of the finished game that `turn` belongs to. That must be the lobby's last game, or one that is still kept. */
+  correct?: boolean;
+}
+/** ItemTransfer moves items from one zone to another, or shows them to some players. A zone is a pile, one of the setting `zones`, `table` or `hand`. */
+interface ItemTransfer {
+  /** The zone that the items are in. */
+  from: string;
+  /** If `from` is `hand`, the seat number of its player. Defaults to the player who moves. */
+  from_seat?: number;
+  /** The zone that the items move to. A pile accepts only its own items. Set either this or `show_to`. */
+  to?: string;
+  /** If `to` is `hand`, the seat number of its player. Defaults to the player who moves. */
+  to_seat?: number;
+  /** The seat numbers of the players who get to see the items, in `game.seen`. The items stay where they are. */
+  show_to?: number[];
+  /** The chosen items, from the player's own hand, an open zone, or a pile with `refill: always`. The request fails with `CONFLICT` unless the zone has them all. In an entry, the items if `from` or `to` is open. */
+  items?: GameItem[];
+  /** Without `items`, the number of random items: 1 (the default) to 200. Fewer are taken if the zone runs out or the hand is full. In an entry, the actual number. */
+  count?: number;
+  /** An item in the player's hand, such as `seer`, which makes the transfer anonymous. After the turn's moves, it appears without any seats in a move whose `seat` is 0. */
+  holder?: string;
+}
+/** GameZone is the table or one of the setting `zones`. */
+interface GameZone {
+  /** The name of the zone. */
+  name: string;
+  /** True if everyone sees the zone's items. */
+  open?: boolean;
+  /** The number of items in the zone. */
+  size?: number;
+  /** The items of an open zone, in the order of their arrival. Absent in a log entry: for each item of a move's transfers that have `to`, remove the first equal item from `from`, and append it to `to`. */
+  items?: GameItem[];
+}
+/** SeenItem is an item that a transfer has shown to a player. It may have moved since. */
+interface SeenItem {
+  /** The number of the turn in which it was shown. */
+  turn: number;
+  /** The zone that it was in. */
+  zone: string;
+  /** If `zone` is `hand`, the seat number of its player. */
+  seat?: number;
+  /** The name of the pile that the item is from. */
+  pile: string;
+  /** The item. */
+  item: string;
+}
+/** GameClaim is a result that some players say the rules have produced. */
+interface GameClaim {
+  /** The seat numbers of the players whose last move has claimed it. */
+  seats?: number[];
+  /** The result. */
+  result?: GameResult;
 }
 /** Draw takes random items from a pile. */
 interface Draw {
@@ -1545,6 +1655,8 @@ interface LobbyMoveReply {
   hand?: GameItem[];
   /** The `hand_ver` of that hand. */
   hand_ver?: number;
+  /** The items that the player has been shown, as in `game.seen`. */
+  seen?: SeenItem[];
 }
 /** Game is the status of a game with turns. It stays available after the game has ended, until the next one starts. */
 interface Game {
@@ -1574,7 +1686,7 @@ interface Game {
   agreed?: number[];
   /** The result, once the game has ended. */
   result?: GameResult;
-  /** Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none), `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent while it runs. */
+  /** Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none), `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend set the result), `cancelled` (your backend ended the launch, or closed or ended the room), `disputed` (the players disagree about a claim, and nobody has won) or `aborted` (see `abort_ms`). Absent while it runs. */
   cause?: string;
   /** The shared state: a JSON object that starts empty, and that only moves can patch. Absent in a log entry. */
   state?: unknown;
@@ -1582,6 +1694,20 @@ interface Game {
   hand?: GameItem[];
   /** The user's own move in the current turn, while it is sealed. Absent in a log entry. */
   sealed?: GameMove;
+  /** With the setting `transfers`: the table, and then the setting `zones`. */
+  zones?: GameZone[];
+  /** The items that the user has been shown, oldest first. The players share a limit of 1,000 equally, beyond which the oldest are dropped. Absent in a log entry. */
+  seen?: SeenItem[];
+  /** The seat numbers of the other players who were dealt the same item of a pile's `allies` as the user. Absent in a log entry. */
+  allies?: number[];
+  /** True while turns go through `players` backward. */
+  reversed?: boolean;
+  /** The `proposal_kind` of the move that made `proposal`. */
+  proposal_kind?: string;
+  /** The claims that stand. After the end, they remain only if the game was disputed. */
+  claims?: GameClaim[];
+  /** How many times your backend has corrected the result. */
+  revision?: number;
 }
 /** GamePlayer is a player of a game with turns. */
 interface GamePlayer {
@@ -1593,16 +1719,18 @@ interface GamePlayer {
   clock_ms?: number;
   /** The number of items in the player's hand. */
   hand_size?: number;
-  /** Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of the hand that you have, fetch the hand with `room.get`. */
+  /** Increases whenever the player's hand changes or their `seen` may have, also from one game to the next. If your own exceeds that of the hand that you have, fetch both with `room.get`. */
   hand_ver?: number;
   /** Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play. */
   out?: string;
+  /** Once the player has forfeited or the game has ended, their items from piles with `reveal`. */
+  revealed?: GameItem[];
 }
-/** GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless the game ended first. A player who forfeits out of turn also has one. */
+/** GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless the game ended first. A call, a forfeit out of turn and a player's anonymous transfers also have one. */
 interface GameMove {
   /** The number of the turn. */
   turn: number;
-  /** The player's seat number. */
+  /** The player's seat number, or 0 for anonymous transfers. */
   seat: number;
   /** Set if the player did not move: `timeout`, `resigned` or `left`. The entry then has no `from`. */
   missed?: string;
@@ -1622,18 +1750,30 @@ interface GameMove {
   result?: GameResult;
   /** True if your backend or an erasure has removed the move's `body`, `state` and the `data` of its result. */
   deleted?: boolean;
+  /** With the setting `transfers`, all that the move did to items, in order. That includes `show`, `draw` and refills. */
+  transfer?: ItemTransfer[];
+  /** True if the move is a call, which did not use the turn. */
+  call?: boolean;
+  /** True if the move reversed the order of turns. */
+  reverse?: boolean;
+  /** The seat numbers of the players whom the move admitted. */
+  admit?: number[];
+  /** The `proposal_kind` of the move. */
+  proposal_kind?: string;
 }
 /** LobbyTurns lists the running games in which it is the user's turn. A `stale` push reports when a game starts or ends for the user, and when a turn of which they were notified begins or ends. For a lobby that the user is connected to, follow its entries instead. */
 interface LobbyTurns {
   /** If true, also list the games in which the user waits for others. */
   all?: boolean;
+  /** If true, also list the user's finished games that are kept: see the setting `result_ms`. */
+  finished?: boolean;
 }
 /** LobbyTurnsReply lists a user's running games. */
 interface LobbyTurnsReply {
-  /** The games, those in which it is the user's turn first, and then by `until`. At most 1,000. */
+  /** The games, those in which it is the user's turn first and finished ones last, and then by `until`. At most 1,000. */
   games?: OwnGame[];
 }
-/** OwnGame is a running game in which a user plays. */
+/** OwnGame is a game in which a user plays, or has played. */
 interface OwnGame {
   /** The lobby's room ID. */
   room: string;
@@ -1641,10 +1781,18 @@ interface OwnGame {
   turn: number;
   /** True if the user must move. */
   your_turn?: boolean;
-  /** When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds. */
+  /** When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds. For a finished game, until when it is kept. */
   until: number;
   /** The other players. */
   opponents?: string[];
+  /** For a finished game, the offset of its first entry. */
+  start?: number;
+  /** For a finished game, why it has ended, as in `game.cause`. */
+  cause?: string;
+  /** For a finished game, its result. */
+  result?: GameResult;
+  /** True if the game has finished and the user is among its winners. */
+  won?: boolean;
 }
 /** LobbyToken returns the join token that a member presents to the game server. It is available while the lobby is in the phase `in_game`. */
 interface LobbyToken {

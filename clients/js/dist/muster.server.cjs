@@ -1221,7 +1221,7 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/turns",
 			args: [user],
-			query: ["all"]
+			query: ["all", "finished"]
 		}, request, options);
 	}
 	webpushKey(options) {

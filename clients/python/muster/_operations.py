@@ -294,39 +294,59 @@ class Operations(ABC):
         self,
         room: str,
         *,
+        admit: list[int] | None = None,
         body: Any | None = None,
+        call: bool | None = None,
         client_id: str | None = None,
+        correct: bool | None = None,
         draw: list[t.Draw] | None = None,
         next: list[int] | None = None,
+        proposal_kind: Literal["claim", "offer"] | None = None,
         resign: bool | None = None,
         result: t.GameResult | None = None,
+        reverse: bool | None = None,
         show: list[t.GameItem] | None = None,
         state: Any | None = None,
+        transfer: list[t.ItemTransfer] | None = None,
         turn: int,
     ) -> t.LobbyMoveReply:
         """
         Make a move in a game with turns, or decide its result. With user, it moves for that player. Without, it
-        requires result and ends the game with it.
+        ends the game with result, or corrects it.
+        :param admit: The seat numbers of members who become players with this move, at the end of the order. It
+        requires the setting `late_join`. Not allowed in a sealed turn.
         :param body: The move: any JSON value of at most 16 KiB.
+        :param call: If true, this is a call: any player can make it during the current turn, which continues. It
+        requires the setting `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`.
         :param client_id: An optional idempotency key: a UUIDv7 or ULID with the server's time. With it, a retry of
         a move that was applied succeeds instead of failing with `CONFLICT`.
+        :param correct: If true, your backend replaces the result of the finished game that `turn` belongs to. That
+        must be the lobby's last game, or one that is still kept.
         :param draw: Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total.
         :param next: The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A
-        player who names only themselves continues with a new turn number, but gets no new time. After a sealed
-        turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the
-        sealed turn.
+        player who names only themselves continues with a new turn number, but gets no new time beyond
+        `fresh_turns`. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns
+        to the player who began the sealed turn.
+        :param proposal_kind: What `result` means. `claim`: the rules have ended the game, and a standoff ends it as
+        `disputed`. `offer`: the others may decline, and a timeout does so. By default, a result with winners is a
+        claim and one without is an offer. Unless you set `offer` or the lobby has `strict_results`, a timeout
+        confirms the proposal.
         :param resign: If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only
         with `turn`.
         :param result: Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when
-        each other player has confirmed it or let their turn time out. A move without the same result rejects the
-        proposal.
+        each other player has confirmed it. A move without the same result rejects the proposal. See also
+        `proposal_kind`.
+        :param reverse: If true, reverse the order of turns, starting with the next one. Not allowed in a sealed
+        turn.
         :param show: Items to take from the player's hand and publish, at most 200. The request fails with
         `CONFLICT` unless the hand has them all.
         :param state: A JSON merge patch for the game's shared `state`, which can have at most 16 KiB.
+        :param transfer: Items to move or look at, in order, after `show` and `draw`. It requires the setting
+        `transfers`. At most 100 transfers, of 200 items in total.
         :param turn: The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result
         from your backend, any turn of the current game is accepted.
         """
-        return typing.cast("t.LobbyMoveReply", self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"body": body, "client_id": client_id, "draw": draw, "next": next, "resign": resign, "result": result, "show": show, "state": state, "turn": turn}, deduplicated=True, as_user=True)))
+        return typing.cast("t.LobbyMoveReply", self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True)))
 
     def lobby_owner(
         self,
@@ -2319,12 +2339,14 @@ class Operations(ABC):
         user: str | int,
         *,
         all: bool | None = None,
+        finished: bool | None = None,
     ) -> t.LobbyTurnsReply:
         """
         List the games in which it is a user's turn.
         :param all: If true, also list the games in which the user waits for others.
+        :param finished: If true, also list the user's finished games that are kept: see the setting result_ms.
         """
-        return typing.cast("t.LobbyTurnsReply", self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all})))
+        return typing.cast("t.LobbyTurnsReply", self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished})))
 
     def webpush_key(
         self,
@@ -2619,39 +2641,59 @@ class AsyncOperations(ABC):
         self,
         room: str,
         *,
+        admit: list[int] | None = None,
         body: Any | None = None,
+        call: bool | None = None,
         client_id: str | None = None,
+        correct: bool | None = None,
         draw: list[t.Draw] | None = None,
         next: list[int] | None = None,
+        proposal_kind: Literal["claim", "offer"] | None = None,
         resign: bool | None = None,
         result: t.GameResult | None = None,
+        reverse: bool | None = None,
         show: list[t.GameItem] | None = None,
         state: Any | None = None,
+        transfer: list[t.ItemTransfer] | None = None,
         turn: int,
     ) -> t.LobbyMoveReply:
         """
         Make a move in a game with turns, or decide its result. With user, it moves for that player. Without, it
-        requires result and ends the game with it.
+        ends the game with result, or corrects it.
+        :param admit: The seat numbers of members who become players with this move, at the end of the order. It
+        requires the setting `late_join`. Not allowed in a sealed turn.
         :param body: The move: any JSON value of at most 16 KiB.
+        :param call: If true, this is a call: any player can make it during the current turn, which continues. It
+        requires the setting `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`.
         :param client_id: An optional idempotency key: a UUIDv7 or ULID with the server's time. With it, a retry of
         a move that was applied succeeds instead of failing with `CONFLICT`.
+        :param correct: If true, your backend replaces the result of the finished game that `turn` belongs to. That
+        must be the lobby's last game, or one that is still kept.
         :param draw: Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total.
         :param next: The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A
-        player who names only themselves continues with a new turn number, but gets no new time. After a sealed
-        turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the
-        sealed turn.
+        player who names only themselves continues with a new turn number, but gets no new time beyond
+        `fresh_turns`. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns
+        to the player who began the sealed turn.
+        :param proposal_kind: What `result` means. `claim`: the rules have ended the game, and a standoff ends it as
+        `disputed`. `offer`: the others may decline, and a timeout does so. By default, a result with winners is a
+        claim and one without is an offer. Unless you set `offer` or the lobby has `strict_results`, a timeout
+        confirms the proposal.
         :param resign: If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only
         with `turn`.
         :param result: Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when
-        each other player has confirmed it or let their turn time out. A move without the same result rejects the
-        proposal.
+        each other player has confirmed it. A move without the same result rejects the proposal. See also
+        `proposal_kind`.
+        :param reverse: If true, reverse the order of turns, starting with the next one. Not allowed in a sealed
+        turn.
         :param show: Items to take from the player's hand and publish, at most 200. The request fails with
         `CONFLICT` unless the hand has them all.
         :param state: A JSON merge patch for the game's shared `state`, which can have at most 16 KiB.
+        :param transfer: Items to move or look at, in order, after `show` and `draw`. It requires the setting
+        `transfers`. At most 100 transfers, of 200 items in total.
         :param turn: The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result
         from your backend, any turn of the current game is accepted.
         """
-        return typing.cast("t.LobbyMoveReply", await self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"body": body, "client_id": client_id, "draw": draw, "next": next, "resign": resign, "result": result, "show": show, "state": state, "turn": turn}, deduplicated=True, as_user=True)))
+        return typing.cast("t.LobbyMoveReply", await self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True)))
 
     async def lobby_owner(
         self,
@@ -4644,12 +4686,14 @@ class AsyncOperations(ABC):
         user: str | int,
         *,
         all: bool | None = None,
+        finished: bool | None = None,
     ) -> t.LobbyTurnsReply:
         """
         List the games in which it is a user's turn.
         :param all: If true, also list the games in which the user waits for others.
+        :param finished: If true, also list the user's finished games that are kept: see the setting result_ms.
         """
-        return typing.cast("t.LobbyTurnsReply", await self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all})))
+        return typing.cast("t.LobbyTurnsReply", await self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished})))
 
     async def webpush_key(
         self,

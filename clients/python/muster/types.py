@@ -1025,12 +1025,22 @@ class Game(TypedDict):
     """
     The seat numbers of the players who have agreed to `proposal`.
     """
+    allies: NotRequired[list[int]]
+    """
+    The seat numbers of the other players who were dealt the same item of a pile's `allies` as the user. Absent
+    in a log entry.
+    """
     cause: NotRequired[str]
     """
     Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none),
     `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your
-    backend set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent
+    backend set the result), `cancelled` (your backend ended the launch, or closed or ended the room),
+    `disputed` (the players disagree about a claim, and nobody has won) or `aborted` (see `abort_ms`). Absent
     while it runs.
+    """
+    claims: NotRequired[list[GameClaim]]
+    """
+    The claims that stand. After the end, they remain only if the game was disputed.
     """
     first_turn: int
     """
@@ -1056,9 +1066,21 @@ class Game(TypedDict):
     """
     The result that a player has proposed, while it waits for the other players.
     """
+    proposal_kind: NotRequired[str]
+    """
+    The `proposal_kind` of the move that made `proposal`.
+    """
     result: NotRequired[GameResult]
     """
     The result, once the game has ended.
+    """
+    reversed: NotRequired[bool]
+    """
+    True while turns go through `players` backward.
+    """
+    revision: NotRequired[int]
+    """
+    How many times your backend has corrected the result.
     """
     sealed: NotRequired[GameMove]
     """
@@ -1067,6 +1089,11 @@ class Game(TypedDict):
     sealed_turn: NotRequired[bool]
     """
     True if the turn is sealed, because it began with several players to move.
+    """
+    seen: NotRequired[list[SeenItem]]
+    """
+    The items that the user has been shown, oldest first. The players share a limit of 1,000 equally, beyond
+    which the oldest are dropped. Absent in a log entry.
     """
     since: NotRequired[int]
     """
@@ -1095,6 +1122,24 @@ class Game(TypedDict):
     """
     The seat numbers of the players who must still move in this turn. Empty once the game has ended.
     """
+    zones: NotRequired[list[GameZone]]
+    """
+    With the setting `transfers`: the table, and then the setting `zones`.
+    """
+
+
+class GameClaim(TypedDict):
+    """
+    GameClaim is a result that some players say the rules have produced.
+    """
+    result: NotRequired[GameResult]
+    """
+    The result.
+    """
+    seats: NotRequired[list[int]]
+    """
+    The seat numbers of the players whose last move has claimed it.
+    """
 
 
 class GameItem(TypedDict):
@@ -1114,11 +1159,19 @@ class GameItem(TypedDict):
 class GameMove(TypedDict):
     """
     GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless
-    the game ended first. A player who forfeits out of turn also has one.
+    the game ended first. A call, a forfeit out of turn and a player's anonymous transfers also have one.
+    """
+    admit: NotRequired[list[int]]
+    """
+    The seat numbers of the players whom the move admitted.
     """
     body: NotRequired[Any]
     """
     The `body` of the move.
+    """
+    call: NotRequired[bool]
+    """
+    True if the move is a call, which did not use the turn.
     """
     deleted: NotRequired[bool]
     """
@@ -1140,13 +1193,21 @@ class GameMove(TypedDict):
     """
     The `next` of the move.
     """
+    proposal_kind: NotRequired[str]
+    """
+    The `proposal_kind` of the move.
+    """
     result: NotRequired[GameResult]
     """
     The result that the move proposed or confirmed.
     """
+    reverse: NotRequired[bool]
+    """
+    True if the move reversed the order of turns.
+    """
     seat: int
     """
-    The player's seat number.
+    The player's seat number, or 0 for anonymous transfers.
     """
     show: NotRequired[list[GameItem]]
     """
@@ -1155,6 +1216,11 @@ class GameMove(TypedDict):
     state: NotRequired[Any]
     """
     The merge patch that the move applied to the game's `state`.
+    """
+    transfer: NotRequired[list[ItemTransfer]]
+    """
+    With the setting `transfers`, all that the move did to items, in order. That includes `show`, `draw` and
+    refills.
     """
     turn: int
     """
@@ -1177,12 +1243,16 @@ class GamePlayer(TypedDict):
     """
     hand_ver: NotRequired[int]
     """
-    Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of
-    the hand that you have, fetch the hand with `room.get`.
+    Increases whenever the player's hand changes or their `seen` may have, also from one game to the next. If
+    your own exceeds that of the hand that you have, fetch both with `room.get`.
     """
     out: NotRequired[str]
     """
     Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play.
+    """
+    revealed: NotRequired[list[GameItem]]
+    """
+    Once the player has forfeited or the game has ended, their items from piles with `reveal`.
     """
     seat: int
     """
@@ -1205,6 +1275,29 @@ class GameResult(TypedDict):
     winners: NotRequired[list[int]]
     """
     The seat numbers of the winners, in ascending order. Empty if nobody has won, as in a draw.
+    """
+
+
+class GameZone(TypedDict):
+    """
+    GameZone is the table or one of the setting `zones`.
+    """
+    items: NotRequired[list[GameItem]]
+    """
+    The items of an open zone, in the order of their arrival. Absent in a log entry: for each item of a move's
+    transfers that have `to`, remove the first equal item from `from`, and append it to `to`.
+    """
+    name: str
+    """
+    The name of the zone.
+    """
+    open: NotRequired[bool]
+    """
+    True if everyone sees the zone's items.
+    """
+    size: NotRequired[int]
+    """
+    The number of items in the zone.
     """
 
 
@@ -1346,6 +1439,47 @@ class ImportRow(TypedDict):
     user: str
     """
     The user from whose point of view the row is written.
+    """
+
+
+_ItemTransfer = TypedDict("_ItemTransfer", {"from": "str"})
+
+
+class ItemTransfer(_ItemTransfer):
+    """
+    ItemTransfer moves items from one zone to another, or shows them to some players. A zone is a pile, one of
+    the setting `zones`, `table` or `hand`.
+    """
+    count: NotRequired[int]
+    """
+    Without `items`, the number of random items: 1 (the default) to 200. Fewer are taken if the zone runs out or
+    the hand is full. In an entry, the actual number.
+    """
+    from_seat: NotRequired[int]
+    """
+    If `from` is `hand`, the seat number of its player. Defaults to the player who moves.
+    """
+    holder: NotRequired[str]
+    """
+    An item in the player's hand, such as `seer`, which makes the transfer anonymous. After the turn's moves, it
+    appears without any seats in a move whose `seat` is 0.
+    """
+    items: NotRequired[list[GameItem]]
+    """
+    The chosen items, from the player's own hand, an open zone, or a pile with `refill: always`. The request
+    fails with `CONFLICT` unless the zone has them all. In an entry, the items if `from` or `to` is open.
+    """
+    show_to: NotRequired[list[int]]
+    """
+    The seat numbers of the players who get to see the items, in `game.seen`. The items stay where they are.
+    """
+    to: NotRequired[str]
+    """
+    The zone that the items move to. A pile accepts only its own items. Set either this or `show_to`.
+    """
+    to_seat: NotRequired[int]
+    """
+    If `to` is `hand`, the seat number of its player. Defaults to the player who moves.
     """
 
 
@@ -1685,6 +1819,10 @@ class LobbyMoveReply(TypedDict):
     """
     The offset of the latest entry in the room's log. A client that has reached it has seen the move's effects.
     """
+    seen: NotRequired[list[SeenItem]]
+    """
+    The items that the player has been shown, as in `game.seen`.
+    """
 
 
 class LobbyPage(TypedDict):
@@ -1713,9 +1851,23 @@ class LobbySettings(TypedDict):
     """
     LobbySettings holds the rules of a lobby. An omitted setting keeps its current or default value.
     """
+    abort_ms: NotRequired[int]
+    """
+    The time for each player's first move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the
+    default). If set, a player who times out, resigns or leaves before their first move ends the game as
+    `aborted`.
+    """
+    alternate_teams: NotRequired[bool]
+    """
+    If true, the order of turns alternates between the seat types.
+    """
     build: NotRequired[str]
     """
     The game build that joining users must match. At most 64 bytes.
+    """
+    calls: NotRequired[int]
+    """
+    How many moves with `call` each player can make during one turn: 0 (the default) to 10.
     """
     capacity: NotRequired[int]
     """
@@ -1751,10 +1903,16 @@ class LobbySettings(TypedDict):
     no limit. Defaults to 60,000. A lobby that has never had a seat in use ends after 15 seconds, unless you set
     a longer time here.
     """
+    fresh_turns: NotRequired[int]
+    """
+    How many times in a row a player who names only themselves in `next` gets new time: 0 (the default) to 100.
+    """
     game_grace_ms: NotRequired[int]
     """
     How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0
-    to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000.
+    to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. With turns, there is no
+    limit unless you set one and the game is live: `turn_ms` or `clock_ms` is at most 3 hours, and `grace_ms`
+    has a limit.
     """
     grace_ms: NotRequired[int]
     """
@@ -1786,6 +1944,16 @@ class LobbySettings(TypedDict):
     """
     If true, the members' presence shows `joinable` while the lobby is open and has a free seat, and anyone who
     sees that may join. Works only with a capacity of up to 100.
+    """
+    lag_ms: NotRequired[int]
+    """
+    An allowance for network lag: the clocks start this long after the turn, in milliseconds. 0 (the default) to
+    5,000.
+    """
+    late_join: NotRequired[bool]
+    """
+    If true, users can take a player's seat while a game with turns runs. They play once a move names them in
+    `admit`.
     """
     launch_ms: NotRequired[int]
     """
@@ -1835,10 +2003,31 @@ class LobbySettings(TypedDict):
     The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total.
     Setting this replaces the whole list.
     """
+    push_per_game: NotRequired[bool]
+    """
+    If true, a game with turns has a push notification of its own, which names the opponent. Otherwise a user
+    gets one for the latest notice of all their lobbies.
+    """
+    rematch_ms: NotRequired[int]
+    """
+    How long disconnected players keep their seats and stay ready after a game with turns, in milliseconds: 0
+    (the default) to 2,592,000,000 (30 days). If set, the first player who gets ready offers the others a
+    rematch.
+    """
+    result_ms: NotRequired[int]
+    """
+    How long a finished game is kept, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). Until then,
+    its log stays, `lobby.turns` lists it, and only your backend can end the lobby. A disputed game is kept for
+    at least a day.
+    """
     ring: NotRequired[bool]
     """
     If true, an invite rings on all of the user's devices. It stops when no seat is left for it, or when the
     caller gives up.
+    """
+    rotate_first: NotRequired[bool]
+    """
+    If true, each game starts with the player who follows the first player of the previous game.
     """
     server: NotRequired[str]
     """
@@ -1855,11 +2044,21 @@ class LobbySettings(TypedDict):
     How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when
     enough players are ready.
     """
+    strict_results: NotRequired[bool]
+    """
+    If true, a timeout never confirms a proposed result, so a false claim cannot win through an opponent's
+    absence.
+    """
+    transfers: NotRequired[list[TransferRule]]
+    """
+    The ways in which a move can transfer or look at items: at most 64. It enables `transfer` in a move, and
+    also limits `draw` and `show`. Setting this replaces the whole list.
+    """
     turn_ms: NotRequired[int]
     """
     Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0
     (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their
-    seats while they are disconnected.
+    seats while they are disconnected, unless `game_grace_ms` applies.
     """
     turn_order: NotRequired[str]
     """
@@ -1875,6 +2074,11 @@ class LobbySettings(TypedDict):
     """
     How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000.
     """
+    zones: NotRequired[list[SharedZone]]
+    """
+    More places for the items of `piles`, besides `hand` and `table`: at most 16. They start empty, and require
+    `transfers`. Setting this replaces the whole list.
+    """
 
 
 class LobbyTurnsReply(TypedDict):
@@ -1883,7 +2087,8 @@ class LobbyTurnsReply(TypedDict):
     """
     games: NotRequired[list[OwnGame]]
     """
-    The games, those in which it is the user's turn first, and then by `until`. At most 1,000.
+    The games, those in which it is the user's turn first and finished ones last, and then by `until`. At most
+    1,000.
     """
 
 
@@ -2241,15 +2446,27 @@ class OpenReport(_OpenReport):
 
 class OwnGame(TypedDict):
     """
-    OwnGame is a running game in which a user plays.
+    OwnGame is a game in which a user plays, or has played.
+    """
+    cause: NotRequired[str]
+    """
+    For a finished game, why it has ended, as in `game.cause`.
     """
     opponents: NotRequired[list[str]]
     """
     The other players.
     """
+    result: NotRequired[GameResult]
+    """
+    For a finished game, its result.
+    """
     room: str
     """
     The lobby's room ID.
+    """
+    start: NotRequired[int]
+    """
+    For a finished game, the offset of its first entry.
     """
     turn: int
     """
@@ -2258,7 +2475,11 @@ class OwnGame(TypedDict):
     until: int
     """
     When the user's time for the move ends or, if it is not their turn, that of another player, in Unix
-    milliseconds.
+    milliseconds. For a finished game, until when it is kept.
+    """
+    won: NotRequired[bool]
+    """
+    True if the game has finished and the user is among its winners.
     """
     your_turn: NotRequired[bool]
     """
@@ -2285,6 +2506,10 @@ class Pile(TypedDict):
     Pile is a set of items from which the server draws at random, such as a deck of cards or the faces of a die.
     Everyone knows which items it starts with, but not who has drawn which.
     """
+    allies: NotRequired[list[str]]
+    """
+    Items whose holders know each other, such as `wolf`. Players who are dealt the same one get `game.allies`.
+    """
     deal: NotRequired[int]
     """
     How many items each player gets when the game starts, as far as the pile lasts. At most 200.
@@ -2300,7 +2525,12 @@ class Pile(TypedDict):
     refill: NotRequired[Literal["never", "always", "empty"]]
     """
     When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when
-    the pile is empty, all items that are in no hand).
+    the pile is empty, its items on the table).
+    """
+    reveal: NotRequired[bool]
+    """
+    If true, a player's items from this pile are published in their `revealed` when they forfeit or the game
+    ends.
     """
 
 
@@ -3745,6 +3975,32 @@ class SeatType(TypedDict):
     """
 
 
+class SeenItem(TypedDict):
+    """
+    SeenItem is an item that a transfer has shown to a player. It may have moved since.
+    """
+    item: str
+    """
+    The item.
+    """
+    pile: str
+    """
+    The name of the pile that the item is from.
+    """
+    seat: NotRequired[int]
+    """
+    If `zone` is `hand`, the seat number of its player.
+    """
+    turn: int
+    """
+    The number of the turn in which it was shown.
+    """
+    zone: str
+    """
+    The zone that it was in.
+    """
+
+
 class Send(TypedDict):
     """
     Send sends a message to a persistent room. A successful reply means that the message is durably stored.
@@ -3977,6 +4233,21 @@ class ShardUsage(TypedDict):
     shard: int
 
 
+class SharedZone(TypedDict):
+    """
+    SharedZone is a place for items that no player owns, such as a discard pile or a ballot box.
+    """
+    name: str
+    """
+    The name of the zone: 1 to 32 letters, digits, `-` or `_`. It must differ from `hand`, `hands`, `table` and
+    the names of the piles.
+    """
+    open: NotRequired[bool]
+    """
+    If true, everyone sees the zone's items. Otherwise nobody does.
+    """
+
+
 class SickDoc(TypedDict):
     cause: str
     """
@@ -4193,6 +4464,28 @@ class Traffic(TypedDict):
     actor: int
     gossip: int
     raft: int
+
+
+_TransferRule = TypedDict("_TransferRule", {"from": "str"})
+
+
+class TransferRule(_TransferRule):
+    """
+    TransferRule allows one kind of transfer. It names a zone as a pile, a zone, `table`, `hand` (that of the
+    player who moves) or `hands` (that of any player).
+    """
+    holder: NotRequired[str]
+    """
+    If set, the rule is for the anonymous transfers of players who hold this item.
+    """
+    max: NotRequired[int]
+    """
+    How many items one move can request under this rule: 1 to 200 (the default).
+    """
+    to: NotRequired[str]
+    """
+    The zone that they move to. Without it, the rule allows a look with `show_to`.
+    """
 
 
 class UnreadThreadsReply(TypedDict):

@@ -11,7 +11,8 @@ import (
 
 // ListTurns runs the command lobby.turns for the rooms that only allows. Each shard knows who plays in its own lobbies.
 func (r *Run) ListTurns(from request.Caller, only request.Only) {
-	query := &link.Ask_Games{Games: &link.GamesQuery{User: from.User, All: r.Command.GetLobbyTurns().All}}
+	m := r.Command.GetLobbyTurns()
+	query := &link.Ask_Games{Games: &link.GamesQuery{User: from.User, All: m.All, Finished: m.Finished}}
 	queries := make([]*link.Up, link.Shards)
 	for n := range queries {
 		queries[n] = &link.Up{Shard: uint32(n), Body: &link.Up_Ask{Ask: &link.Ask{App: from.App, What: query}}}
@@ -33,11 +34,15 @@ func (r *Run) ListTurns(from request.Caller, only request.Only) {
 }
 
 func compareGames(a, b *wire.OwnGame) int {
+	return cmp.Or(cmp.Compare(urgency(b), urgency(a)), cmp.Compare(a.Until, b.Until), cmp.Compare(a.Room, b.Room))
+}
+
+func urgency(g *wire.OwnGame) int {
 	switch {
-	case a.YourTurn == b.YourTurn:
-		return cmp.Or(cmp.Compare(a.Until, b.Until), cmp.Compare(a.Room, b.Room))
-	case a.YourTurn:
-		return -1
+	case g.YourTurn:
+		return 2
+	case g.Cause == "":
+		return 1
 	}
-	return 1
+	return 0
 }

@@ -32,7 +32,8 @@ const (
 )
 
 func streamOf(collapseKey string) stream {
-	if collapseKey == wire.OutboxKey || strings.HasSuffix(collapseKey, wire.RingKey) {
+	ofLobby := strings.HasSuffix(collapseKey, wire.RingKey) || strings.HasSuffix(collapseKey, wire.GameKey)
+	if collapseKey == wire.OutboxKey || ofLobby {
 		return outboxStream
 	}
 	return roomStream

@@ -31,6 +31,7 @@ var lobbyTexts = map[string]struct{ heading, text string }{
 	wire.LobbyLaunched: {"Your game has started", "Return now to play."},
 	wire.LobbyYourTurn: {"Your turn", "Make your move."},
 	wire.LobbyGameOver: {"Your game has ended", "See the result."},
+	wire.LobbyRematch:  {"Rematch", "You are offered a rematch."},
 }
 
 // Heading returns the sender, the room and the unread count, since a device shows only a conversation's last push.

@@ -2779,6 +2779,19 @@ final class LobbySettings extends Message {
     this.onTimeout = '',
     this.turnOrder = '',
     this.piles = const [],
+    this.zones = const [],
+    this.transfers = const [],
+    this.calls,
+    this.lateJoin,
+    this.abortMs,
+    this.lagMs,
+    this.freshTurns,
+    this.alternateTeams,
+    this.rotateFirst,
+    this.resultMs,
+    this.rematchMs,
+    this.pushPerGame,
+    this.strictResults,
     this.listed,
     this.code,
     this.joinable,
@@ -2815,6 +2828,19 @@ final class LobbySettings extends Message {
     onTimeout: readString(json['on_timeout']),
     turnOrder: readString(json['turn_order']),
     piles: readList(json['piles'], (v) => Pile.fromJson(readObject(v))),
+    zones: readList(json['zones'], (v) => SharedZone.fromJson(readObject(v))),
+    transfers: readList(json['transfers'], (v) => TransferRule.fromJson(readObject(v))),
+    calls: json['calls'] == null ? null : readInt(json['calls']),
+    lateJoin: json['late_join'] == null ? null : readBool(json['late_join']),
+    abortMs: json['abort_ms'] == null ? null : readInt(json['abort_ms']),
+    lagMs: json['lag_ms'] == null ? null : readInt(json['lag_ms']),
+    freshTurns: json['fresh_turns'] == null ? null : readInt(json['fresh_turns']),
+    alternateTeams: json['alternate_teams'] == null ? null : readBool(json['alternate_teams']),
+    rotateFirst: json['rotate_first'] == null ? null : readBool(json['rotate_first']),
+    resultMs: json['result_ms'] == null ? null : readInt(json['result_ms']),
+    rematchMs: json['rematch_ms'] == null ? null : readInt(json['rematch_ms']),
+    pushPerGame: json['push_per_game'] == null ? null : readBool(json['push_per_game']),
+    strictResults: json['strict_results'] == null ? null : readBool(json['strict_results']),
     listed: json['listed'] == null ? null : readBool(json['listed']),
     code: json['code'] == null ? null : readBool(json['code']),
     joinable: json['joinable'] == null ? null : readBool(json['joinable']),
@@ -2846,7 +2872,7 @@ final class LobbySettings extends Message {
   /// How long a disconnected member keeps their seat, in milliseconds: 0 to 900,000 (15 minutes), or 9,007,199,254,740,991 for no limit. Defaults to 30,000.
   final int? graceMs;
 
-  /// How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000.
+  /// How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. With turns, there is no limit unless you set one and the game is live: `turn_ms` or `clock_ms` is at most 3 hours, and `grace_ms` has a limit.
   final int? gameGraceMs;
 
   /// How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000.
@@ -2888,7 +2914,7 @@ final class LobbySettings extends Message {
   /// How long a game continues without a request from the game server that the launch hook started, in milliseconds: 5,000 to 300,000. Defaults to 30,000.
   final int? leaseMs;
 
-  /// Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while they are disconnected.
+  /// Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while they are disconnected, unless `game_grace_ms` applies.
   final int? turnMs;
 
   /// A chess clock: each player's time for the whole game, in milliseconds: 1,000 to 31,536,000,000 (365 days), or 0 (the default) for no clock. `turn_ms` still limits each move. A player whose clock runs out forfeits.
@@ -2905,6 +2931,45 @@ final class LobbySettings extends Message {
 
   /// The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total. Setting this replaces the whole list.
   final List<Pile> piles;
+
+  /// More places for the items of `piles`, besides `hand` and `table`: at most 16. They start empty, and require `transfers`. Setting this replaces the whole list.
+  final List<SharedZone> zones;
+
+  /// The ways in which a move can transfer or look at items: at most 64. It enables `transfer` in a move, and also limits `draw` and `show`. Setting this replaces the whole list.
+  final List<TransferRule> transfers;
+
+  /// How many moves with `call` each player can make during one turn: 0 (the default) to 10.
+  final int? calls;
+
+  /// If true, users can take a player's seat while a game with turns runs. They play once a move names them in `admit`.
+  final bool? lateJoin;
+
+  /// The time for each player's first move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default). If set, a player who times out, resigns or leaves before their first move ends the game as `aborted`.
+  final int? abortMs;
+
+  /// An allowance for network lag: the clocks start this long after the turn, in milliseconds. 0 (the default) to 5,000.
+  final int? lagMs;
+
+  /// How many times in a row a player who names only themselves in `next` gets new time: 0 (the default) to 100.
+  final int? freshTurns;
+
+  /// If true, the order of turns alternates between the seat types.
+  final bool? alternateTeams;
+
+  /// If true, each game starts with the player who follows the first player of the previous game.
+  final bool? rotateFirst;
+
+  /// How long a finished game is kept, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). Until then, its log stays, `lobby.turns` lists it, and only your backend can end the lobby. A disputed game is kept for at least a day.
+  final int? resultMs;
+
+  /// How long disconnected players keep their seats and stay ready after a game with turns, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). If set, the first player who gets ready offers the others a rematch.
+  final int? rematchMs;
+
+  /// If true, a game with turns has a push notification of its own, which names the opponent. Otherwise a user gets one for the latest notice of all their lobbies.
+  final bool? pushPerGame;
+
+  /// If true, a timeout never confirms a proposed result, so a false claim cannot win through an opponent's absence.
+  final bool? strictResults;
 
   /// If true, the lobby and the `public` part of its document appear in `lobby.list` for its kind, and anyone may join.
   final bool? listed;
@@ -2951,6 +3016,19 @@ final class LobbySettings extends Message {
     String? onTimeout,
     String? turnOrder,
     List<Pile>? piles,
+    List<SharedZone>? zones,
+    List<TransferRule>? transfers,
+    int? calls,
+    bool? lateJoin,
+    int? abortMs,
+    int? lagMs,
+    int? freshTurns,
+    bool? alternateTeams,
+    bool? rotateFirst,
+    int? resultMs,
+    int? rematchMs,
+    bool? pushPerGame,
+    bool? strictResults,
     bool? listed,
     bool? code,
     bool? joinable,
@@ -2985,6 +3063,19 @@ final class LobbySettings extends Message {
     onTimeout: onTimeout ?? this.onTimeout,
     turnOrder: turnOrder ?? this.turnOrder,
     piles: piles ?? this.piles,
+    zones: zones ?? this.zones,
+    transfers: transfers ?? this.transfers,
+    calls: calls ?? this.calls,
+    lateJoin: lateJoin ?? this.lateJoin,
+    abortMs: abortMs ?? this.abortMs,
+    lagMs: lagMs ?? this.lagMs,
+    freshTurns: freshTurns ?? this.freshTurns,
+    alternateTeams: alternateTeams ?? this.alternateTeams,
+    rotateFirst: rotateFirst ?? this.rotateFirst,
+    resultMs: resultMs ?? this.resultMs,
+    rematchMs: rematchMs ?? this.rematchMs,
+    pushPerGame: pushPerGame ?? this.pushPerGame,
+    strictResults: strictResults ?? this.strictResults,
     listed: listed ?? this.listed,
     code: code ?? this.code,
     joinable: joinable ?? this.joinable,
@@ -3022,6 +3113,19 @@ final class LobbySettings extends Message {
     if (onTimeout != '') 'on_timeout': onTimeout,
     if (turnOrder != '') 'turn_order': turnOrder,
     if (piles.isNotEmpty) 'piles': [for (final v in piles) v.toJson()],
+    if (zones.isNotEmpty) 'zones': [for (final v in zones) v.toJson()],
+    if (transfers.isNotEmpty) 'transfers': [for (final v in transfers) v.toJson()],
+    'calls': ?calls,
+    'late_join': ?lateJoin,
+    'abort_ms': ?abortMs,
+    'lag_ms': ?lagMs,
+    'fresh_turns': ?freshTurns,
+    'alternate_teams': ?alternateTeams,
+    'rotate_first': ?rotateFirst,
+    'result_ms': ?resultMs,
+    'rematch_ms': ?rematchMs,
+    'push_per_game': ?pushPerGame,
+    'strict_results': ?strictResults,
     'listed': ?listed,
     'code': ?code,
     'joinable': ?joinable,
@@ -5832,6 +5936,8 @@ final class Pile extends Message {
     this.items = const [],
     this.deal = 0,
     this.refill = '',
+    this.allies = const [],
+    this.reveal = false,
   });
 
   factory Pile.fromJson(Json json) => Pile(
@@ -5839,6 +5945,8 @@ final class Pile extends Message {
     items: readList(json['items'], (v) => readString(v)),
     deal: readInt(json['deal']),
     refill: readString(json['refill']),
+    allies: readList(json['allies'], (v) => readString(v)),
+    reveal: readBool(json['reveal']),
   );
 
   /// The name of the pile: 1 to 32 letters, digits, `-` or `_`.
@@ -5850,8 +5958,14 @@ final class Pile extends Message {
   /// How many items each player gets when the game starts, as far as the pile lasts. At most 200.
   final int deal;
 
-  /// When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile is empty, all items that are in no hand).
+  /// When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile is empty, its items on the table).
   final String refill;
+
+  /// Items whose holders know each other, such as `wolf`. Players who are dealt the same one get `game.allies`.
+  final List<String> allies;
+
+  /// If true, a player's items from this pile are published in their `revealed` when they forfeit or the game ends.
+  final bool reveal;
 
   /// Returns a copy in which the given fields are replaced.
   Pile copyWith({
@@ -5859,11 +5973,15 @@ final class Pile extends Message {
     List<String>? items,
     int? deal,
     String? refill,
+    List<String>? allies,
+    bool? reveal,
   }) => Pile(
     name: name ?? this.name,
     items: items ?? this.items,
     deal: deal ?? this.deal,
     refill: refill ?? this.refill,
+    allies: allies ?? this.allies,
+    reveal: reveal ?? this.reveal,
   );
 
   @override
@@ -5872,6 +5990,92 @@ final class Pile extends Message {
     if (items.isNotEmpty) 'items': [for (final v in items) v],
     if (deal != 0) 'deal': deal,
     if (refill != '') 'refill': refill,
+    if (allies.isNotEmpty) 'allies': [for (final v in allies) v],
+    if (reveal != false) 'reveal': reveal,
+  };
+}
+
+/// A place for items that no player owns, such as a discard pile or a ballot box.
+final class SharedZone extends Message {
+  const SharedZone({
+    this.name = '',
+    this.open = false,
+  });
+
+  factory SharedZone.fromJson(Json json) => SharedZone(
+    name: readString(json['name']),
+    open: readBool(json['open']),
+  );
+
+  /// The name of the zone: 1 to 32 letters, digits, `-` or `_`. It must differ from `hand`, `hands`, `table` and the names of the piles.
+  final String name;
+
+  /// If true, everyone sees the zone's items. Otherwise nobody does.
+  final bool open;
+
+  /// Returns a copy in which the given fields are replaced.
+  SharedZone copyWith({
+    String? name,
+    bool? open,
+  }) => SharedZone(
+    name: name ?? this.name,
+    open: open ?? this.open,
+  );
+
+  @override
+  Json toJson() => {
+    if (name != '') 'name': name,
+    if (open != false) 'open': open,
+  };
+}
+
+/// Allows one kind of transfer. It names a zone as a pile, a zone, `table`, `hand` (that of the player who moves) or `hands` (that of any player).
+final class TransferRule extends Message {
+  const TransferRule({
+    this.from = '',
+    this.to = '',
+    this.max = 0,
+    this.holder = '',
+  });
+
+  factory TransferRule.fromJson(Json json) => TransferRule(
+    from: readString(json['from']),
+    to: readString(json['to']),
+    max: readInt(json['max']),
+    holder: readString(json['holder']),
+  );
+
+  /// The zone that the items are in.
+  final String from;
+
+  /// The zone that they move to. Without it, the rule allows a look with `show_to`.
+  final String to;
+
+  /// How many items one move can request under this rule: 1 to 200 (the default).
+  final int max;
+
+  /// If set, the rule is for the anonymous transfers of players who hold this item.
+  final String holder;
+
+  /// Returns a copy in which the given fields are replaced.
+  TransferRule copyWith({
+    String? from,
+    String? to,
+    int? max,
+    String? holder,
+  }) => TransferRule(
+    from: from ?? this.from,
+    to: to ?? this.to,
+    max: max ?? this.max,
+    holder: holder ?? this.holder,
+  );
+
+  @override
+  Json toJson() => {
+    if (from != '') 'from': from,
+    if (to != '') 'to': to,
+    if (max != 0) 'max': max,
+    if (holder != '') 'holder': holder,
   };
 }
 
@@ -5888,6 +6092,12 @@ final class LobbyMove extends Request<LobbyMoveReply> {
     this.show = const [],
     this.result,
     this.resign = false,
+    this.transfer = const [],
+    this.call = false,
+    this.reverse = false,
+    this.admit = const [],
+    this.proposalKind = '',
+    this.correct = false,
   });
 
   factory LobbyMove.fromJson(Json json) => LobbyMove(
@@ -5901,6 +6111,12 @@ final class LobbyMove extends Request<LobbyMoveReply> {
     show: readList(json['show'], (v) => GameItem.fromJson(readObject(v))),
     result: json['result'] == null ? null : GameResult.fromJson(readObject(json['result'])),
     resign: readBool(json['resign']),
+    transfer: readList(json['transfer'], (v) => ItemTransfer.fromJson(readObject(v))),
+    call: readBool(json['call']),
+    reverse: readBool(json['reverse']),
+    admit: readList(json['admit'], (v) => readInt(v)),
+    proposalKind: readString(json['proposal_kind']),
+    correct: readBool(json['correct']),
   );
 
   /// The lobby's room ID.
@@ -5918,7 +6134,7 @@ final class LobbyMove extends Request<LobbyMoveReply> {
   /// A JSON merge patch for the game's shared `state`, which can have at most 16 KiB.
   final Object? state;
 
-  /// The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only themselves continues with a new turn number, but gets no new time. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn.
+  /// The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only themselves continues with a new turn number, but gets no new time beyond `fresh_turns`. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn.
   final List<int> next;
 
   /// Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total.
@@ -5927,11 +6143,29 @@ final class LobbyMove extends Request<LobbyMoveReply> {
   /// Items to take from the player's hand and publish, at most 200. The request fails with `CONFLICT` unless the hand has them all.
   final List<GameItem> show;
 
-  /// Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has confirmed it or let their turn time out. A move without the same result rejects the proposal.
+  /// Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has confirmed it. A move without the same result rejects the proposal. See also `proposal_kind`.
   final GameResult? result;
 
   /// If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only with `turn`.
   final bool resign;
+
+  /// Items to move or look at, in order, after `show` and `draw`. It requires the setting `transfers`. At most 100 transfers, of 200 items in total.
+  final List<ItemTransfer> transfer;
+
+  /// If true, this is a call: any player can make it during the current turn, which continues. It requires the setting `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`.
+  final bool call;
+
+  /// If true, reverse the order of turns, starting with the next one. Not allowed in a sealed turn.
+  final bool reverse;
+
+  /// The seat numbers of members who become players with this move, at the end of the order. It requires the setting `late_join`. Not allowed in a sealed turn.
+  final List<int> admit;
+
+  /// What `result` means. `claim`: the rules have ended the game, and a standoff ends it as `disputed`. `offer`: the others may decline, and a timeout does so. By default, a result with winners is a claim and one without is an offer. Unless you set `offer` or the lobby has `strict_results`, a timeout confirms the proposal.
+  final String proposalKind;
+
+  /// If true, your backend replaces the result of the finished game that `turn` belongs to. That must be the lobby's last game, or one that is still kept.
+  final bool correct;
 
   @override
   RequestSpec<LobbyMoveReply> get spec => const RequestSpec('lobby.move', LobbyMoveReply.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
@@ -5948,6 +6182,12 @@ final class LobbyMove extends Request<LobbyMoveReply> {
     List<GameItem>? show,
     GameResult? result,
     bool? resign,
+    List<ItemTransfer>? transfer,
+    bool? call,
+    bool? reverse,
+    List<int>? admit,
+    String? proposalKind,
+    bool? correct,
   }) => LobbyMove(
     room: room ?? this.room,
     clientId: clientId ?? this.clientId,
@@ -5959,6 +6199,12 @@ final class LobbyMove extends Request<LobbyMoveReply> {
     show: show ?? this.show,
     result: result ?? this.result,
     resign: resign ?? this.resign,
+    transfer: transfer ?? this.transfer,
+    call: call ?? this.call,
+    reverse: reverse ?? this.reverse,
+    admit: admit ?? this.admit,
+    proposalKind: proposalKind ?? this.proposalKind,
+    correct: correct ?? this.correct,
   );
 
   @override
@@ -5973,6 +6219,236 @@ final class LobbyMove extends Request<LobbyMoveReply> {
     if (show.isNotEmpty) 'show': [for (final v in show) v.toJson()],
     'result': ?result?.toJson(),
     if (resign != false) 'resign': resign,
+    if (transfer.isNotEmpty) 'transfer': [for (final v in transfer) v.toJson()],
+    if (call != false) 'call': call,
+    if (reverse != false) 'reverse': reverse,
+    if (admit.isNotEmpty) 'admit': [for (final v in admit) v],
+    if (proposalKind != '') 'proposal_kind': proposalKind,
+    if (correct != false) 'correct': correct,
+  };
+}
+
+/// Moves items from one zone to another, or shows them to some players. A zone is a pile, one of the setting `zones`, `table` or `hand`.
+final class ItemTransfer extends Message {
+  const ItemTransfer({
+    this.from = '',
+    this.fromSeat = 0,
+    this.to = '',
+    this.toSeat = 0,
+    this.showTo = const [],
+    this.items = const [],
+    this.count = 0,
+    this.holder = '',
+  });
+
+  factory ItemTransfer.fromJson(Json json) => ItemTransfer(
+    from: readString(json['from']),
+    fromSeat: readInt(json['from_seat']),
+    to: readString(json['to']),
+    toSeat: readInt(json['to_seat']),
+    showTo: readList(json['show_to'], (v) => readInt(v)),
+    items: readList(json['items'], (v) => GameItem.fromJson(readObject(v))),
+    count: readInt(json['count']),
+    holder: readString(json['holder']),
+  );
+
+  /// The zone that the items are in.
+  final String from;
+
+  /// If `from` is `hand`, the seat number of its player. Defaults to the player who moves.
+  final int fromSeat;
+
+  /// The zone that the items move to. A pile accepts only its own items. Set either this or `show_to`.
+  final String to;
+
+  /// If `to` is `hand`, the seat number of its player. Defaults to the player who moves.
+  final int toSeat;
+
+  /// The seat numbers of the players who get to see the items, in `game.seen`. The items stay where they are.
+  final List<int> showTo;
+
+  /// The chosen items, from the player's own hand, an open zone, or a pile with `refill: always`. The request fails with `CONFLICT` unless the zone has them all. In an entry, the items if `from` or `to` is open.
+  final List<GameItem> items;
+
+  /// Without `items`, the number of random items: 1 (the default) to 200. Fewer are taken if the zone runs out or the hand is full. In an entry, the actual number.
+  final int count;
+
+  /// An item in the player's hand, such as `seer`, which makes the transfer anonymous. After the turn's moves, it appears without any seats in a move whose `seat` is 0.
+  final String holder;
+
+  /// Returns a copy in which the given fields are replaced.
+  ItemTransfer copyWith({
+    String? from,
+    int? fromSeat,
+    String? to,
+    int? toSeat,
+    List<int>? showTo,
+    List<GameItem>? items,
+    int? count,
+    String? holder,
+  }) => ItemTransfer(
+    from: from ?? this.from,
+    fromSeat: fromSeat ?? this.fromSeat,
+    to: to ?? this.to,
+    toSeat: toSeat ?? this.toSeat,
+    showTo: showTo ?? this.showTo,
+    items: items ?? this.items,
+    count: count ?? this.count,
+    holder: holder ?? this.holder,
+  );
+
+  @override
+  Json toJson() => {
+    if (from != '') 'from': from,
+    if (fromSeat != 0) 'from_seat': fromSeat,
+    if (to != '') 'to': to,
+    if (toSeat != 0) 'to_seat': toSeat,
+    if (showTo.isNotEmpty) 'show_to': [for (final v in showTo) v],
+    if (items.isNotEmpty) 'items': [for (final v in items) v.toJson()],
+    if (count != 0) 'count': count,
+    if (holder != '') 'holder': holder,
+  };
+}
+
+/// The table or one of the setting `zones`.
+final class GameZone extends Message {
+  const GameZone({
+    this.name = '',
+    this.open = false,
+    this.size = 0,
+    this.items = const [],
+  });
+
+  factory GameZone.fromJson(Json json) => GameZone(
+    name: readString(json['name']),
+    open: readBool(json['open']),
+    size: readInt(json['size']),
+    items: readList(json['items'], (v) => GameItem.fromJson(readObject(v))),
+  );
+
+  /// The name of the zone.
+  final String name;
+
+  /// True if everyone sees the zone's items.
+  final bool open;
+
+  /// The number of items in the zone.
+  final int size;
+
+  /// The items of an open zone, in the order of their arrival. Absent in a log entry: for each item of a move's transfers that have `to`, remove the first equal item from `from`, and append it to `to`.
+  final List<GameItem> items;
+
+  /// Returns a copy in which the given fields are replaced.
+  GameZone copyWith({
+    String? name,
+    bool? open,
+    int? size,
+    List<GameItem>? items,
+  }) => GameZone(
+    name: name ?? this.name,
+    open: open ?? this.open,
+    size: size ?? this.size,
+    items: items ?? this.items,
+  );
+
+  @override
+  Json toJson() => {
+    if (name != '') 'name': name,
+    if (open != false) 'open': open,
+    if (size != 0) 'size': size,
+    if (items.isNotEmpty) 'items': [for (final v in items) v.toJson()],
+  };
+}
+
+/// An item that a transfer has shown to a player. It may have moved since.
+final class SeenItem extends Message {
+  const SeenItem({
+    this.turn = 0,
+    this.zone = '',
+    this.seat = 0,
+    this.pile = '',
+    this.item = '',
+  });
+
+  factory SeenItem.fromJson(Json json) => SeenItem(
+    turn: readInt(json['turn']),
+    zone: readString(json['zone']),
+    seat: readInt(json['seat']),
+    pile: readString(json['pile']),
+    item: readString(json['item']),
+  );
+
+  /// The number of the turn in which it was shown.
+  final int turn;
+
+  /// The zone that it was in.
+  final String zone;
+
+  /// If `zone` is `hand`, the seat number of its player.
+  final int seat;
+
+  /// The name of the pile that the item is from.
+  final String pile;
+
+  /// The item.
+  final String item;
+
+  /// Returns a copy in which the given fields are replaced.
+  SeenItem copyWith({
+    int? turn,
+    String? zone,
+    int? seat,
+    String? pile,
+    String? item,
+  }) => SeenItem(
+    turn: turn ?? this.turn,
+    zone: zone ?? this.zone,
+    seat: seat ?? this.seat,
+    pile: pile ?? this.pile,
+    item: item ?? this.item,
+  );
+
+  @override
+  Json toJson() => {
+    if (turn != 0) 'turn': turn,
+    if (zone != '') 'zone': zone,
+    if (seat != 0) 'seat': seat,
+    if (pile != '') 'pile': pile,
+    if (item != '') 'item': item,
+  };
+}
+
+/// A result that some players say the rules have produced.
+final class GameClaim extends Message {
+  const GameClaim({
+    this.seats = const [],
+    this.result,
+  });
+
+  factory GameClaim.fromJson(Json json) => GameClaim(
+    seats: readList(json['seats'], (v) => readInt(v)),
+    result: json['result'] == null ? null : GameResult.fromJson(readObject(json['result'])),
+  );
+
+  /// The seat numbers of the players whose last move has claimed it.
+  final List<int> seats;
+
+  /// The result.
+  final GameResult? result;
+
+  /// Returns a copy in which the given fields are replaced.
+  GameClaim copyWith({
+    List<int>? seats,
+    GameResult? result,
+  }) => GameClaim(
+    seats: seats ?? this.seats,
+    result: result ?? this.result,
+  );
+
+  @override
+  Json toJson() => {
+    if (seats.isNotEmpty) 'seats': [for (final v in seats) v],
+    'result': ?result?.toJson(),
   };
 }
 
@@ -6100,12 +6576,14 @@ final class LobbyMoveReply extends Message {
     this.head = 0,
     this.hand = const [],
     this.handVer = 0,
+    this.seen = const [],
   });
 
   factory LobbyMoveReply.fromJson(Json json) => LobbyMoveReply(
     head: readInt(json['head']),
     hand: readList(json['hand'], (v) => GameItem.fromJson(readObject(v))),
     handVer: readInt(json['hand_ver']),
+    seen: readList(json['seen'], (v) => SeenItem.fromJson(readObject(v))),
   );
 
   /// The offset of the latest entry in the room's log. A client that has reached it has seen the move's effects.
@@ -6117,15 +6595,20 @@ final class LobbyMoveReply extends Message {
   /// The `hand_ver` of that hand.
   final int handVer;
 
+  /// The items that the player has been shown, as in `game.seen`.
+  final List<SeenItem> seen;
+
   /// Returns a copy in which the given fields are replaced.
   LobbyMoveReply copyWith({
     int? head,
     List<GameItem>? hand,
     int? handVer,
+    List<SeenItem>? seen,
   }) => LobbyMoveReply(
     head: head ?? this.head,
     hand: hand ?? this.hand,
     handVer: handVer ?? this.handVer,
+    seen: seen ?? this.seen,
   );
 
   @override
@@ -6133,6 +6616,7 @@ final class LobbyMoveReply extends Message {
     if (head != 0) 'head': head,
     if (hand.isNotEmpty) 'hand': [for (final v in hand) v.toJson()],
     if (handVer != 0) 'hand_ver': handVer,
+    if (seen.isNotEmpty) 'seen': [for (final v in seen) v.toJson()],
   };
 }
 
@@ -6156,6 +6640,13 @@ final class GameStatus extends Message {
     this.state,
     this.hand = const [],
     this.sealed,
+    this.zones = const [],
+    this.seen = const [],
+    this.allies = const [],
+    this.reversed = false,
+    this.proposalKind = '',
+    this.claims = const [],
+    this.revision = 0,
   });
 
   factory GameStatus.fromJson(Json json) => GameStatus(
@@ -6176,6 +6667,13 @@ final class GameStatus extends Message {
     state: json['state'],
     hand: readList(json['hand'], (v) => GameItem.fromJson(readObject(v))),
     sealed: json['sealed'] == null ? null : GameMove.fromJson(readObject(json['sealed'])),
+    zones: readList(json['zones'], (v) => GameZone.fromJson(readObject(v))),
+    seen: readList(json['seen'], (v) => SeenItem.fromJson(readObject(v))),
+    allies: readList(json['allies'], (v) => readInt(v)),
+    reversed: readBool(json['reversed']),
+    proposalKind: readString(json['proposal_kind']),
+    claims: readList(json['claims'], (v) => GameClaim.fromJson(readObject(v))),
+    revision: readInt(json['revision']),
   );
 
   /// The offset of the game's first entry. It identifies the game in its lobby, and a replay starts there.
@@ -6217,7 +6715,7 @@ final class GameStatus extends Message {
   /// The result, once the game has ended.
   final GameResult? result;
 
-  /// Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none), `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent while it runs.
+  /// Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none), `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend set the result), `cancelled` (your backend ended the launch, or closed or ended the room), `disputed` (the players disagree about a claim, and nobody has won) or `aborted` (see `abort_ms`). Absent while it runs.
   final String cause;
 
   /// The shared state: a JSON object that starts empty, and that only moves can patch. Absent in a log entry.
@@ -6228,6 +6726,27 @@ final class GameStatus extends Message {
 
   /// The user's own move in the current turn, while it is sealed. Absent in a log entry.
   final GameMove? sealed;
+
+  /// With the setting `transfers`: the table, and then the setting `zones`.
+  final List<GameZone> zones;
+
+  /// The items that the user has been shown, oldest first. The players share a limit of 1,000 equally, beyond which the oldest are dropped. Absent in a log entry.
+  final List<SeenItem> seen;
+
+  /// The seat numbers of the other players who were dealt the same item of a pile's `allies` as the user. Absent in a log entry.
+  final List<int> allies;
+
+  /// True while turns go through `players` backward.
+  final bool reversed;
+
+  /// The `proposal_kind` of the move that made `proposal`.
+  final String proposalKind;
+
+  /// The claims that stand. After the end, they remain only if the game was disputed.
+  final List<GameClaim> claims;
+
+  /// How many times your backend has corrected the result.
+  final int revision;
 
   /// Returns a copy in which the given fields are replaced.
   GameStatus copyWith({
@@ -6248,6 +6767,13 @@ final class GameStatus extends Message {
     Object? state = unchanged,
     List<GameItem>? hand,
     GameMove? sealed,
+    List<GameZone>? zones,
+    List<SeenItem>? seen,
+    List<int>? allies,
+    bool? reversed,
+    String? proposalKind,
+    List<GameClaim>? claims,
+    int? revision,
   }) => GameStatus(
     start: start ?? this.start,
     turn: turn ?? this.turn,
@@ -6266,6 +6792,13 @@ final class GameStatus extends Message {
     state: identical(state, unchanged) ? this.state : state,
     hand: hand ?? this.hand,
     sealed: sealed ?? this.sealed,
+    zones: zones ?? this.zones,
+    seen: seen ?? this.seen,
+    allies: allies ?? this.allies,
+    reversed: reversed ?? this.reversed,
+    proposalKind: proposalKind ?? this.proposalKind,
+    claims: claims ?? this.claims,
+    revision: revision ?? this.revision,
   );
 
   @override
@@ -6287,6 +6820,13 @@ final class GameStatus extends Message {
     'state': ?state,
     if (hand.isNotEmpty) 'hand': [for (final v in hand) v.toJson()],
     'sealed': ?sealed?.toJson(),
+    if (zones.isNotEmpty) 'zones': [for (final v in zones) v.toJson()],
+    if (seen.isNotEmpty) 'seen': [for (final v in seen) v.toJson()],
+    if (allies.isNotEmpty) 'allies': [for (final v in allies) v],
+    if (reversed != false) 'reversed': reversed,
+    if (proposalKind != '') 'proposal_kind': proposalKind,
+    if (claims.isNotEmpty) 'claims': [for (final v in claims) v.toJson()],
+    if (revision != 0) 'revision': revision,
   };
 }
 
@@ -6299,6 +6839,7 @@ final class GamePlayer extends Message {
     this.handSize = 0,
     this.handVer = 0,
     this.out = '',
+    this.revealed = const [],
   });
 
   factory GamePlayer.fromJson(Json json) => GamePlayer(
@@ -6308,6 +6849,7 @@ final class GamePlayer extends Message {
     handSize: readInt(json['hand_size']),
     handVer: readInt(json['hand_ver']),
     out: readString(json['out']),
+    revealed: readList(json['revealed'], (v) => GameItem.fromJson(readObject(v))),
   );
 
   /// The number of the player's seat when the game started. Games refer to players by this number.
@@ -6322,11 +6864,14 @@ final class GamePlayer extends Message {
   /// The number of items in the player's hand.
   final int handSize;
 
-  /// Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of the hand that you have, fetch the hand with `room.get`.
+  /// Increases whenever the player's hand changes or their `seen` may have, also from one game to the next. If your own exceeds that of the hand that you have, fetch both with `room.get`.
   final int handVer;
 
   /// Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play.
   final String out;
+
+  /// Once the player has forfeited or the game has ended, their items from piles with `reveal`.
+  final List<GameItem> revealed;
 
   /// Returns a copy in which the given fields are replaced.
   GamePlayer copyWith({
@@ -6336,6 +6881,7 @@ final class GamePlayer extends Message {
     int? handSize,
     int? handVer,
     String? out,
+    List<GameItem>? revealed,
   }) => GamePlayer(
     seat: seat ?? this.seat,
     user: user ?? this.user,
@@ -6343,6 +6889,7 @@ final class GamePlayer extends Message {
     handSize: handSize ?? this.handSize,
     handVer: handVer ?? this.handVer,
     out: out ?? this.out,
+    revealed: revealed ?? this.revealed,
   );
 
   @override
@@ -6353,10 +6900,11 @@ final class GamePlayer extends Message {
     if (handSize != 0) 'hand_size': handSize,
     if (handVer != 0) 'hand_ver': handVer,
     if (out != '') 'out': out,
+    if (revealed.isNotEmpty) 'revealed': [for (final v in revealed) v.toJson()],
   };
 }
 
-/// What one player did in a turn. Each player who was to move has exactly one for that turn, unless the game ended first. A player who forfeits out of turn also has one.
+/// What one player did in a turn. Each player who was to move has exactly one for that turn, unless the game ended first. A call, a forfeit out of turn and a player's anonymous transfers also have one.
 final class GameMove extends Message {
   const GameMove({
     this.turn = 0,
@@ -6370,6 +6918,11 @@ final class GameMove extends Message {
     this.show = const [],
     this.result,
     this.deleted = false,
+    this.transfer = const [],
+    this.call = false,
+    this.reverse = false,
+    this.admit = const [],
+    this.proposalKind = '',
   });
 
   factory GameMove.fromJson(Json json) => GameMove(
@@ -6384,12 +6937,17 @@ final class GameMove extends Message {
     show: readList(json['show'], (v) => GameItem.fromJson(readObject(v))),
     result: json['result'] == null ? null : GameResult.fromJson(readObject(json['result'])),
     deleted: readBool(json['deleted']),
+    transfer: readList(json['transfer'], (v) => ItemTransfer.fromJson(readObject(v))),
+    call: readBool(json['call']),
+    reverse: readBool(json['reverse']),
+    admit: readList(json['admit'], (v) => readInt(v)),
+    proposalKind: readString(json['proposal_kind']),
   );
 
   /// The number of the turn.
   final int turn;
 
-  /// The player's seat number.
+  /// The player's seat number, or 0 for anonymous transfers.
   final int seat;
 
   /// Set if the player did not move: `timeout`, `resigned` or `left`. The entry then has no `from`.
@@ -6419,6 +6977,21 @@ final class GameMove extends Message {
   /// True if your backend or an erasure has removed the move's `body`, `state` and the `data` of its result.
   final bool deleted;
 
+  /// With the setting `transfers`, all that the move did to items, in order. That includes `show`, `draw` and refills.
+  final List<ItemTransfer> transfer;
+
+  /// True if the move is a call, which did not use the turn.
+  final bool call;
+
+  /// True if the move reversed the order of turns.
+  final bool reverse;
+
+  /// The seat numbers of the players whom the move admitted.
+  final List<int> admit;
+
+  /// The `proposal_kind` of the move.
+  final String proposalKind;
+
   /// Returns a copy in which the given fields are replaced.
   GameMove copyWith({
     int? turn,
@@ -6432,6 +7005,11 @@ final class GameMove extends Message {
     List<GameItem>? show,
     GameResult? result,
     bool? deleted,
+    List<ItemTransfer>? transfer,
+    bool? call,
+    bool? reverse,
+    List<int>? admit,
+    String? proposalKind,
   }) => GameMove(
     turn: turn ?? this.turn,
     seat: seat ?? this.seat,
@@ -6444,6 +7022,11 @@ final class GameMove extends Message {
     show: show ?? this.show,
     result: result ?? this.result,
     deleted: deleted ?? this.deleted,
+    transfer: transfer ?? this.transfer,
+    call: call ?? this.call,
+    reverse: reverse ?? this.reverse,
+    admit: admit ?? this.admit,
+    proposalKind: proposalKind ?? this.proposalKind,
   );
 
   @override
@@ -6459,6 +7042,11 @@ final class GameMove extends Message {
     if (show.isNotEmpty) 'show': [for (final v in show) v.toJson()],
     'result': ?result?.toJson(),
     if (deleted != false) 'deleted': deleted,
+    if (transfer.isNotEmpty) 'transfer': [for (final v in transfer) v.toJson()],
+    if (call != false) 'call': call,
+    if (reverse != false) 'reverse': reverse,
+    if (admit.isNotEmpty) 'admit': [for (final v in admit) v],
+    if (proposalKind != '') 'proposal_kind': proposalKind,
   };
 }
 
@@ -6466,14 +7054,19 @@ final class GameMove extends Message {
 final class LobbyTurns extends Request<LobbyTurnsReply> {
   const LobbyTurns({
     this.all = false,
+    this.finished = false,
   });
 
   factory LobbyTurns.fromJson(Json json) => LobbyTurns(
     all: readBool(json['all']),
+    finished: readBool(json['finished']),
   );
 
   /// If true, also list the games in which the user waits for others.
   final bool all;
+
+  /// If true, also list the user's finished games that are kept: see the setting `result_ms`.
+  final bool finished;
 
   @override
   RequestSpec<LobbyTurnsReply> get spec => const RequestSpec('lobby.turns', LobbyTurnsReply.fromJson, Retry.idempotent);
@@ -6481,13 +7074,16 @@ final class LobbyTurns extends Request<LobbyTurnsReply> {
   /// Returns a copy in which the given fields are replaced.
   LobbyTurns copyWith({
     bool? all,
+    bool? finished,
   }) => LobbyTurns(
     all: all ?? this.all,
+    finished: finished ?? this.finished,
   );
 
   @override
   Json toJson() => {
     if (all != false) 'all': all,
+    if (finished != false) 'finished': finished,
   };
 }
 
@@ -6501,7 +7097,7 @@ final class LobbyTurnsReply extends Message {
     games: readList(json['games'], (v) => OwnGame.fromJson(readObject(v))),
   );
 
-  /// The games, those in which it is the user's turn first, and then by `until`. At most 1,000.
+  /// The games, those in which it is the user's turn first and finished ones last, and then by `until`. At most 1,000.
   final List<OwnGame> games;
 
   /// Returns a copy in which the given fields are replaced.
@@ -6517,7 +7113,7 @@ final class LobbyTurnsReply extends Message {
   };
 }
 
-/// A running game in which a user plays.
+/// A game in which a user plays, or has played.
 final class OwnGame extends Message {
   const OwnGame({
     this.room = '',
@@ -6525,6 +7121,10 @@ final class OwnGame extends Message {
     this.yourTurn = false,
     this.until = 0,
     this.opponents = const [],
+    this.start = 0,
+    this.cause = '',
+    this.result,
+    this.won = false,
   });
 
   factory OwnGame.fromJson(Json json) => OwnGame(
@@ -6533,6 +7133,10 @@ final class OwnGame extends Message {
     yourTurn: readBool(json['your_turn']),
     until: readInt(json['until']),
     opponents: readList(json['opponents'], (v) => readString(v)),
+    start: readInt(json['start']),
+    cause: readString(json['cause']),
+    result: json['result'] == null ? null : GameResult.fromJson(readObject(json['result'])),
+    won: readBool(json['won']),
   );
 
   /// The lobby's room ID.
@@ -6544,11 +7148,23 @@ final class OwnGame extends Message {
   /// True if the user must move.
   final bool yourTurn;
 
-  /// When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds.
+  /// When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds. For a finished game, until when it is kept.
   final int until;
 
   /// The other players.
   final List<String> opponents;
+
+  /// For a finished game, the offset of its first entry.
+  final int start;
+
+  /// For a finished game, why it has ended, as in `game.cause`.
+  final String cause;
+
+  /// For a finished game, its result.
+  final GameResult? result;
+
+  /// True if the game has finished and the user is among its winners.
+  final bool won;
 
   /// Returns a copy in which the given fields are replaced.
   OwnGame copyWith({
@@ -6557,12 +7173,20 @@ final class OwnGame extends Message {
     bool? yourTurn,
     int? until,
     List<String>? opponents,
+    int? start,
+    String? cause,
+    GameResult? result,
+    bool? won,
   }) => OwnGame(
     room: room ?? this.room,
     turn: turn ?? this.turn,
     yourTurn: yourTurn ?? this.yourTurn,
     until: until ?? this.until,
     opponents: opponents ?? this.opponents,
+    start: start ?? this.start,
+    cause: cause ?? this.cause,
+    result: result ?? this.result,
+    won: won ?? this.won,
   );
 
   @override
@@ -6572,6 +7196,10 @@ final class OwnGame extends Message {
     if (yourTurn != false) 'your_turn': yourTurn,
     if (until != 0) 'until': until,
     if (opponents.isNotEmpty) 'opponents': [for (final v in opponents) v],
+    if (start != 0) 'start': start,
+    if (cause != '') 'cause': cause,
+    'result': ?result?.toJson(),
+    if (won != false) 'won': won,
   };
 }
 

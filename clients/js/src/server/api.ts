@@ -192,7 +192,7 @@ export abstract class Operations {
 
   /**
    * Make a move in a game with turns, or decide its result. With user, it moves for that player. Without, it
-   * requires result and ends the game with it.
+   * ends the game with result, or corrects it.
    */
   lobbyMove(room: string, request: LobbyMoveRequest, options?: CallOptions): Promise<LobbyMoveReply> {
     return this.call({ method: "POST", path: "/v1/lobbies/{room}/moves", args: [room], body: true, id: true, asUser: true }, request, options);
@@ -904,7 +904,7 @@ export abstract class Operations {
 
   /** List the games in which it is a user's turn. */
   userTurns(user: string, request?: UserTurnsRequest, options?: CallOptions): Promise<LobbyTurnsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/turns", args: [user], query: ["all"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/turns", args: [user], query: ["all", "finished"] }, request, options);
   }
 
   /** Get the public VAPID key for Web Push subscriptions. */
@@ -2068,12 +2068,20 @@ export interface Game {
   /** The seat numbers of the players who have agreed to `proposal`. */
   agreed?: number[];
   /**
+   * The seat numbers of the other players who were dealt the same item of a pile's `allies` as the user. Absent
+   * in a log entry.
+   */
+  allies?: number[];
+  /**
    * Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none),
    * `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your
-   * backend set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent
+   * backend set the result), `cancelled` (your backend ended the launch, or closed or ended the room),
+   * `disputed` (the players disagree about a claim, and nobody has won) or `aborted` (see `abort_ms`). Absent
    * while it runs.
    */
   cause?: string;
+  /** The claims that stand. After the end, they remain only if the game was disputed. */
+  claims?: GameClaim[];
   /** The number of this game's first turn. */
   first_turn: number;
   /** The user's own hand, in the order in which they received the items. Absent in a log entry. */
@@ -2086,12 +2094,23 @@ export interface Game {
   players?: GamePlayer[];
   /** The result that a player has proposed, while it waits for the other players. */
   proposal?: GameResult;
+  /** The `proposal_kind` of the move that made `proposal`. */
+  proposal_kind?: string;
   /** The result, once the game has ended. */
   result?: GameResult;
+  /** True while turns go through `players` backward. */
+  reversed?: boolean;
+  /** How many times your backend has corrected the result. */
+  revision?: number;
   /** The user's own move in the current turn, while it is sealed. Absent in a log entry. */
   sealed?: GameMove;
   /** True if the turn is sealed, because it began with several players to move. */
   sealed_turn?: boolean;
+  /**
+   * The items that the user has been shown, oldest first. The players share a limit of 1,000 equally, beyond
+   * which the oldest are dropped. Absent in a log entry.
+   */
+  seen?: SeenItem[];
   /**
    * When the clocks of the players in `waiting` started, in Unix milliseconds. An outage of Muster moves it
    * forward.
@@ -2113,6 +2132,16 @@ export interface Game {
   until?: number;
   /** The seat numbers of the players who must still move in this turn. Empty once the game has ended. */
   waiting?: number[];
+  /** With the setting `transfers`: the table, and then the setting `zones`. */
+  zones?: GameZone[];
+}
+
+/** GameClaim is a result that some players say the rules have produced. */
+export interface GameClaim {
+  /** The result. */
+  result?: GameResult;
+  /** The seat numbers of the players whose last move has claimed it. */
+  seats?: number[];
 }
 
 /** GameItem is an item of a pile. */
@@ -2125,11 +2154,15 @@ export interface GameItem {
 
 /**
  * GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless
- * the game ended first. A player who forfeits out of turn also has one.
+ * the game ended first. A call, a forfeit out of turn and a player's anonymous transfers also have one.
  */
 export interface GameMove {
+  /** The seat numbers of the players whom the move admitted. */
+  admit?: number[];
   /** The `body` of the move. */
   body?: unknown;
+  /** True if the move is a call, which did not use the turn. */
+  call?: boolean;
   /** True if your backend or an erasure has removed the move's `body`, `state` and the `data` of its result. */
   deleted?: boolean;
   /** The draws, each with the actual `count` and, unless it is open, with `to`. */
@@ -2140,14 +2173,23 @@ export interface GameMove {
   missed?: string;
   /** The `next` of the move. */
   next?: number[];
+  /** The `proposal_kind` of the move. */
+  proposal_kind?: string;
   /** The result that the move proposed or confirmed. */
   result?: GameResult;
-  /** The player's seat number. */
+  /** True if the move reversed the order of turns. */
+  reverse?: boolean;
+  /** The player's seat number, or 0 for anonymous transfers. */
   seat: number;
   /** The items that the player has shown. The server has checked that they were in the player's hand. */
   show?: GameItem[];
   /** The merge patch that the move applied to the game's `state`. */
   state?: unknown;
+  /**
+   * With the setting `transfers`, all that the move did to items, in order. That includes `show`, `draw` and
+   * refills.
+   */
+  transfer?: ItemTransfer[];
   /** The number of the turn. */
   turn: number;
 }
@@ -2162,12 +2204,14 @@ export interface GamePlayer {
   /** The number of items in the player's hand. */
   hand_size?: number;
   /**
-   * Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of
-   * the hand that you have, fetch the hand with `room.get`.
+   * Increases whenever the player's hand changes or their `seen` may have, also from one game to the next. If
+   * your own exceeds that of the hand that you have, fetch both with `room.get`.
    */
   hand_ver?: number;
   /** Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play. */
   out?: string;
+  /** Once the player has forfeited or the game has ended, their items from piles with `reveal`. */
+  revealed?: GameItem[];
   /** The number of the player's seat when the game started. Games refer to players by this number. */
   seat: number;
   /** The user ID. Absent in a log entry, and if the user has been erased. */
@@ -2180,6 +2224,21 @@ export interface GameResult {
   data?: unknown;
   /** The seat numbers of the winners, in ascending order. Empty if nobody has won, as in a draw. */
   winners?: number[];
+}
+
+/** GameZone is the table or one of the setting `zones`. */
+export interface GameZone {
+  /**
+   * The items of an open zone, in the order of their arrival. Absent in a log entry: for each item of a move's
+   * transfers that have `to`, remove the first equal item from `from`, and append it to `to`.
+   */
+  items?: GameItem[];
+  /** The name of the zone. */
+  name: string;
+  /** True if everyone sees the zone's items. */
+  open?: boolean;
+  /** The number of items in the zone. */
+  size?: number;
 }
 
 export interface GhostAudit {
@@ -2333,6 +2392,38 @@ export interface InviteRequest {
    * skipped.
    */
   users: string[];
+}
+
+/**
+ * ItemTransfer moves items from one zone to another, or shows them to some players. A zone is a pile, one of
+ * the setting `zones`, `table` or `hand`.
+ */
+export interface ItemTransfer {
+  /**
+   * Without `items`, the number of random items: 1 (the default) to 200. Fewer are taken if the zone runs out or
+   * the hand is full. In an entry, the actual number.
+   */
+  count?: number;
+  /** The zone that the items are in. */
+  from: string;
+  /** If `from` is `hand`, the seat number of its player. Defaults to the player who moves. */
+  from_seat?: number;
+  /**
+   * An item in the player's hand, such as `seer`, which makes the transfer anonymous. After the turn's moves, it
+   * appears without any seats in a move whose `seat` is 0.
+   */
+  holder?: string;
+  /**
+   * The chosen items, from the player's own hand, an open zone, or a pile with `refill: always`. The request
+   * fails with `CONFLICT` unless the zone has them all. In an entry, the items if `from` or `to` is open.
+   */
+  items?: GameItem[];
+  /** The seat numbers of the players who get to see the items, in `game.seen`. The items stay where they are. */
+  show_to?: number[];
+  /** The zone that the items move to. A pile accepts only its own items. Set either this or `show_to`. */
+  to?: string;
+  /** If `to` is `hand`, the seat number of its player. Defaults to the player who moves. */
+  to_seat?: number;
 }
 
 /** JoinQueueRequest holds the parameters of JoinQueue. */
@@ -2691,32 +2782,58 @@ export interface LobbyMoveReply {
   hand_ver?: number;
   /** The offset of the latest entry in the room's log. A client that has reached it has seen the move's effects. */
   head: number;
+  /** The items that the player has been shown, as in `game.seen`. */
+  seen?: SeenItem[];
 }
 
 /** LobbyMoveRequest holds the parameters of LobbyMove. */
 export interface LobbyMoveRequest {
+  /**
+   * The seat numbers of members who become players with this move, at the end of the order. It requires the
+   * setting `late_join`. Not allowed in a sealed turn.
+   */
+  admit?: number[];
   /** The move: any JSON value of at most 16 KiB. */
   body?: unknown;
+  /**
+   * If true, this is a call: any player can make it during the current turn, which continues. It requires the
+   * setting `calls`, is never sealed, and can have only `body`, `show`, `draw` and `transfer`.
+   */
+  call?: boolean;
   /**
    * An optional idempotency key: a UUIDv7 or ULID with the server's time. With it, a retry of a move that was
    * applied succeeds instead of failing with `CONFLICT`.
    */
   client_id?: string;
+  /**
+   * If true, your backend replaces the result of the finished game that `turn` belongs to. That must be the
+   * lobby's last game, or one that is still kept.
+   */
+  correct?: boolean;
   /** Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total. */
   draw?: Draw[];
   /**
    * The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who
-   * names only themselves continues with a new turn number, but gets no new time. After a sealed turn, it
-   * applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn.
+   * names only themselves continues with a new turn number, but gets no new time beyond `fresh_turns`. After a
+   * sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began
+   * the sealed turn.
    */
   next?: number[];
+  /**
+   * What `result` means. `claim`: the rules have ended the game, and a standoff ends it as `disputed`. `offer`:
+   * the others may decline, and a timeout does so. By default, a result with winners is a claim and one without
+   * is an offer. Unless you set `offer` or the lobby has `strict_results`, a timeout confirms the proposal.
+   */
+  proposal_kind?: "claim" | "offer";
   /** If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only with `turn`. */
   resign?: boolean;
   /**
    * Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other
-   * player has confirmed it or let their turn time out. A move without the same result rejects the proposal.
+   * player has confirmed it. A move without the same result rejects the proposal. See also `proposal_kind`.
    */
   result?: GameResult;
+  /** If true, reverse the order of turns, starting with the next one. Not allowed in a sealed turn. */
+  reverse?: boolean;
   /**
    * Items to take from the player's hand and publish, at most 200. The request fails with `CONFLICT` unless the
    * hand has them all.
@@ -2724,6 +2841,11 @@ export interface LobbyMoveRequest {
   show?: GameItem[];
   /** A JSON merge patch for the game's shared `state`, which can have at most 16 KiB. */
   state?: unknown;
+  /**
+   * Items to move or look at, in order, after `show` and `draw`. It requires the setting `transfers`. At most
+   * 100 transfers, of 200 items in total.
+   */
+  transfer?: ItemTransfer[];
   /**
    * The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result from your
    * backend, any turn of the current game is accepted.
@@ -2803,8 +2925,18 @@ export interface LobbyServerRequest {
 
 /** LobbySettings holds the rules of a lobby. An omitted setting keeps its current or default value. */
 export interface LobbySettings {
+  /**
+   * The time for each player's first move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the
+   * default). If set, a player who times out, resigns or leaves before their first move ends the game as
+   * `aborted`.
+   */
+  abort_ms?: number;
+  /** If true, the order of turns alternates between the seat types. */
+  alternate_teams?: boolean;
   /** The game build that joining users must match. At most 64 bytes. */
   build?: string;
+  /** How many moves with `call` each player can make during one turn: 0 (the default) to 10. */
+  calls?: number;
   /**
    * The number of seats, not counting spectators: 1 to 1,000. Defaults to the total capacity of `types`, or 8
    * without types. It cannot be lowered below the number of seats in use.
@@ -2833,9 +2965,13 @@ export interface LobbySettings {
    * a longer time here.
    */
   empty_ms?: number;
+  /** How many times in a row a player who names only themselves in `next` gets new time: 0 (the default) to 100. */
+  fresh_turns?: number;
   /**
    * How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0
-   * to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000.
+   * to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. With turns, there is no
+   * limit unless you set one and the game is live: `turn_ms` or `clock_ms` is at most 3 hours, and `grace_ms`
+   * has a limit.
    */
   game_grace_ms?: number;
   /**
@@ -2869,6 +3005,16 @@ export interface LobbySettings {
    * sees that may join. Works only with a capacity of up to 100.
    */
   joinable?: boolean;
+  /**
+   * An allowance for network lag: the clocks start this long after the turn, in milliseconds. 0 (the default) to
+   * 5,000.
+   */
+  lag_ms?: number;
+  /**
+   * If true, users can take a player's seat while a game with turns runs. They play once a move names them in
+   * `admit`.
+   */
+  late_join?: boolean;
   /** How long a game server has to attach to the lobby, in milliseconds: 5,000 to 300,000. Defaults to 30,000. */
   launch_ms?: number;
   /**
@@ -2912,10 +3058,29 @@ export interface LobbySettings {
    */
   piles?: Pile[];
   /**
+   * If true, a game with turns has a push notification of its own, which names the opponent. Otherwise a user
+   * gets one for the latest notice of all their lobbies.
+   */
+  push_per_game?: boolean;
+  /**
+   * How long disconnected players keep their seats and stay ready after a game with turns, in milliseconds: 0
+   * (the default) to 2,592,000,000 (30 days). If set, the first player who gets ready offers the others a
+   * rematch.
+   */
+  rematch_ms?: number;
+  /**
+   * How long a finished game is kept, in milliseconds: 0 (the default) to 2,592,000,000 (30 days). Until then,
+   * its log stays, `lobby.turns` lists it, and only your backend can end the lobby. A disputed game is kept for
+   * at least a day.
+   */
+  result_ms?: number;
+  /**
    * If true, an invite rings on all of the user's devices. It stops when no seat is left for it, or when the
    * caller gives up.
    */
   ring?: boolean;
+  /** If true, each game starts with the player who follows the first player of the previous game. */
+  rotate_first?: boolean;
   /**
    * Where the game runs: `hook` (Muster requests a game server from `--launch-hook`), `owner` (on the owner's
    * device) or `none`. Defaults to `hook` if a launch hook is configured, and to `none` otherwise. Only your
@@ -2930,9 +3095,19 @@ export interface LobbySettings {
    */
   start?: string;
   /**
+   * If true, a timeout never confirms a proposed result, so a false claim cannot win through an opponent's
+   * absence.
+   */
+  strict_results?: boolean;
+  /**
+   * The ways in which a move can transfer or look at items: at most 64. It enables `transfer` in a move, and
+   * also limits `draw` and `show`. Setting this replaces the whole list.
+   */
+  transfers?: TransferRule[];
+  /**
    * Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0
    * (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their
-   * seats while they are disconnected.
+   * seats while they are disconnected, unless `game_grace_ms` applies.
    */
   turn_ms?: number;
   /**
@@ -2947,6 +3122,11 @@ export interface LobbySettings {
   types?: SeatType[];
   /** How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000. */
   unready_ms?: number;
+  /**
+   * More places for the items of `piles`, besides `hand` and `table`: at most 16. They start empty, and require
+   * `transfers`. Setting this replaces the whole list.
+   */
+  zones?: SharedZone[];
 }
 
 /** LobbyStartRequest holds the parameters of LobbyStart. */
@@ -2966,7 +3146,10 @@ export interface LobbyStartRequest {
 
 /** LobbyTurnsReply lists a user's running games. */
 export interface LobbyTurnsReply {
-  /** The games, those in which it is the user's turn first, and then by `until`. At most 1,000. */
+  /**
+   * The games, those in which it is the user's turn first and finished ones last, and then by `until`. At most
+   * 1,000.
+   */
   games?: OwnGame[];
 }
 
@@ -3286,19 +3469,27 @@ export interface OutboxRequest {
   linearizable?: boolean;
 }
 
-/** OwnGame is a running game in which a user plays. */
+/** OwnGame is a game in which a user plays, or has played. */
 export interface OwnGame {
+  /** For a finished game, why it has ended, as in `game.cause`. */
+  cause?: string;
   /** The other players. */
   opponents?: string[];
+  /** For a finished game, its result. */
+  result?: GameResult;
   /** The lobby's room ID. */
   room: string;
+  /** For a finished game, the offset of its first entry. */
+  start?: number;
   /** The number of the current turn. */
   turn: number;
   /**
    * When the user's time for the move ends or, if it is not their turn, that of another player, in Unix
-   * milliseconds.
+   * milliseconds. For a finished game, until when it is kept.
    */
   until: number;
+  /** True if the game has finished and the user is among its winners. */
+  won?: boolean;
   /** True if the user must move. */
   your_turn?: boolean;
 }
@@ -3316,6 +3507,8 @@ export interface OwnSeat {
  * Everyone knows which items it starts with, but not who has drawn which.
  */
 export interface Pile {
+  /** Items whose holders know each other, such as `wolf`. Players who are dealt the same one get `game.allies`. */
+  allies?: string[];
   /** How many items each player gets when the game starts, as far as the pile lasts. At most 200. */
   deal?: number;
   /** The items, each 1 to 64 bytes. An item can be listed more than once. */
@@ -3324,9 +3517,14 @@ export interface Pile {
   name: string;
   /**
    * When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when
-   * the pile is empty, all items that are in no hand).
+   * the pile is empty, its items on the table).
    */
   refill?: "never" | "always" | "empty";
+  /**
+   * If true, a player's items from this pile are published in their `revealed` when they forfeit or the game
+   * ends.
+   */
+  reveal?: boolean;
 }
 
 /** PinMessageRequest holds the parameters of PinMessage. */
@@ -4665,6 +4863,20 @@ export interface SeatType {
   type: string;
 }
 
+/** SeenItem is an item that a transfer has shown to a player. It may have moved since. */
+export interface SeenItem {
+  /** The item. */
+  item: string;
+  /** The name of the pile that the item is from. */
+  pile: string;
+  /** If `zone` is `hand`, the seat number of its player. */
+  seat?: number;
+  /** The number of the turn in which it was shown. */
+  turn: number;
+  /** The zone that it was in. */
+  zone: string;
+}
+
 /** Send sends a message to a persistent room. A successful reply means that the message is durably stored. */
 export interface Send {
   /** The message content: any JSON value of at most 16 KiB. */
@@ -5060,6 +5272,17 @@ export interface ShardUsage {
   shard: number;
 }
 
+/** SharedZone is a place for items that no player owns, such as a discard pile or a ballot box. */
+export interface SharedZone {
+  /**
+   * The name of the zone: 1 to 32 letters, digits, `-` or `_`. It must differ from `hand`, `hands`, `table` and
+   * the names of the piles.
+   */
+  name: string;
+  /** If true, everyone sees the zone's items. Otherwise nobody does. */
+  open?: boolean;
+}
+
 export interface SickDoc {
   /**
    * One of unreachable, actor_port, raft_port, gossip_port, client_port, api_port, cut_link, hung_disk,
@@ -5239,6 +5462,21 @@ export interface Traffic {
   raft: number;
 }
 
+/**
+ * TransferRule allows one kind of transfer. It names a zone as a pile, a zone, `table`, `hand` (that of the
+ * player who moves) or `hands` (that of any player).
+ */
+export interface TransferRule {
+  /** The zone that the items are in. */
+  from: string;
+  /** If set, the rule is for the anonymous transfers of players who hold this item. */
+  holder?: string;
+  /** How many items one move can request under this rule: 1 to 200 (the default). */
+  max?: number;
+  /** The zone that they move to. Without it, the rule allows a look with `show_to`. */
+  to?: string;
+}
+
 /** UnreadThreadsReply is one page of a user's unread threads. */
 export interface UnreadThreadsReply {
   /** The cursor to pass as `after` for the next page. Absent on the last page. */
@@ -5369,6 +5607,8 @@ export interface UserRequest {
 export interface UserTurnsRequest {
   /** If true, also list the games in which the user waits for others. */
   all?: boolean;
+  /** If true, also list the user's finished games that are kept: see the setting result_ms. */
+  finished?: boolean;
 }
 
 /** Vacancy is a match's lobby that is waiting for backfill. */

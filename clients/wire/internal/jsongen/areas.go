@@ -38,7 +38,8 @@ var areas = []area{
 	{"moderation", "Reports", "[reports](../reports.md) of abuse", `report.*|Report.*|OpenReport`},
 	{"bots", "Bots", "[bots](../bots.md) and their leases", `bot\..*|room\.stop|Bot.*`},
 	{"lobbies", "Lobbies", "[lobbies](../lobbies.md), [finding them](../finding-lobbies.md) and [turns](../turns.md)",
-		`lobby\..*|push lobbies|.*Lobby.*|Game.*|Own.*|Seat|SeatType|FreeSeats|MemberData|QuickJoin|Move|Draw|Pile`},
+		`lobby\..*|push lobbies|.*Lobby.*|Game.*|Own.*|Seat|SeatType|FreeSeats|MemberData|QuickJoin|Move|Draw|Pile|` +
+			`SharedZone|TransferRule|ItemTransfer|SeenItem`},
 	{"matchmaking", "Matchmaking", "[matchmaking](../matchmaking.md)",
 		`queue\..*|push ticket|Ticket.*|Match.*|Cooldown|Vacancy|SeatAssignment`},
 }
