@@ -15,6 +15,7 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/wire"
+	"muster/cmd/muster/archiver"
 	edgearchive "muster/edge/feature/archive"
 	"muster/internal/displaytext"
 )
@@ -108,7 +109,7 @@ var extras = map[string]string{
 // layout is the files of an export by their purpose.
 type layout struct {
 	top     map[string][]*entry // by their name in lower case
-	folders map[string][]*entry // the JSON files, by their folder
+	folders map[string][]*entry // the files with messages, by their folder
 	others  []*entry
 }
 
@@ -150,6 +151,8 @@ func (c *Converter) sortFiles(root string) layout {
 			l.others = append(l.others, e)
 		case folder == "":
 			l.top[strings.ToLower(file)] = append(l.top[strings.ToLower(file)], e)
+		case !holdsMessages(e):
+			l.others = append(l.others, e)
 		default:
 			l.folders[folder[:len(folder)-1]] = append(l.folders[folder[:len(folder)-1]], e)
 			if day := dayOf(name); day != 0 {
@@ -182,7 +185,9 @@ func (c *Converter) accountForRest(l layout) {
 		}
 		switch {
 		case c.files.used[file] || reported[folder] && isJSON(file.name):
-		case !mayHaveMessages(file.name):
+		case isCanvas(file.name):
+			c.note(position{file: file.name}, "canvases of conversations, which stay with Slack")
+		case !mayHaveMessages(file):
 			c.note(position{file: file.name}, "other files, which no message refers to")
 		case strings.HasPrefix(folder, "teams/"):
 			c.report(position{file: folder}, "this is a workspace of its own; extract it and convert it separately")
@@ -196,9 +201,32 @@ func (c *Converter) accountForRest(l layout) {
 }
 
 // mayHaveMessages reports whether a file that belongs to no conversation is where, or what, one would have.
-func mayHaveMessages(file string) bool {
-	return isJSON(file) &&
-		(strings.Count(file, "/") == 1 || dayOf(file) != 0 || slices.Contains(lists, path.Base(file)))
+func mayHaveMessages(file *entry) bool {
+	name := file.name
+	return isJSON(name) && (dayOf(name) != 0 || slices.Contains(lists, path.Base(name)) ||
+		strings.Count(name, "/") == 1 && holdsMessages(file))
+}
+
+func isCanvas(file string) bool {
+	return strings.EqualFold(path.Base(file), "canvas_in_the_conversation.json")
+}
+
+// holdsMessages reports whether a JSON file in a folder is meant to have messages. Slack names those by their date,
+// and puts other files beside them. Other exporters choose their own names, so the start of such a file decides.
+func holdsMessages(file *entry) bool {
+	if dayOf(file.name) != 0 {
+		return true
+	}
+	if isCanvas(file.name) {
+		return false
+	}
+	content, err := file.open()
+	if err != nil {
+		return true // reading its messages reports the error
+	}
+	defer content.Close()
+	start, err := io.ReadAll(io.LimitReader(archiver.WithoutBOM(content), maxItem))
+	return err != nil || bytes.Contains(start, []byte(`"ts"`))
 }
 
 func encode(v any) json.RawMessage { return bytes.TrimSpace(archive.AppendLine(nil, v)) }

@@ -351,3 +351,32 @@ func TestEditsAndDeletions(t *testing.T) {
 		`"from":1500170000000000,"to":1500170001000000,"messages":2`, `!"messages":4`)
 	expect(t, convert(t, e.save(t), Converter{Complete: true}).archive, `"from":1499990400000000,`, `"messages":4`)
 }
+
+func TestFilesBesideTheDaysAreCounted(t *testing.T) {
+	e := general(`{"ts":"1500000001.000000","user":"U1","text":"kept"}`)
+	plain := convert(t, e.save(t), Converter{})
+	maps.Copy(e, export{
+		"general/canvas_in_the_conversation.json":  `[{"id":"F1","shares":[{"channel":"C1","ts":"1500000001.0"}]}]`,
+		"unlisted/Canvas_in_the_conversation.json": `{}`,
+		"general/bookmarks.json":                   `[{"id":"Bk1","link":"https://a.example"}]`,
+		"general/empty.json":                       ``,
+		"F2/canvas.json":                           `{"id":"F2"}`,
+	})
+	for _, saved := range []string{e.save(t), saveFile(t, e.zipped())} {
+		r := convert(t, saved, Converter{})
+		expectClean(t, r)
+		expect(t, r.notes, "canvases of conversations, which stay with Slack: 2", "no message refers to: 3")
+		if r.archive != plain.archive {
+			t.Errorf("the files have changed the archive to\n%s", r.archive)
+		}
+	}
+}
+
+func TestMessagesNeedNoDateInTheirFileName(t *testing.T) {
+	e := general()
+	e["general/messages.json"] = `[{"ts":"1500000001.000000","user":"U1","text":"kept"}]`
+	e["general/page.json"] = `{"messages":[{"ts":"1500000002.000000","user":"U1","text":"lost"}]}`
+	r := convert(t, e.save(t), Converter{})
+	expect(t, r.archive, "kept")
+	expect(t, r.problems, "page.json:1: the file must be a JSON array")
+}
