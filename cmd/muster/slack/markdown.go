@@ -194,7 +194,7 @@ func joinPieces(pieces []piece, inLabel bool) (markdown, plain string) {
 	return out.String(), all.String()
 }
 
-// escapeMarkdown escapes no more than it must, because search and other apps read the text too.
+// escapeMarkdown escapes no more than it must, because apps without Markdown show the text too.
 func escapeMarkdown(text string) string {
 	return inlineSyntax.ReplaceAllStringFunc(text, func(syntax string) string {
 		switch first, _ := utf8.DecodeRuneInString(syntax); {

@@ -3,6 +3,9 @@ package slack
 import (
 	"strings"
 	"testing"
+
+	"muster/actors/chat/search/query"
+	"muster/clients/wire"
 )
 
 // markdownCases have Slack's text, the Markdown and the preview. An apostrophe stands for a backtick.
@@ -51,4 +54,15 @@ func TestMarkdownIsOptIn(t *testing.T) {
 	expect(t, convert(t, e.save(t), Converter{Markdown: true}).archive, notified,
 		`{"text":"**Hi** @bob @here @bob\n\n> ~~by~~ @U3\n\n[File hidden by Slack: \\*a\\*]","mentions":[`+
 			`{"user":"U2","name":"bob"},{"user":"room","name":"here"}]},"preview":"Hi @bob @here @bob"`)
+}
+
+func TestSearchFindsWhatMarkdownEscapes(t *testing.T) {
+	x := &query.Extractor{Fields: must(query.ParseKinds([]string{"team:/text"})).Of("team")}
+	for _, term := range []string{"__init__", "self.__dict__", "**kwargs", "A*", "2*3", "~/bin", "x<<2", `\\host`} {
+		markdown, _, _ := new(Converter).convertMarkdown("see " + escape(term) + " here")
+		m := &wire.RoomMessage{Body: string(encode(body{Text: markdown}))}
+		if found, _ := must(query.Parse(&wire.Search{Query: term})).Matches(x, m); !found {
+			t.Errorf("a search for %s misses %s", term, markdown)
+		}
+	}
 }

@@ -272,3 +272,12 @@ func TestBadInput(t *testing.T) {
 		}
 	}
 }
+
+func TestMarkdownEscapes(t *testing.T) {
+	checkExamples(t, []example{
+		{`call \_\_init\_\_ first`, `__init__|_init|"call __init__"|\_\_init`, "___init|-init"},
+		{`A\* takes 2\*3 \<\< 4`, `A*|2*3|"3 << 4"`, "A+|2/3"},
+		{`\\\\host and \\\_a`, `\\host|\_a`, ""},
+		{`__main__ in C:\tools`, `__main__|\tools`, `\_\_main|c:ools`},
+	})
+}

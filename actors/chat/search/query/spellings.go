@@ -12,7 +12,7 @@ import (
 //
 //	plain     without the remaining accents, and with hiragana for katakana
 //	expanded  with two letters for an umlaut, and a space for the half-space of Persian
-//	reduced   without attached articles, the separators in a number, and other optional characters
+//	reduced   without attached articles, a number's separators, Markdown's escapes and other optional characters
 //
 // The Arabic لل can also be the article before a word's own ل, so text with it has a second reduced spelling.
 
@@ -20,6 +20,9 @@ import (
 const endOfPart = 0
 
 const nonJoiner = 0x200C
+
+// escapable holds the characters before which Markdown does not show a backslash.
+const escapable = "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~"
 
 // speller derives the spellings of folded text. It reuses a buffer.
 type speller struct {
@@ -112,7 +115,7 @@ func (s *speller) reduce(text []byte) bool {
 // startsReduction holds the first bytes of the characters for which findReduction can find something.
 var startsReduction = func() (starts [256]bool) {
 	for c := range starts {
-		starts[c] = c >= 0xC0 || strings.ContainsRune(`v0123456789'" `, rune(c))
+		starts[c] = c >= 0xC0 || strings.ContainsRune(`v0123456789'"\ `, rune(c))
 	}
 	return starts
 }()
@@ -132,6 +135,8 @@ func (s *speller) findReduction(before, rest []byte) (length int, replacement st
 	case r == '\'' || r == '"': // don't, м'яч, צה"ל
 		optional = previous == 'n' && next == 't' || isCyrillic(previous) && isCyrillic(next) ||
 			isHebrew(previous) && isHebrew(next)
+	case r == '\\' && !s.isQuery && strings.ContainsRune(escapable, next): // \_\_init\_\_
+		return 2, string(next)
 	case r == ' ': // 50 % and 100 €, but not 3 $7
 		_, signSize := utf8.DecodeRune(rest[size:])
 		optional = isUnit(next) && !isDigit(firstRune(rest[size+signSize:]))

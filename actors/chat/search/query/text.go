@@ -9,7 +9,7 @@ import (
 
 // tokenizer identifies the rules in this package and the encoding of the index's rows. Raise the number if either
 // changes, so that indexes are rebuilt.
-const tokenizer = "4 " + unicode.Version + " " + norm.Version
+const tokenizer = "5 " + unicode.Version + " " + norm.Version
 
 // class determines how a character of folded text forms words.
 type class uint8
