@@ -140,6 +140,9 @@ func (n *Note) pending() *Teaser {
 		return finished
 	}
 	u := n.Unread
+	if n.wasSkipped(u.GetUrgent()) {
+		return u.Urgent
+	}
 	for _, t := range []*Teaser{u.GetUrgent(), u.GetOffer(), u.GetFollowed(), u.GetLast()} {
 		if t.GetOffset() > n.Decided {
 			return t
@@ -148,10 +151,21 @@ func (n *Note) pending() *Teaser {
 	return finished
 }
 
-// reviveMention has an unread mention decided again if only the last push, which is being retracted, has stood for it.
-func (n *Note) reviveMention() {
-	if t := n.Unread.Urgent; t.GetMention() && n.DecidedBefore != nil && t.Offset > *n.DecidedBefore {
-		n.Decided = min(n.Decided, t.Offset-1)
+// wasSkipped reports whether a mention has had no decision of its own because a later one had arrived by then. It
+// becomes the user's last mention again if the later ones are deleted, and the user must then hear of it.
+func (n *Note) wasSkipped(t *Teaser) bool {
+	i, decided := slices.BinarySearch(n.DecidedMentions, t.GetOffset())
+	return t.GetMention() && !decided && i < len(n.DecidedMentions)
+}
+
+// maxDecidedMentions is the most mentions that a room keeps for a member: 100 by name, and 100 of everyone.
+const maxDecidedMentions = 200
+
+// recordMention adds a message to DecidedMentions, if it is a mention. t may be nil.
+func (n *Note) recordMention(t *Teaser) {
+	if i, found := slices.BinarySearch(n.DecidedMentions, t.GetOffset()); t.GetMention() && !found {
+		all := slices.Insert(n.DecidedMentions, i, t.Offset)
+		n.DecidedMentions = all[max(len(all)-maxDecidedMentions, 0):]
 	}
 }
 

@@ -157,6 +157,7 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 	}
 	s.updated[about] = n
 	if t := n.pending(); t == nil || s.applyRule(about, settings, n, t) != held {
+		n.recordMention(t)
 		n.clearPending()
 	}
 	if n.Unread.Count == 0 { // the note is still needed until the next push would be allowed
@@ -179,7 +180,9 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 	n.keepFinished(old, report)
 	if old.GetEpoch() != report.Epoch {
 		n.Decided, obsolete = 0, func(uint64) string { return "gone" }
+		n.DecidedMentions = nil
 	}
+	n.DecidedMentions = slices.DeleteFunc(n.DecidedMentions, func(at uint64) bool { return at <= report.Read })
 	if why := obsolete(pending.GetOffset()); pending != nil && why != "" {
 		s.logDecision(about, pending.Offset, dropped, why)
 		n.Why = ""
@@ -194,9 +197,6 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 	switch {
 	case n.Shown != 0 && obsolete(n.Shown) != "":
 		s.logDecision(about, n.Shown, cancelled, obsolete(n.Shown))
-		if obsolete(n.Shown) == "deleted" {
-			n.reviveMention()
-		}
 		s.retractShown(n, cancel(n.Shown))
 	case n.Shown == 0 && report.Count < old.GetCount() && obsolete(latest) != "":
 		s.badgeUpdate = cancel(latest)
@@ -235,7 +235,6 @@ func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *N
 		n.keepEarlier(t.Lobby)
 		n.Shown, n.ShownLobby, n.ShownEdited, n.PushedAt = t.Offset, t.Lobby, false, s.now
 		n.ShownMention = t.Mention
-		n.DecidedBefore = new(n.Decided)
 		if t.isCall() {
 			s.head.RangAt = s.now
 		}

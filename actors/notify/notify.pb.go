@@ -479,20 +479,20 @@ func (x *Teaser) GetLobbyEvent() string {
 
 // Note is a notifier's state for one room, for its threads, or for the outbox.
 type Note struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Unread        *Unread                `protobuf:"bytes,1,opt,name=unread,proto3" json:"unread,omitempty"`
-	Decided       uint64                 `protobuf:"varint,2,opt,name=decided,proto3" json:"decided,omitempty"`                                          // no message up to this offset waits for a decision
-	Shown         uint64                 `protobuf:"varint,3,opt,name=shown,proto3" json:"shown,omitempty"`                                              // the message of the last push, until that push is retracted
-	PushedAt      int64                  `protobuf:"varint,4,opt,name=pushed_at,json=pushedAt,proto3" json:"pushed_at,omitempty"`                        // the time of the last push
-	Since         int64                  `protobuf:"varint,5,opt,name=since,proto3" json:"since,omitempty"`                                              // since when a message has been deferred
-	Why           string                 `protobuf:"bytes,6,opt,name=why,proto3" json:"why,omitempty"`                                                   // the latest reason for deferring it
-	ShownEdited   bool                   `protobuf:"varint,225,opt,name=shown_edited,json=shownEdited,proto3" json:"shown_edited,omitempty"`             // the preview of shown has been edited since its push
-	ShownLobby    string                 `protobuf:"bytes,226,opt,name=shown_lobby,json=shownLobby,proto3" json:"shown_lobby,omitempty"`                 // the lobby that has sent shown
-	Earlier       []*Earlier             `protobuf:"bytes,227,rep,name=earlier,proto3" json:"earlier,omitempty"`                                         // oldest first
-	ShownMention  bool                   `protobuf:"varint,228,opt,name=shown_mention,json=shownMention,proto3" json:"shown_mention,omitempty"`          // shown mentions the user
-	DecidedBefore *uint64                `protobuf:"varint,229,opt,name=decided_before,json=decidedBefore,proto3,oneof" json:"decided_before,omitempty"` // the value of decided before the push of shown
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Unread          *Unread                `protobuf:"bytes,1,opt,name=unread,proto3" json:"unread,omitempty"`
+	Decided         uint64                 `protobuf:"varint,2,opt,name=decided,proto3" json:"decided,omitempty"`                                                 // no message up to this offset waits for a decision
+	Shown           uint64                 `protobuf:"varint,3,opt,name=shown,proto3" json:"shown,omitempty"`                                                     // the message of the last push, until that push is retracted
+	PushedAt        int64                  `protobuf:"varint,4,opt,name=pushed_at,json=pushedAt,proto3" json:"pushed_at,omitempty"`                               // the time of the last push
+	Since           int64                  `protobuf:"varint,5,opt,name=since,proto3" json:"since,omitempty"`                                                     // since when a message has been deferred
+	Why             string                 `protobuf:"bytes,6,opt,name=why,proto3" json:"why,omitempty"`                                                          // the latest reason for deferring it
+	ShownEdited     bool                   `protobuf:"varint,225,opt,name=shown_edited,json=shownEdited,proto3" json:"shown_edited,omitempty"`                    // the preview of shown has been edited since its push
+	ShownLobby      string                 `protobuf:"bytes,226,opt,name=shown_lobby,json=shownLobby,proto3" json:"shown_lobby,omitempty"`                        // the lobby that has sent shown
+	Earlier         []*Earlier             `protobuf:"bytes,227,rep,name=earlier,proto3" json:"earlier,omitempty"`                                                // oldest first
+	ShownMention    bool                   `protobuf:"varint,228,opt,name=shown_mention,json=shownMention,proto3" json:"shown_mention,omitempty"`                 // shown mentions the user
+	DecidedMentions []uint64               `protobuf:"varint,230,rep,packed,name=decided_mentions,json=decidedMentions,proto3" json:"decided_mentions,omitempty"` // the latest unread mentions that have had a decision of their own
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Note) Reset() {
@@ -595,11 +595,11 @@ func (x *Note) GetShownMention() bool {
 	return false
 }
 
-func (x *Note) GetDecidedBefore() uint64 {
-	if x != nil && x.DecidedBefore != nil {
-		return *x.DecidedBefore
+func (x *Note) GetDecidedMentions() []uint64 {
+	if x != nil {
+		return x.DecidedMentions
 	}
-	return 0
+	return nil
 }
 
 // Earlier is an outbox push that phones display beside the last one, because each lobby has a tag of its own.
@@ -922,7 +922,7 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\aexpires\x18\a \x01(\x03R\aexpires\x12\x15\n" +
 	"\x05lobby\x18\xe1\x01 \x01(\tR\x05lobby\x12 \n" +
 	"\vlobby_event\x18\xe2\x01 \x01(\tR\n" +
-	"lobbyEvent\"\x89\x03\n" +
+	"lobbyEvent\"\xf5\x02\n" +
 	"\x04Note\x12-\n" +
 	"\x06unread\x18\x01 \x01(\v2\x15.muster.notify.UnreadR\x06unread\x12\x18\n" +
 	"\adecided\x18\x02 \x01(\x04R\adecided\x12\x14\n" +
@@ -934,9 +934,8 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\vshown_lobby\x18\xe2\x01 \x01(\tR\n" +
 	"shownLobby\x121\n" +
 	"\aearlier\x18\xe3\x01 \x03(\v2\x16.muster.notify.EarlierR\aearlier\x12$\n" +
-	"\rshown_mention\x18\xe4\x01 \x01(\bR\fshownMention\x12+\n" +
-	"\x0edecided_before\x18\xe5\x01 \x01(\x04H\x00R\rdecidedBefore\x88\x01\x01B\x11\n" +
-	"\x0f_decided_before\"U\n" +
+	"\rshown_mention\x18\xe4\x01 \x01(\bR\fshownMention\x12*\n" +
+	"\x10decided_mentions\x18\xe6\x01 \x03(\x04R\x0fdecidedMentions\"U\n" +
 	"\aEarlier\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x14\n" +
 	"\x05lobby\x18\x02 \x01(\tR\x05lobby\x12\x1c\n" +
@@ -1014,7 +1013,6 @@ func file_actors_notify_notify_proto_init() {
 		(*Message_Holds)(nil),
 		(*Message_Uninvited)(nil),
 	}
-	file_actors_notify_notify_proto_msgTypes[3].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
