@@ -194,13 +194,13 @@ func (w *world) exportAndImport() *world {
 	var batch archive.Batch
 	if err := json.Unmarshal(archive.AppendLine(nil, map[string]any{
 		"room": records[archive.TypeRoom][0], "members": records[archive.TypeMember],
-		"messages": records[archive.TypeMessage],
+		"messages": records[archive.TypeMessage], "threads": records[archive.TypeThread],
 	}), &batch); err != nil {
 		w.t.Fatal(err)
 	}
 	batch.Users, batch.Pins = batch.Room.Users, batch.Room.Pins
 
-	imported := &world{t: w.t, id: w.id, rows: actorstest.Table{}, now: w.now.Add(time.Minute)}
+	imported := &world{t: w.t, id: w.id, rows: actorstest.Table{}, now: w.now.Add(time.Minute), level: w.level}
 	m := &schema.Message{What: &schema.Message_ImportBatch{ImportBatch: archive.AppendLine(nil, batch)}}
 	out := imported.step(&kernel.Input{Caller: kernel.Caller{Backend: true}, Message: m})
 	var result archive.Result

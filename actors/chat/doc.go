@@ -52,6 +52,8 @@
 //	indexes.go                  the indexes of threads and deletions
 //	threadindex.go              replies, and the index that the setting threads adds
 //	threadsummary.go            what a thread shows after deletions, and once its parent has expired
+//	summarywalk.go              the summary of a long thread
+//	threadrecount.go            correcting the threads of release 0.4
 //	followers.go                who follows a thread, and their unread replies
 //	threadrounds.go             updating many followers, and reporting to their notifiers
 //	push.go                     push rounds

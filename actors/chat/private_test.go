@@ -167,3 +167,12 @@ func TestPrivateMessageSurvivesErasureAndExport(t *testing.T) {
 		}
 	}
 }
+
+func TestPrivateMessageCannotBeEditedOnceTheyAreOff(t *testing.T) {
+	w, _ := whisperRoom(t, "")
+	w.do("ann", `"room.set":{"settings":{"private_messages":false}}`)
+	w.do("bob", `"edit":{"offset":3,"body":"more"}`, "refused: the room does not allow private messages")
+	w.do("ann", `"edit":{"offset":2,"body":"public"}`, "!refused")
+	w.do("", `"edit":{"offset":3,"body":"redacted"}`, "!refused")
+	w.do("bob", `"delete":{"offset":3}`, "!refused")
+}

@@ -11,6 +11,7 @@ import (
 	"muster/actors/chat/threads"
 	"muster/actors/core"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // threadIndexBudget bounds what one step of indexEarlierThreads writes, in units of about 512 bytes.
@@ -27,7 +28,8 @@ func (r *Room) buildsThreadIndex() bool { return r.head.Threads.GetIndexedFrom()
 func (s *Step) startThreads() {
 	if h := s.head; h.Threads == nil && s.room.settings.GetThreads() {
 		last := &schema.LastMessage{Offset: h.LastMessage, At: h.At}
-		h.Threads, h.HasIndexes = &schema.ThreadState{IndexedFrom: h.Offset + 1, Last: last}, true
+		h.Threads = &schema.ThreadState{IndexedFrom: h.Offset + 1, Last: last, Counted: s.Env.Level >= release.V05}
+		h.HasIndexes = true
 		s.WriteHead()
 	}
 }
@@ -89,7 +91,7 @@ func (s *Step) linkMessage(e, parent *schema.Entry) {
 	if s.head.Threads == nil {
 		return
 	}
-	if parent != nil {
+	if m := e.Message; parent != nil && (!m.Deleted || !s.leavesToRecount(m.Offset)) { // an import has deleted ones
 		for _, summary := range parent.Summaries(e) {
 			summary.AddLast(e.Message)
 		}

@@ -223,6 +223,12 @@ func (s *Step) runThreadRound() {
 		if state.Pass == nil && !s.takePendingThread() {
 			return
 		}
+		if walk := state.Pass.Walk; walk != nil {
+			if s.continueSummaries(state.RoundParent, walk) {
+				state.Pass.Walk = nil
+			}
+			return // it has used up the step's reads
+		}
 		t, followers := s.loadThread(state.RoundParent), s.readFollowers(state.RoundParent, state.PassFrom, budget)
 		for _, f := range followers {
 			user := s.visitFollower(f, t, state.Pass.Edited, false)

@@ -41,26 +41,36 @@ func (s *Step) noteDeletedReply(e *schema.Entry) {
 	if t.parent == nil {
 		return
 	}
-	for _, summary := range t.parent.Summaries(e) {
-		*summary.Deleted++
+	if !s.leavesToRecount(m.Offset) {
+		for _, summary := range t.parent.Summaries(e) {
+			*summary.Deleted++
+		}
 	}
+	s.storeThinned(t, m.From)
+	if t.parent != t.recent.Remnant {
+		s.Invalidate(t.offset)
+	}
+}
+
+// storeThinned stores the parent or remnant of a thread that has lost a reply of an author.
+func (s *Step) storeThinned(t loadedThread, author string) {
 	if t.parent == t.recent.Remnant {
 		s.rewrite(schema.RecentRow(t.offset), t.recent)
-	} else {
-		s.rewrite(schema.EntryRow(t.offset), t.parent)
-		s.thinThread(t.offset, m.From)
+		return
 	}
+	s.rewrite(schema.EntryRow(t.offset), t.parent)
+	s.thinThread(t.offset, author)
 }
 
 // removeParticipant removes an erased user from the summary of a thread. It returns the cost, as for walkChain.
 func (s *Step) removeParticipant(offset uint64, user string) (cost int) {
 	parent := &schema.Entry{}
 	if offset == 0 || s.head.Threads == nil || !s.ReadRow(schema.EntryRow(offset), parent) ||
-		!parent.RemoveParticipant(user) {
+		!parent.HasParticipant(user) {
 		return 0
 	}
-	s.Write(schema.EntryRow(offset), parent)
 	s.thinThread(offset, user)
+	s.Invalidate(offset)
 	return 1 + history.Weight(parent.Message)/512
 }
 
@@ -71,19 +81,23 @@ func (s *Step) updateSummaries() {
 		if !s.room.Exists() || !s.ReadRow(schema.EntryRow(t.parent), parent) {
 			continue
 		}
+		outdatesWalk := s.head.Threads.RoundParent == t.parent && s.head.Threads.Pass.GetWalk() != nil
+		exact := !outdatesWalk
 		for _, summary := range parent.Summaries(nil) {
-			s.updateSummary(summary, t.authors, min(repliesPerSummary, repliesPerStep/len(s.thinned)))
+			exact = s.updateSummary(summary, t.authors, min(repliesPerSummary, repliesPerStep/len(s.thinned))) && exact
 		}
 		s.rewrite(schema.EntryRow(t.parent), parent)
-		s.Invalidate(t.parent)
+		if !exact {
+			s.queueSummary(t.parent)
+		}
 	}
 	s.thinned = nil
 }
 
 // updateSummary derives a summary from the latest n replies. If there are more, the participants stay, except for the
-// authors of removed replies.
-func (s *Step) updateSummary(summary schema.Summary, authors []string, n int) {
-	seen := schema.Summary{LastAt: new(uint64), Deleted: new(uint64), Participants: new([]string)}
+// authors of removed replies. It reports whether the earlier replies could not change the result.
+func (s *Step) updateSummary(summary schema.Summary, authors []string, n int) (exact bool) {
+	seen := schema.NewSummary()
 	reader := history.Reader{Rows: (*currentRows)(s), Number: summary.Member}
 	at := summary.LastReply
 	for ; at != 0 && n > 0; n-- {
@@ -92,18 +106,18 @@ func (s *Step) updateSummary(summary schema.Summary, authors []string, n int) {
 		at = reply.PreviousReply
 	}
 	complete := at == 0
-	if complete && !s.room.buildsThreadIndex() { // release 0.4 did not count them
-		*summary.Deleted = *seen.Deleted
-	}
 	if complete || *seen.LastAt != 0 {
 		*summary.LastAt = *seen.LastAt
 	}
+	listed := len(*summary.Participants)
 	*summary.Participants = slices.DeleteFunc(*summary.Participants, func(user string) bool {
 		return complete || slices.Contains(authors, user)
 	})
+	exact = complete || *seen.LastAt != 0 && len(*summary.Participants) == listed
 	for _, user := range *seen.Participants {
 		summary.AddParticipant(user)
 	}
+	return exact
 }
 
 // keepRemnant lets the thread of an expiring message last as long as its replies, which only that thread shows. It

@@ -39,6 +39,7 @@ func (s *Step) handleTimer() {
 	s.runPushRound()
 	s.runThreadRound()
 	s.buildThreadIndex()
+	s.recountThreads()
 }
 
 // ChangesTimers reports whether the step can have changed when the room needs its next timer.
@@ -52,7 +53,7 @@ func (s *Step) setTimer(next int64) {
 	h := s.head
 	next = core.Earlier(core.Earlier(next, h.MaintenanceAt), core.Earlier(unread.RoundDue(h), s.room.reactionsDue()))
 	next = core.Earlier(core.Earlier(next, h.DeletionAt), h.Threads.GetRoundAt())
-	if s.room.buildsThreadIndex() {
+	if s.room.buildsThreadIndex() || s.room.AwaitsRecount(s.Env.Level) {
 		next = s.Now + 1
 	}
 	next = core.Earlier(core.Earlier(next, search.NextTimer(h)), s.botsTimer())

@@ -615,6 +615,9 @@ type ThreadState struct {
 	PassFrom       uint32                 `protobuf:"varint,8,opt,name=pass_from,json=passFrom,proto3" json:"pass_from,omitempty"`                   // the Member.number of the follower with whom that continues
 	Visited        uint32                 `protobuf:"varint,9,opt,name=visited,proto3" json:"visited,omitempty"`                                     // the followers that the round has visited
 	Retractions    uint32                 `protobuf:"varint,10,opt,name=retractions,proto3" json:"retractions,omitempty"`                            // how many PendingThread values have retracts
+	Counted        bool                   `protobuf:"varint,11,opt,name=counted,proto3" json:"counted,omitempty"`                                    // no summary is as release 0.4 has left it
+	RecountFrom    uint64                 `protobuf:"varint,12,opt,name=recount_from,json=recountFrom,proto3" json:"recount_from,omitempty"`         // otherwise, where the pass that corrects them continues; 0 until it starts
+	Corrected      uint64                 `protobuf:"varint,13,opt,name=corrected,proto3" json:"corrected,omitempty"`                                // the first parent whose thread that pass has corrected
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -715,6 +718,27 @@ func (x *ThreadState) GetVisited() uint32 {
 func (x *ThreadState) GetRetractions() uint32 {
 	if x != nil {
 		return x.Retractions
+	}
+	return 0
+}
+
+func (x *ThreadState) GetCounted() bool {
+	if x != nil {
+		return x.Counted
+	}
+	return false
+}
+
+func (x *ThreadState) GetRecountFrom() uint64 {
+	if x != nil {
+		return x.RecountFrom
+	}
+	return 0
+}
+
+func (x *ThreadState) GetCorrected() uint64 {
+	if x != nil {
+		return x.Corrected
 	}
 	return 0
 }
@@ -3855,6 +3879,7 @@ type PendingThread struct {
 	Edited        []uint64               `protobuf:"varint,1,rep,packed,name=edited,proto3" json:"edited,omitempty"`       // the replies whose preview was edited, and the parent if it has changed
 	Retracts      bool                   `protobuf:"varint,2,opt,name=retracts,proto3" json:"retracts,omitempty"`          // notifiers may hold replies that are deleted
 	Finished      []uint64               `protobuf:"varint,370,rep,packed,name=finished,proto3" json:"finished,omitempty"` // the streamed replies that have ended, and notify only now
+	Walk          *SummaryWalk           `protobuf:"bytes,420,opt,name=walk,proto3" json:"walk,omitempty"`                 // set if the summaries must be derived from all replies
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3910,6 +3935,90 @@ func (x *PendingThread) GetFinished() []uint64 {
 	return nil
 }
 
+func (x *PendingThread) GetWalk() *SummaryWalk {
+	if x != nil {
+		return x.Walk
+	}
+	return nil
+}
+
+// SummaryWalk is the progress of reading a thread backward for its summaries. It names no user, who could be erased.
+type SummaryWalk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Member        uint32                 `protobuf:"varint,1,opt,name=member,proto3" json:"member,omitempty"` // whose summary it has reached; see Summary
+	From          uint64                 `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`     // the reply at which it has begun for that summary, or 0
+	Next          uint64                 `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
+	LastAt        uint64                 `protobuf:"varint,4,opt,name=last_at,json=lastAt,proto3" json:"last_at,omitempty"`                          // the time of the last reply that is not deleted
+	FirstReplies  []uint64               `protobuf:"varint,5,rep,packed,name=first_replies,json=firstReplies,proto3" json:"first_replies,omitempty"` // one for each participant, ascending
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SummaryWalk) Reset() {
+	*x = SummaryWalk{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SummaryWalk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SummaryWalk) ProtoMessage() {}
+
+func (x *SummaryWalk) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SummaryWalk.ProtoReflect.Descriptor instead.
+func (*SummaryWalk) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *SummaryWalk) GetMember() uint32 {
+	if x != nil {
+		return x.Member
+	}
+	return 0
+}
+
+func (x *SummaryWalk) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *SummaryWalk) GetNext() uint64 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
+func (x *SummaryWalk) GetLastAt() uint64 {
+	if x != nil {
+		return x.LastAt
+	}
+	return 0
+}
+
+func (x *SummaryWalk) GetFirstReplies() []uint64 {
+	if x != nil {
+		return x.FirstReplies
+	}
+	return nil
+}
+
 // Pin is a pinned message.
 type Pin struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -3922,7 +4031,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3934,7 +4043,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[37]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3947,7 +4056,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{37}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Pin) GetOffset() uint64 {
@@ -3978,7 +4087,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3990,7 +4099,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[38]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4003,7 +4112,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{38}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Stream) GetOffset() uint64 {
@@ -4053,7 +4162,7 @@ type StreamTail struct {
 
 func (x *StreamTail) Reset() {
 	*x = StreamTail{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4065,7 +4174,7 @@ func (x *StreamTail) String() string {
 func (*StreamTail) ProtoMessage() {}
 
 func (x *StreamTail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[39]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4078,7 +4187,7 @@ func (x *StreamTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamTail.ProtoReflect.Descriptor instead.
 func (*StreamTail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{39}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *StreamTail) GetText() string {
@@ -4121,7 +4230,7 @@ type Round struct {
 
 func (x *Round) Reset() {
 	*x = Round{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4133,7 +4242,7 @@ func (x *Round) String() string {
 func (*Round) ProtoMessage() {}
 
 func (x *Round) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[40]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4146,7 +4255,7 @@ func (x *Round) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Round.ProtoReflect.Descriptor instead.
 func (*Round) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{40}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Round) GetAt() int64 {
@@ -4250,7 +4359,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4262,7 +4371,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[41]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4275,7 +4384,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{41}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -4490,7 +4599,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4502,7 +4611,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[42]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4515,7 +4624,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{42}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Scheduled) GetMessage() *wire.ScheduledMessage {
@@ -4542,7 +4651,7 @@ type DocumentAuthors_Author struct {
 
 func (x *DocumentAuthors_Author) Reset() {
 	*x = DocumentAuthors_Author{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[43]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4554,7 +4663,7 @@ func (x *DocumentAuthors_Author) String() string {
 func (*DocumentAuthors_Author) ProtoMessage() {}
 
 func (x *DocumentAuthors_Author) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[43]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4673,7 +4782,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"deletionAt\x129\n" +
 	"\athreads\x18\xfa\x01 \x01(\v2\x18.muster.chat.ThreadStateB\x04\xa0\xbb\x18\x00R\athreads\x12,\n" +
 	"\x04bots\x18\x86\x03 \x01(\v2\x11.muster.chat.BotsB\x04\xa0\xbb\x18\x00R\x04bots\x128\n" +
-	"\bimported\x18\xcd\x01 \x01(\v2\x15.muster.chat.ImportedB\x04\xa0\xbb\x18\x00R\bimported\"\xe8\x02\n" +
+	"\bimported\x18\xcd\x01 \x01(\v2\x15.muster.chat.ImportedB\x04\xa0\xbb\x18\x00R\bimported\"\xc3\x03\n" +
 	"\vThreadState\x12!\n" +
 	"\findexed_from\x18\x01 \x01(\x04R\vindexedFrom\x12\x18\n" +
 	"\areplies\x18\x02 \x01(\x04R\areplies\x12'\n" +
@@ -4685,7 +4794,10 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\tpass_from\x18\b \x01(\rR\bpassFrom\x12\x18\n" +
 	"\avisited\x18\t \x01(\rR\avisited\x12 \n" +
 	"\vretractions\x18\n" +
-	" \x01(\rR\vretractions\"W\n" +
+	" \x01(\rR\vretractions\x12\x18\n" +
+	"\acounted\x18\v \x01(\bR\acounted\x12!\n" +
+	"\frecount_from\x18\f \x01(\x04R\vrecountFrom\x12\x1c\n" +
+	"\tcorrected\x18\r \x01(\x04R\tcorrected\"W\n" +
 	"\x04Bots\x12$\n" +
 	"\x04list\x18\x01 \x03(\v2\x10.muster.chat.BotR\x04list\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x15\n" +
@@ -4984,11 +5096,18 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\aoffsets\x18\x02 \x03(\x04R\aoffsets\x12\x1d\n" +
 	"\n" +
 	"last_reply\x18\x03 \x01(\x04R\tlastReply\x12\x1a\n" +
-	"\bmentions\x18\x04 \x03(\x04R\bmentions\"`\n" +
+	"\bmentions\x18\x04 \x03(\x04R\bmentions\"\x8f\x01\n" +
 	"\rPendingThread\x12\x16\n" +
 	"\x06edited\x18\x01 \x03(\x04R\x06edited\x12\x1a\n" +
 	"\bretracts\x18\x02 \x01(\bR\bretracts\x12\x1b\n" +
-	"\bfinished\x18\xf2\x02 \x03(\x04R\bfinished\">\n" +
+	"\bfinished\x18\xf2\x02 \x03(\x04R\bfinished\x12-\n" +
+	"\x04walk\x18\xa4\x03 \x01(\v2\x18.muster.chat.SummaryWalkR\x04walk\"\x8b\x01\n" +
+	"\vSummaryWalk\x12\x16\n" +
+	"\x06member\x18\x01 \x01(\rR\x06member\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\x04R\x04from\x12\x12\n" +
+	"\x04next\x18\x03 \x01(\x04R\x04next\x12\x17\n" +
+	"\alast_at\x18\x04 \x01(\x04R\x06lastAt\x12#\n" +
+	"\rfirst_replies\x18\x05 \x03(\x04R\ffirstReplies\">\n" +
 	"\x03Pin\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x1f\n" +
 	"\bonly_for\x18\x02 \x01(\rB\x04\xa0\xbb\x18\x00R\aonlyFor\"\x94\x01\n" +
@@ -5060,7 +5179,7 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_chat_schema_schema_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(Creation)(0),                     // 0: muster.chat.Creation
 	(*Head)(nil),                      // 1: muster.chat.Head
@@ -5100,25 +5219,26 @@ var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(*KeptReply)(nil),                 // 35: muster.chat.KeptReply
 	(*UnreadThread)(nil),              // 36: muster.chat.UnreadThread
 	(*PendingThread)(nil),             // 37: muster.chat.PendingThread
-	(*Pin)(nil),                       // 38: muster.chat.Pin
-	(*Stream)(nil),                    // 39: muster.chat.Stream
-	(*StreamTail)(nil),                // 40: muster.chat.StreamTail
-	(*Round)(nil),                     // 41: muster.chat.Round
-	(*Message)(nil),                   // 42: muster.chat.Message
-	(*Scheduled)(nil),                 // 43: muster.chat.Scheduled
-	(*DocumentAuthors_Author)(nil),    // 44: muster.chat.DocumentAuthors.Author
-	(*wire.RoomMessage)(nil),          // 45: muster.v1.RoomMessage
-	(*wire.Reaction)(nil),             // 46: muster.v1.Reaction
-	(*wire.ScheduledMessage)(nil),     // 47: muster.v1.ScheduledMessage
-	(*descriptorpb.FieldOptions)(nil), // 48: google.protobuf.FieldOptions
+	(*SummaryWalk)(nil),               // 38: muster.chat.SummaryWalk
+	(*Pin)(nil),                       // 39: muster.chat.Pin
+	(*Stream)(nil),                    // 40: muster.chat.Stream
+	(*StreamTail)(nil),                // 41: muster.chat.StreamTail
+	(*Round)(nil),                     // 42: muster.chat.Round
+	(*Message)(nil),                   // 43: muster.chat.Message
+	(*Scheduled)(nil),                 // 44: muster.chat.Scheduled
+	(*DocumentAuthors_Author)(nil),    // 45: muster.chat.DocumentAuthors.Author
+	(*wire.RoomMessage)(nil),          // 46: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),             // 47: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil),     // 48: muster.v1.ScheduledMessage
+	(*descriptorpb.FieldOptions)(nil), // 49: google.protobuf.FieldOptions
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	39, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	38, // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	40, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	39, // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
 	21, // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
 	8,  // 3: muster.chat.Head.search:type_name -> muster.chat.SearchIndex
-	41, // 4: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	41, // 5: muster.chat.Head.round:type_name -> muster.chat.Round
+	42, // 4: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	42, // 5: muster.chat.Head.round:type_name -> muster.chat.Round
 	26, // 6: muster.chat.Head.deletions:type_name -> muster.chat.Deletion
 	2,  // 7: muster.chat.Head.threads:type_name -> muster.chat.ThreadState
 	3,  // 8: muster.chat.Head.bots:type_name -> muster.chat.Bots
@@ -5133,27 +5253,28 @@ var file_actors_chat_schema_schema_proto_depIdxs = []int32{
 	16, // 17: muster.chat.Member.silenced:type_name -> muster.chat.Silenced
 	11, // 18: muster.chat.Member.imported:type_name -> muster.chat.ImportedMember
 	15, // 19: muster.chat.Member.mark:type_name -> muster.chat.Mark
-	44, // 20: muster.chat.DocumentAuthors.authors:type_name -> muster.chat.DocumentAuthors.Author
-	45, // 21: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	45, // 20: muster.chat.DocumentAuthors.authors:type_name -> muster.chat.DocumentAuthors.Author
+	46, // 21: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
 	22, // 22: muster.chat.Entry.views:type_name -> muster.chat.View
 	12, // 23: muster.chat.Entry.imported_reactions:type_name -> muster.chat.ImportedReactions
 	20, // 24: muster.chat.Entry.gap:type_name -> muster.chat.Gap
 	7,  // 25: muster.chat.PrivateLog.before_replies:type_name -> muster.chat.LastMessage
-	45, // 26: muster.chat.View.content:type_name -> muster.v1.RoomMessage
+	46, // 26: muster.chat.View.content:type_name -> muster.v1.RoomMessage
 	23, // 27: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
-	46, // 28: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
+	47, // 28: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
 	19, // 29: muster.chat.RecentReplies.remnant:type_name -> muster.chat.Entry
 	35, // 30: muster.chat.Follower.kept:type_name -> muster.chat.KeptReply
-	43, // 31: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	43, // 32: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
-	0,  // 33: muster.chat.Message.created:type_name -> muster.chat.Creation
-	47, // 34: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	48, // 35: muster.chat.exported:extendee -> google.protobuf.FieldOptions
-	36, // [36:36] is the sub-list for method output_type
-	36, // [36:36] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	35, // [35:36] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	38, // 31: muster.chat.PendingThread.walk:type_name -> muster.chat.SummaryWalk
+	44, // 32: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	44, // 33: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	0,  // 34: muster.chat.Message.created:type_name -> muster.chat.Creation
+	48, // 35: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	49, // 36: muster.chat.exported:extendee -> google.protobuf.FieldOptions
+	37, // [37:37] is the sub-list for method output_type
+	37, // [37:37] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	36, // [36:37] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_schema_schema_proto_init() }
@@ -5161,7 +5282,7 @@ func file_actors_chat_schema_schema_proto_init() {
 	if File_actors_chat_schema_schema_proto != nil {
 		return
 	}
-	file_actors_chat_schema_schema_proto_msgTypes[41].OneofWrappers = []any{
+	file_actors_chat_schema_schema_proto_msgTypes[42].OneofWrappers = []any{
 		(*Message_Member)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_Erased)(nil),
@@ -5177,7 +5298,7 @@ func file_actors_chat_schema_schema_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   44,
+			NumMessages:   45,
 			NumExtensions: 1,
 			NumServices:   0,
 		},

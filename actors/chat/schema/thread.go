@@ -83,6 +83,11 @@ type Summary struct {
 	Participants *[]string
 }
 
+// NewSummary returns an empty summary that belongs to no message.
+func NewSummary() Summary {
+	return Summary{LastAt: new(uint64), Deleted: new(uint64), Participants: new([]string)}
+}
+
 // Summaries returns the summaries of those who see a reply, or all if that is nil.
 func (e *Entry) Summaries(reply *Entry) (all []Summary) {
 	shared := !reply.HasAudience()
@@ -142,15 +147,43 @@ func (e *Entry) ToRemnant() *Entry {
 	return remnant
 }
 
-// RemoveParticipant removes a user from a message's summaries, and reports whether they were in any.
-func (e *Entry) RemoveParticipant(user string) bool {
-	listed := slices.Contains(e.Participants, user)
-	e.Participants = without(e.Participants, user)
-	for _, v := range e.Views {
-		listed = listed || slices.Contains(v.Participants, user)
-		v.Participants = without(v.Participants, user)
+// NewRemnant returns a remnant without replies for the expired parent of a reply.
+func NewRemnant(reply *wire.RoomMessage) *Entry {
+	return &Entry{Message: &wire.RoomMessage{Room: reply.Room, Offset: reply.ReplyTo}}
+}
+
+// ExtendRemnant adds a stored reply to a remnant, and reports whether that ended before it.
+func (e *Entry) ExtendRemnant(reply *Entry) (extended bool) {
+	m := reply.Message
+	for _, link := range reply.Views {
+		if link.ReplyNumber == 0 || m.Offset <= e.ViewOf(link.Member).GetLastReply() {
+			continue
+		}
+		v := e.EnsureView(link.Member)
+		if v.LastReply == 0 {
+			v.DeletedReplies = e.DeletedReplies
+		}
+		v.Replies, v.LastReply = link.ReplyNumber, m.Offset
+		extended = true
 	}
-	return listed
+	if m.ReplyNumber != 0 && m.Offset > e.LastReply {
+		e.Message.Replies, e.LastReply = m.ReplyNumber, m.Offset
+		extended = true
+	}
+	return extended
+}
+
+// LinkFor returns a stored reply's number and predecessor in the thread that a member sees.
+func (e *Entry) LinkFor(member uint32) (number, previous uint64) {
+	if v := e.ViewOf(member); v.GetReplyNumber() != 0 {
+		return v.ReplyNumber, v.PreviousReply
+	}
+	return e.Message.ReplyNumber, e.PreviousReply
+}
+
+// HasParticipant reports whether any of a message's summaries lists a user.
+func (e *Entry) HasParticipant(user string) bool {
+	return slices.ContainsFunc(e.Summaries(nil), func(s Summary) bool { return slices.Contains(*s.Participants, user) })
 }
 
 func without(users []string, user string) []string {
