@@ -2,7 +2,9 @@ package model
 
 import (
 	"regexp"
+	"strings"
 	"testing"
+	"time"
 )
 
 // TestInjectedBugs shows that each rule's checks can fail. A bug rewrites requests on their way out, which makes the
@@ -50,12 +52,17 @@ func TestInjectedBugs(t *testing.T) {
 		{"only is ignored", `"only":{.*?},`, ``, whispers, "access/private"},
 		{"a thread ends with its parent", `"threads":{`, `"pins":{`, expiredParent, "delivery/in-some-view"},
 		{"a peer follows no thread", `"reply_to":\d+,`, ``, replyInDirectRoom, "delivery/told"},
+		{"a late follower is skipped", `"thread.follow":{.*?}`, `"ping":{}`, manyFollowers, "delivery/told"},
+		{"the app counts no replies", `"unread_replies":\d+`, `"unread_replies":0`, blockedFlood, "delivery/badge"},
+		{"receipts ignore threads", `"thread.read":{.*?}`, `"ping":{}`, onlyReadingReads, "delivery/receipts"},
 		{"a mention is lost", `"mentions":\[.*?\],`, ``, floodedThread, "delivery/mention"},
 		{"a spammer stays", `"author":"[^"]*"`, `"author":"nobody"`, floodedThread, "delivery/summary"},
 		{"a scheduled reply reads", `"due":\d+,`, ``, onlyReadingReads, "delivery/only-reading"},
 		{"a whisper ignores a block", `"block":{"add"`, `"block":{"remove"`, blockedWhispers, "access/private"},
 		{"a mute stops only content", `u_ann\d+/mute`, `nobody/mute`, mutedAlerts, "reach/muted"},
 		{"whispers count as shared", `"only":{.*?},`, ``, floodOfWhispers, "reach/evicts"},
+		{"a block shows", `"users":\["u_ann\d+",`, `"users":[`, blockedWhispers, "reach/undetectable"},
+		{"whispers have no limit", `xxxxxxxx+`, `x`, floodOfWhispers, "reach/bounded"},
 		{"whispers stay on", `"private_messages":false`, ``, whispersTurnedOff, "reach/turned-off"},
 		{"an override becomes a mark", "\u202e", "\u200f", disguisedText, "text/name"},
 	} {
@@ -65,6 +72,12 @@ func TestInjectedBugs(t *testing.T) {
 				r.rewrite = func(text string) string { return pattern.ReplaceAllLiteralString(text, bug.replacement) }
 				r.stopAt = func(check string) bool { return check == bug.check }
 				r.patience = 0
+				if strings.HasPrefix(bug.check, "delivery/") { // without it, they would fail even without a bug
+					r.patience = 3 * time.Second
+				}
+				if bug.check == "delivery/badge" { // no request can make two of the server's counts differ
+					r.misreport = r.rewrite
+				}
 			})
 			if !r.hasViolated(bug.check) {
 				t.Errorf("%s did not detect the bug; violations: %v", bug.check, r.violations)

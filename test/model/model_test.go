@@ -182,8 +182,9 @@ func newRun(t *testing.T, c *cluster, seed uint64) *run {
 	return &run{
 		t: t, cluster: c, app: uniqueName("app"), rand: rand.New(rand.NewPCG(seed, 0)),
 		stopAt: func(string) bool { return true }, patience: testkit.Timeout,
-		rewrite: func(request string) string { return request },
-		backend: &viewer{name: "the backend"}, stepNumber: 1, markers: map[string]*marker{},
+		rewrite:   func(request string) string { return request },
+		misreport: func(reply string) string { return reply },
+		backend:   &viewer{name: "the backend"}, stepNumber: 1, markers: map[string]*marker{},
 		typing: map[string]bool{}, tokenRights: map[string]rights{}, succeeded: map[string]bool{},
 		fileAudiences: map[string][]audience{},
 	}

@@ -14,11 +14,15 @@ func init() {
 		opening{"an expired parent", expiredParent}, opening{"a reply in a direct room", replyInDirectRoom},
 		opening{"a reply shown in the room", replyShownInRoom}, opening{"a flooded thread", floodedThread},
 		opening{"a blocked flood", blockedFlood}, opening{"only reading reads", onlyReadingReads},
+		opening{"many followers", manyFollowers},
 	)
 }
 
-// beyondWindow exceeds the number of replies and mentions that a room counts.
-const beyondWindow = 120
+const (
+	beyondWindow  = 120 // exceeds the number of replies and mentions that a room counts
+	beyondSummary = 520 // and the replies from which one step derives a thread's summary
+	beyondStep    = 140 // and the followers that one step updates, even in a round
+)
 
 // scene is a room with the setting threads, whose three members are outside the model. Ann owns it.
 type scene struct {
@@ -136,24 +140,44 @@ func floodedThread(r *run) {
 	parent := s.ann.post(0)
 	s.cat.post(parent)
 	mention := s.cat.post(parent, s.ann.id)
-	for range beyondWindow {
+	lastAt := s.cat.thread(parent).num("thread.message.last_reply_at")
+	for range beyondSummary - beyondWindow {
 		s.bob.post(parent)
 	}
 	s.ann.wantReplies("delivery/mention", parent, 101, 1)
 	for range beyondWindow {
 		s.bob.post(parent, s.ann.id)
 	}
+	s.ann.wantReplies("delivery/mention", parent, 101, 100)
 	r.await("the spam to be deleted", func() bool {
 		return !s.ann.do("delete_all", object{"author": s.bob.id}).flag("pending")
 	})
-	root := s.cat.thread(parent).obj("thread.message")
-	left := root.num("replies") - root.num("deleted_replies")
-	if left != 2 || !slices.Equal(root.strings("participants"), []string{s.cat.id}) {
-		r.violate("delivery/summary", "without the spam, the parent is %s", encode(root))
-	}
+	r.eventually("delivery/summary", func() string {
+		root := s.cat.thread(parent).obj("thread.message")
+		right := root.num("replies")-root.num("deleted_replies") == 2 && root.num("last_reply_at") == lastAt &&
+			slices.Equal(root.strings("participants"), []string{s.cat.id})
+		return when(!right, "without the spam, the parent is "+encode(root))
+	})
 	s.ann.wantReplies("delivery/mention", parent, 2, 1)
 	s.cat.do("delete", object{"offset": mention})
 	s.ann.wantReplies("delivery/mention", parent, 1, 0)
+}
+
+// manyFollowers has a reply reach the follower whom the room visits last.
+func manyFollowers(r *run) {
+	s := r.newScene(object{})
+	parent := s.bob.post(0)
+	var others []string
+	for range beyondStep {
+		others = append(others, uniqueName("follower"))
+	}
+	for some := range slices.Chunk(others, 20) {
+		r.require(r.callAPI(0, "", "room.add", object{"room": s.room, "users": some}))
+		s.bob.post(parent, some...)
+	}
+	s.ann.do("thread.follow", object{"reply_to": parent})
+	s.ann.wantPush(s.bob.post(parent))
+	s.ann.wantReplies("delivery/told", parent, 1, 0)
 }
 
 // blockedFlood buries a reply and a mention of everyone under those of a blocked user.

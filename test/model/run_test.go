@@ -22,9 +22,10 @@ type run struct {
 	app     string
 	rand    *rand.Rand
 
-	stopAt   func(check string) bool // whether a violation ends the run
-	patience time.Duration           // how long an asynchronous effect may take
-	rewrite  func(string) string     // changes outgoing frames and URLs, to inject a bug
+	stopAt    func(check string) bool // whether a violation ends the run
+	patience  time.Duration           // how long an asynchronous effect may take
+	rewrite   func(string) string     // changes outgoing frames and URLs, to inject a bug
+	misreport func(string) string     // likewise for the replies on sockets
 
 	users       []*user // without the erased ones
 	rooms       []*room

@@ -40,11 +40,11 @@ func commandReply(method, text string) reply {
 // socket is a WebSocket. It keeps all pushes, so that they can be searched for markers.
 type socket struct {
 	*viewer
-	ws      *rawsocket.Conn
-	rewrite func(string) string
-	lastID  int
-	replies chan string // closed when the socket is
-	scanned int         // the number of pushes that have been searched
+	ws                 *rawsocket.Conn
+	rewrite, misreport func(string) string
+	lastID             int
+	replies            chan string // closed when the socket is
+	scanned            int         // the number of pushes that have been searched
 
 	mu     sync.Mutex
 	pushes []string
@@ -56,7 +56,7 @@ func (r *run) dial(v *viewer, nodeIndex int) *socket {
 	if err != nil {
 		panic(outage(err.Error()))
 	}
-	s := &socket{viewer: v, ws: ws, rewrite: r.rewrite, replies: make(chan string, 64)}
+	s := &socket{viewer: v, ws: ws, rewrite: r.rewrite, misreport: r.misreport, replies: make(chan string, 64)}
 	r.sockets = append(r.sockets, s)
 	go s.read()
 	return s
@@ -110,7 +110,7 @@ func (s *socket) try(method string, args object) (reply, bool) {
 		select {
 		case line, open := <-s.replies:
 			if !open || strings.HasPrefix(line, id) {
-				return commandReply(method, line), open
+				return commandReply(method, s.misreport(line)), open
 			}
 		case <-ctx.Done():
 			panic(outage("no reply to " + method))
