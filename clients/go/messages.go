@@ -45,7 +45,7 @@ type RoomMessage struct {
 	// because a user was erased. If you keep any of them, fetch them again. A Timeline does that by itself.
 	Reload *Reload
 
-	Replies   int // the number of replies; see Client.OpenThread
+	Replies   int // the number of replies, including deleted ones; see Client.OpenThread
 	Reactions []Reaction
 	Files     []Attachment          // see Files.URLs; an entry with Edits does not repeat them
 	Reacted   map[uint64][]Reaction // the entry updates the reactions of the messages at these offsets
@@ -55,9 +55,10 @@ type RoomMessage struct {
 	Writer    string                // Draft.Writer, for Client.Grow; set only by Sending.Message
 
 	// These are set only in a room with the setting threads.
-	InRoom       bool      // the reply is also shown in the room
-	LastReply    time.Time // when the latest reply to this message was sent
-	Participants []string  // the first five users who replied to this message
+	InRoom         bool      // the reply is also shown in the room
+	LastReply      time.Time // when the latest reply to this message was sent
+	Participants   []string  // the first five users with a reply to this message that is not deleted
+	DeletedReplies int       // subtract it from Replies for display
 
 	entry *wire.RoomMessage
 	key   string // of an unsent message; see TimelineState.Key
@@ -86,7 +87,7 @@ func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 		Asks: m.Asks, Changed: m.RoomChange != nil, Reload: reloadOf(m),
 		Replies: int(m.Replies), Reactions: reactions(m.Reactions), Text: m.Text, Open: m.Open, entry: m,
 		Files: attachments(m.Files), InRoom: m.InRoom, LastReply: instant(m.LastReplyAt), Participants: m.Participants,
-		Outcome: m.Outcome,
+		Outcome: m.Outcome, DeletedReplies: int(m.DeletedReplies),
 	}
 	for _, r := range m.Reacted {
 		if out.Reacted == nil {

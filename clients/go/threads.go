@@ -24,7 +24,7 @@ type ThreadState struct {
 // ThreadSummary describes a thread.
 type ThreadSummary struct {
 	Offset  uint64      // the offset of the message that started the thread
-	Message RoomMessage // that message; the zero value if the user cannot read it
+	Message RoomMessage // that message; the zero value if it has expired or the user cannot read it
 	Last    RoomMessage // the latest reply, without its body
 	Replies int
 	Read    uint64 // the user's read position in the thread
@@ -33,12 +33,14 @@ type ThreadSummary struct {
 	Room      string
 	Following bool
 	Mentions  int // the number of unread replies that mention a follower
+
+	DeletedReplies int // how many of Replies are deleted or have expired
 }
 
 func threadSummary(m *wire.RoomThread) ThreadSummary {
 	t := ThreadSummary{
 		Room: m.Room, Offset: m.Offset, Replies: int(m.Replies), Read: m.Read, Unread: int(m.Unread),
-		Following: m.Following, Mentions: int(m.Mentions),
+		Following: m.Following, Mentions: int(m.Mentions), DeletedReplies: int(m.DeletedReplies),
 	}
 	if m.Message != nil {
 		t.Message = roomMessage(m.Message, "")

@@ -67,6 +67,19 @@ func TestTimelineJumpsAndPages(t *testing.T) {
 	})
 }
 
+func TestTimelineHasCheckpointsAndDeletedReplies(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, timeline := openTimeline(t, srv)
+		defer c.Close()
+		p.push(`"messages":[{"room":"team:a","offset":101,"body":1,"open":true,"replies":3,"deleted_replies":2}]`)
+		p.push(`"append":[{"room":"team:a","offset":101,"text":"a","body":2}]`)
+		p.push(`"append":[{"room":"team:a","offset":101,"at":1,"text":"b"}]`)
+		synctest.Wait()
+		m := timeline.State().Messages[2]
+		wantText(t, "the message", fmt.Sprintf("%s %s %d", m.Text, m.Body, m.DeletedReplies), "ab 2 2")
+	})
+}
+
 func TestTimelineKeepsOlderPageFor5000Messages(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		c, p, timeline := openTimeline(t, srv)

@@ -307,7 +307,10 @@ func (w *logWindow) applyChunk(chunk *wire.AppendPush) error {
 		return w.refetch(chunk.Offset)
 	}
 	if chunk.At+uint64(len(chunk.Text)) > have {
-		w.change(chunk.Offset, func(m *wire.RoomMessage) { m.Text += chunk.Text[have-chunk.At:] })
+		w.change(chunk.Offset, func(m *wire.RoomMessage) {
+			m.Text += chunk.Text[have-chunk.At:]
+			m.Body = cmp.Or(chunk.Body, m.Body)
+		})
 	}
 	return nil
 }

@@ -119,6 +119,9 @@ static class Rooms {
 		var m = room.Messages[0];
 		Want.Equal($"{m.Body} {m.Replies} {m.Reactions[0]}", "4 1 {'key':'+','count':2,'mine':true}");
 		Want.Equal(room.Messages[1].Text, "éh");
+		sim.Push("'append':[{'room':'a:b','offset':5,'at':3,'text':'!','body':77}," +
+			"{'room':'a:b','offset':5,'at':4,'text':'!'}]");
+		Want.Equal($"{room.Messages[1].Body}", "77");
 		room.OlderAsync();
 		Want.Equal(sim.Answer("history", Page(1, 2))["before"], 3);
 		Want.All(room.Messages.Select(shown => shown.Offset), "1 2 3 5");

@@ -361,4 +361,23 @@ void _timelines() {
     await sim.elapse();
     expect(room.timeline.value.messages.last.text, 'né!');
   });
+
+  simTest('a chunk can bring the body of a checkpoint', (sim) async {
+    final (_, room) = await _enter(sim, 1);
+    sim.socket.push(
+      const Push(
+        messages: [RoomMessage(room: 'team:a', offset: 2, body: 'stream', open: true)],
+      ),
+    );
+    sim.socket.push(
+      const Push(
+        append: [
+          AppendPush(room: 'team:a', offset: 2, text: 'a', body: 'saved'),
+          AppendPush(room: 'team:a', offset: 2, at: 1, text: 'b'),
+        ],
+      ),
+    );
+    await sim.elapse();
+    expect(room.timeline.value.messages.last.body, 'saved');
+  });
 }

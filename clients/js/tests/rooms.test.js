@@ -316,6 +316,14 @@ test("a message grows by its pieces, and is read again after a gap", async () =>
   assert.equal(room.messages[0].text, "Zoë is not here");
 });
 
+test("a chunk can bring the body of a checkpoint", async () => {
+  const { room, s } = await withMessage({ open: true });
+  s.say({ push: { append: [{ room: ROOM, offset: 1, text: "a", body: "saved" }] } });
+  s.say({ push: { append: [{ room: ROOM, offset: 1, at: 1, text: "b" }] } });
+  await turn();
+  assert.deepEqual([room.messages[0].text, room.messages[0].body], ["ab", "saved"]);
+});
+
 test("stream joins the pieces that wait, and splits no character", async () => {
   const { m, s } = await withMessage();
   const done = m.stream(ROOM, {}, ["ë\ud83d", "\ude00", "b", "c"]);

@@ -241,8 +241,10 @@ namespace Muster.Internal {
 
 		public void Take(AppendPush chunk) => Apply(() => Change(chunk.Offset, m => {
 			var length = (ulong)Encoding.UTF8.GetByteCount(m.Text);
-			if (m.Open && length == chunk.At) m.Text += chunk.Text;
-			else if (m.Open && length < chunk.At) Reread(chunk.Offset);
+			if (m.Open && length < chunk.At) Reread(chunk.Offset);
+			if (!m.Open || length != chunk.At) return;
+			m.Text += chunk.Text;
+			if (!chunk.Body.IsNull) m.Body = chunk.Body;
 		}));
 
 		/// <summary>Called when pushes may have been lost. The log doesn't have the chunks of a stream.</summary>

@@ -471,7 +471,8 @@ final class MessageWindow {
     () => entries.update(chunk.offset, (message) {
       final length = utf8.encode(message.text).length;
       if (message.open && length < chunk.at) _reread(chunk.offset);
-      return message.open && length == chunk.at ? message.copyWith(text: message.text + chunk.text) : message;
+      if (!message.open || length != chunk.at) return message;
+      return message.copyWith(text: message.text + chunk.text, body: chunk.body ?? message.body);
     }),
   );
 
