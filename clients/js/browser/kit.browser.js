@@ -330,6 +330,47 @@ test("a bot's answer streams, and the user can stop it", async (t) => {
   await see(hal.getByRole("navigation").getByText("helper: Once upon")); // although it has no preview
 });
 
+test("in a group, the stop button ends only the user's own questions", async (t) => {
+  const room = "team:askers";
+  await site.api("rooms", { room, members: ["ida", "jon", "helper"] });
+  const ida = await screen(t, "chat", "ida", room);
+  const questionsOf = async (user) => (await site.api(`rooms/${room}?user=${user}`)).questions ?? [];
+  const { offset } = await site.post(room, "jon", "@helper why?", { mentions: ["helper"] });
+  await see(ida.getByText("helper is answering"));
+  await gone(button(ida, "Stop"));
+  await site.post(room, "ida", "@helper how?", { mentions: ["helper"] });
+  await button(ida, "Stop").click();
+  await gone(button(ida, "Stop"));
+  assert.deepEqual([await questionsOf("ida"), await questionsOf("jon")], [[], [offset]]);
+  await site.api(`rooms/${room}/stop`, {});
+});
+
+test("threads count their remaining replies, and unread ones are in the badge", async (t) => {
+  const room = "team:threads";
+  await site.api("rooms", { room, members: ["lea", "max"], settings: { threads: true } });
+  const lea = await screen(t, "chat", "lea", room);
+  const { offset } = await site.post(room, "lea", "Lunch?");
+  await site.post(room, "max", "Yes", { reply_to: offset });
+  const spam = await site.post(room, "max", "Buy now", { reply_to: offset });
+  await see(button(lea, "2 replies"));
+  await site.api(`rooms/${room}/messages/${spam.offset}`, undefined, "DELETE");
+  await see(button(lea, "1 reply"));
+  const badge = lea.getByRole("navigation").getByRole("img", { name: "1 unread" });
+  await see(badge);
+  await button(lea, "1 unread reply").click();
+  const reply = (text) => lea.locator(".mu-panel article", { hasText: text });
+  await see(reply("Yes"));
+  await gone(badge);
+  await gone(button(lea, "1 unread reply"));
+
+  await say(lea, "At noon", "Reply");
+  await see(reply("At noon").getByRole("img", { name: "Sent" }));
+  const later = await site.post(room, "lea", "Anyone else?");
+  await site.api(`rooms/${room}/read?user=max`, { offset: later.offset });
+  await see(row(lea, "Anyone else?").getByRole("img", { name: "Read" }));
+  await see(reply("At noon").getByRole("img", { name: "Sent" })); // Max has not opened the thread
+});
+
 test("a lobby has a join code, teams and a ready check", async (t) => {
   const types = [{ type: "red", capacity: 2 }, { type: "blue", capacity: 2 }];
   const lobby = { types, code: true, countdown_ms: 60_000, check_ms: 120_000, empty_ms: 3_600_000, owner: "oldest" };

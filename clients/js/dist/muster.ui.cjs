@@ -3422,7 +3422,8 @@ const Reactions = /* @__PURE__ */ replaceable("Reactions", ({ message }) => {
 	const { strings, format, attempt } = useKit();
 	const { openThread } = (0, react.useContext)(ListActionsContext);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, message.room || void 0);
-	const { reactions = [], offset = 0, replies = 0 } = message;
+	const { reactions = [], offset = 0 } = message;
+	const replies = (message.replies ?? 0) - (message.deleted_replies ?? 0);
 	return (reactions.length > 0 || replies > 0 && !!openThread) && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-reactions",
 		children: [reactions.map(({ key, count, mine }) => /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("button", {
@@ -3634,14 +3635,22 @@ const BotStatus = /* @__PURE__ */ replaceable("BotStatus", ({ room }) => {
 	const state = useStoreOf(__muster_stores_cjs.roomStore, room);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, room);
 	const names = useNames(state?.working ?? []);
-	const stop = () => attempt(() => muster.commands.roomStop({ room }));
+	const { questions = [], role, members } = state ?? {};
+	const stopsAll = role === "moderator" || role === "owner" || members === 2;
+	const stop = () => attempt(async () => {
+		if (!questions.length) await muster.commands.roomStop({ room });
+		await Promise.all([...questions].reverse().map((question) => muster.commands.roomStop({
+			room,
+			question
+		})));
+	});
 	return names.length > 0 && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-working",
 		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("span", {
 			className: "mu-typing",
 			role: "status",
 			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dots, {}), strings.answering(format.list(names), names.length)]
-		}), can.stopBots && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(Button, {
+		}), can.stopBots && (questions.length > 0 || stopsAll) && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(Button, {
 			onClick: stop,
 			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Icon, { name: "stop" }), strings.stop]
 		})]
@@ -3994,7 +4003,9 @@ function LastMessage({ conversation }) {
 const ConversationItem = /* @__PURE__ */ replaceable("ConversationItem", (props) => {
 	const { conversation, selected, onSelect } = props;
 	const { strings, format } = useKit();
-	const { room, user, at, unread_visible: unread, marked, mentions, muted_until, pinned_at } = conversation;
+	const { room, user, at, marked, muted_until, pinned_at } = conversation;
+	const unread = conversation.unread_visible + conversation.unread_replies;
+	const mentions = conversation.mentions + conversation.reply_mentions;
 	const draft = useStore((0, __muster_stores_cjs.composerStore)((0, __muster_react_cjs.useMuster)(), placeOf(conversation))).text.trim();
 	const muted = muted_until > Date.now();
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("button", {
@@ -4208,6 +4219,28 @@ const PinnedBar = /* @__PURE__ */ replaceable("PinnedBar", (props) => {
 		})]
 	});
 });
+function UnreadRepliesBar({ room, onOpen }) {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	const { strings, attempt } = useKit();
+	const count = useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room)?.unread_replies ?? 0;
+	const open = () => attempt(async () => {
+		const { threads = [] } = await muster.commands.threads({
+			room,
+			unread: true
+		});
+		const { offset, read = 0 } = threads[0] ?? {};
+		if (offset) onOpen(read > offset ? {
+			offset,
+			at: read
+		} : { offset });
+	});
+	return count > 0 && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("button", {
+		type: "button",
+		className: "mu-pinned",
+		onClick: open,
+		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Icon, { name: "chat" }), /* @__PURE__ */ (0, react_jsx_runtime.jsx)("b", { children: strings.unreadReplies(count) })]
+	});
+}
 const ConnectionBanner = /* @__PURE__ */ replaceable("ConnectionBanner", () => {
 	const { state, reason } = (0, __muster_react_cjs.useConnection)();
 	const { me } = (0, __muster_react_cjs.useMuster)();
@@ -4550,7 +4583,9 @@ const ThreadPanel = /* @__PURE__ */ replaceable("ThreadPanel", ({ room, offset, 
 	(0, react.useEffect)(() => {
 		if (at === void 0) thread?.newer().catch(() => {});
 	}, [thread, at]);
-	const follow = useStoreOf(__muster_stores_cjs.roomStore, room)?.settings?.threads && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
+	const canFollow = useStoreOf(__muster_stores_cjs.roomStore, room)?.settings?.threads;
+	const replies = view.messages.filter((message) => message.offset !== offset && !message.deleted).length;
+	const follow = canFollow && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
 		onClick: () => attempt(() => muster.followThread({
 			room,
 			offset
@@ -4564,7 +4599,7 @@ const ThreadPanel = /* @__PURE__ */ replaceable("ThreadPanel", ({ room, offset, 
 		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(ListActionsContext.Provider, {
 			value: actions,
 			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Timeline, {
-				label: strings.replies(Math.max(view.messages.length - 1, 0)),
+				label: strings.replies(replies),
 				view,
 				reads: thread,
 				target,
@@ -4902,6 +4937,10 @@ function ConversationView({ room: given, show, onBack, onMessage }) {
 					room && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PinnedBar, {
 						room,
 						onSelect: reveal
+					}),
+					room && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(UnreadRepliesBar, {
+						room,
+						onOpen: setPanel
 					}),
 					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(MessageList, {
 						room: place,
@@ -5462,6 +5501,7 @@ const english = {
 	reaction: (emoji, count) => `${emoji} ${plural(count, "reaction")}`,
 	reply: "Reply",
 	replyInThread: "Reply in thread",
+	unreadReplies: (count) => plural(count, "unread reply", "unread replies"),
 	replies: (count) => plural(count, "reply", "replies"),
 	copy: "Copy text",
 	copied: "Copied",

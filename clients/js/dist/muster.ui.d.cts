@@ -57,7 +57,10 @@ interface ChatProps {
 export declare function Chat({ room: given, onRoomChange, defaultRoom, ...sidebar }: ChatProps): ReactNode;
 /** Returns the ID of a place's room. A direct room has none until its first message. */
 export declare function useRoomId(place: Place): string | undefined;
-/** The bots that are answering in a room, and a button that stops them. */
+/**
+ * The bots that are answering in a room, and a button that stops the user's own questions. Without any, it stops all
+ * for a moderator, or for the bot's only peer.
+ */
 export declare const BotStatus: (props: {
   room: string;
 }) => ReactNode;
@@ -241,6 +244,7 @@ export declare const english: {
   reaction: (emoji: string, count: number) => string;
   reply: string;
   replyInThread: string;
+  unreadReplies: (count: number) => string;
   replies: (count: number) => string;
   copy: string;
   copied: string;

@@ -35,7 +35,7 @@ function Launcher({ place, support, children }: LauncherProps) {
   const room = useRoomId(place ?? "");
   const listed = useStoreOf(conversationsStore).items
     .filter((one) => (place ? one.room === room : one.muted_until < Date.now()));
-  const unread = support ? arrived : listed.reduce((sum, one) => sum + one.unread_visible, 0);
+  const unread = support ? arrived : listed.reduce((sum, one) => sum + one.unread_visible + one.unread_replies, 0);
   return (
     <>
       <div className="mu-floating" hidden={!open}>{(open !== undefined || support) && children}</div>

@@ -7,7 +7,7 @@ import { replaceable, useEnding, useIsOrphaned, useKit, useMe } from "./context.
 import { Icon, IconButton, isVisible } from "./controls.js";
 import { ConversationList, placeOf } from "./conversations.js";
 import { Panel } from "./dialogs.js";
-import { ConnectionBanner, Header, PinnedBar } from "./header.js";
+import { ConnectionBanner, Header, PinnedBar, UnreadRepliesBar } from "./header.js";
 import { MessageList, ThreadPanel } from "./messagelist.js";
 import { MembersPanel, NewChatDialog } from "./people.js";
 import { Avatar } from "./presence.js";
@@ -59,6 +59,7 @@ function ConversationView({ room: given, show, onBack, onMessage }: Conversation
         <Header room={place} onBack={onBack} onSearch={toggle("search")} onMembers={toggle("members")} />
         <ConnectionBanner />
         {room && <PinnedBar room={room} onSelect={reveal} />}
+        {room && <UnreadRepliesBar room={room} onOpen={setPanel} />}
         <MessageList room={place} show={shown} onThread={(offset) => setPanel({ offset })} />
         {room && <BotStatus room={room} />}
         <Composer room={place} />

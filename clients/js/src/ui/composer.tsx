@@ -19,18 +19,28 @@ export function useRoomId(place: Place): string | undefined {
   return typeof place === "string" ? place : items.find(({ user }) => user === place.user)?.room;
 }
 
-/** The bots that are answering in a room, and a button that stops them. */
+/**
+ * The bots that are answering in a room, and a button that stops the user's own questions. Without any, it stops all
+ * for a moderator, or for the bot's only peer.
+ */
 export const BotStatus = replaceable<{ room: string }>("BotStatus", ({ room }) => {
   const muster = useMuster();
   const { strings, format, attempt } = useKit();
   const state = useStoreOf(roomStore, room);
   const can = useStoreOf(permissionsStore, room);
   const names = useNames(state?.working ?? []);
-  const stop = () => attempt(() => muster.commands.roomStop({ room }));
+  const { questions = [], role, members } = state ?? {};
+  const stopsAll = role === "moderator" || role === "owner" || members === 2;
+  const stop = () => attempt(async () => {
+    if (!questions.length) await muster.commands.roomStop({ room });
+    // The latest go first, so that none starts when the one before it ends.
+    await Promise.all([...questions].reverse().map((question) => muster.commands.roomStop({ room, question })));
+  });
   return names.length > 0 && (
     <div className="mu-working">
       <span className="mu-typing" role="status"><Dots />{strings.answering(format.list(names), names.length)}</span>
-      {can.stopBots && <Button onClick={stop}><Icon name="stop" />{strings.stop}</Button>}
+      {can.stopBots && (questions.length > 0 || stopsAll) &&
+        <Button onClick={stop}><Icon name="stop" />{strings.stop}</Button>}
     </div>
   );
 });

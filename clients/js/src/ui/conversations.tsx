@@ -62,7 +62,9 @@ export interface ConversationItemProps {
 export const ConversationItem = replaceable<ConversationItemProps>("ConversationItem", (props) => {
   const { conversation, selected, onSelect } = props;
   const { strings, format } = useKit();
-  const { room, user, at, unread_visible: unread, marked, mentions, muted_until, pinned_at } = conversation;
+  const { room, user, at, marked, muted_until, pinned_at } = conversation;
+  const unread = conversation.unread_visible + conversation.unread_replies;
+  const mentions = conversation.mentions + conversation.reply_mentions;
   const draft = useStore(composerStore(useMuster(), placeOf(conversation))).text.trim();
   const muted = muted_until > Date.now();
   return (

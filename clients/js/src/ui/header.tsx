@@ -90,6 +90,29 @@ export const PinnedBar = replaceable<{ room: string; onSelect(message: Entry): v
   );
 });
 
+interface UnreadRepliesProps {
+  room: string;
+  onOpen(thread: { offset: number; at?: number }): void;
+}
+
+/** Leads to a room's unread replies. Their parents can be far up in the list, or have expired. */
+export function UnreadRepliesBar({ room, onOpen }: UnreadRepliesProps) {
+  const muster = useMuster();
+  const { strings, attempt } = useKit();
+  const count = useStoreOf(conversationsStore).items.find((one) => one.room === room)?.unread_replies ?? 0;
+  const open = () => attempt(async () => {
+    const { threads = [] } = await muster.commands.threads({ room, unread: true });
+    const { offset, read = 0 } = threads[0] ?? {};
+    if (offset) onOpen(read > offset ? { offset, at: read } : { offset });
+  });
+  return count > 0 && (
+    <button type="button" className="mu-pinned" onClick={open}>
+      <Icon name="chat" />
+      <b>{strings.unreadReplies(count)}</b>
+    </button>
+  );
+}
+
 /** Tells the user while the client has no connection. */
 export const ConnectionBanner = replaceable<object>("ConnectionBanner", () => {
   const { state, reason } = useConnection();

@@ -56,7 +56,8 @@ export const Reactions = replaceable<{ message: MessageData }>("Reactions", ({ m
   const { strings, format, attempt } = useKit();
   const { openThread } = useContext(ListActionsContext);
   const can = useStoreOf(permissionsStore, message.room || undefined);
-  const { reactions = [], offset = 0, replies = 0 } = message;
+  const { reactions = [], offset = 0 } = message;
+  const replies = (message.replies ?? 0) - (message.deleted_replies ?? 0);
   return (reactions.length > 0 || (replies > 0 && !!openThread)) && (
     <div className="mu-reactions">
       {reactions.map(({ key, count, mine }) => (

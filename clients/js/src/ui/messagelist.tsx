@@ -89,6 +89,7 @@ export const ThreadPanel = replaceable<ThreadPanelProps>("ThreadPanel", ({ room,
     if (at === undefined) thread?.newer().catch(() => {});
   }, [thread, at]);
   const canFollow = useStoreOf(roomStore, room)?.settings?.threads;
+  const replies = view.messages.filter((message) => message.offset !== offset && !message.deleted).length;
   const follow = canFollow && (
     <Button onClick={() => attempt(() => muster.followThread({ room, offset }, !following))}>
       {following ? strings.unfollow : strings.follow}
@@ -97,7 +98,7 @@ export const ThreadPanel = replaceable<ThreadPanelProps>("ThreadPanel", ({ room,
   return (
     <Panel key={`${room} ${offset}`} title={strings.thread} onClose={onClose} actions={follow}>
       <ListActionsContext.Provider value={actions}>
-        <Timeline label={strings.replies(Math.max(view.messages.length - 1, 0))} view={view} reads={thread}
+        <Timeline label={strings.replies(replies)} view={view} reads={thread}
           target={target} quotes={false} more={more} newer={newer}
           load={async (direction) => thread?.[direction]()} toLatest={async () => thread?.jump("latest")} />
       </ListActionsContext.Provider>

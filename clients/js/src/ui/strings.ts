@@ -103,6 +103,7 @@ export const english = {
   reaction: (emoji: string, count: number): string => `${emoji} ${plural(count, "reaction")}`,
   reply: "Reply",
   replyInThread: "Reply in thread",
+  unreadReplies: (count: number): string => plural(count, "unread reply", "unread replies"),
   replies: (count: number): string => plural(count, "reply", "replies"),
   copy: "Copy text",
   copied: "Copied",

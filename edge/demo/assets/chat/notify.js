@@ -60,7 +60,7 @@ export function Notifier() {
   const open = useRoomId(usePlace() ?? "");
   const [news, setNews] = useState(/** @type {News | undefined} */ (undefined));
   const counted = conversations.filter((c) => c.muted_until <= Date.now() && c.level !== "none" && !c.hidden);
-  useTabTitle("Chat", counted.reduce((sum, c) => sum + c.unread_visible, 0));
+  useTabTitle("Chat", counted.reduce((sum, c) => sum + c.unread_visible + c.unread_replies, 0));
   useEvent(muster, "message", (message) => {
     const { room, from = "", body, edits, thread_only } = message;
     const conversation = muster.conversations.find((c) => c.room === room);

@@ -15,7 +15,7 @@ export function ThreadsDialog({ room }) {
 }
 
 /** @param {{ thread: wire.RoomThread }} props */
-function Thread({ thread: { offset, message, replies = 0, last, unread = 0 } }) {
+function Thread({ thread: { offset, message, replies = 0, deleted_replies = 0, last, unread = 0 } }) {
   const muster = useMuster();
   const { showDialog, strings } = useKit();
   const shown = message && !muster.isBlocked(message.from ?? "") ? message : undefined;
@@ -26,6 +26,6 @@ function Thread({ thread: { offset, message, replies = 0, last, unread = 0 } }) 
   return h("li", null,
     h("button", { type: "button", className: "mu-item", onClick },
       h(Avatar, { user: shown?.from }),
-      summary(shown ? excerptOf(shown, strings) : strings.earlierMessage, strings.replies(replies)),
+      summary(shown ? excerptOf(shown, strings) : strings.earlierMessage, strings.replies(replies - deleted_replies)),
       unread > 0 && h("span", { className: "mu-badge", role: "img", "aria-label": strings.unread(unread) }, unread)));
 }
