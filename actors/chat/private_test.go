@@ -11,6 +11,7 @@ import (
 	"muster/actors/chat/search/query"
 	"muster/actors/kernel"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 const whisper = `"send":{"body":"psst","preview":"psst","only":{"users":["cat"]}`
@@ -175,4 +176,14 @@ func TestPrivateMessageCannotBeEditedOnceTheyAreOff(t *testing.T) {
 	w.do("ann", `"edit":{"offset":2,"body":"public"}`, "!refused")
 	w.do("", `"edit":{"offset":3,"body":"redacted"}`, "!refused")
 	w.do("bob", `"delete":{"offset":3}`, "!refused")
+}
+
+func TestBlockWithholdsPrivateMessagesOnceAllLeadersCanHideThat(t *testing.T) {
+	for level, receivers := range map[release.Level][]string{release.V04: {"bob", "cat"}, release.V05: {"bob"}} {
+		w, _ := whisperRoom(t, "")
+		in := w.input("bob", whisper+`}`)
+		in.Env = &Env{Level: level, BlockedBy: []string{"cat"}}
+		wantReceivers(t, "psst", w.expect(in), receivers...)
+		w.do("bob", `"history":{"after":3}`, `"only":{"users":["cat"]}`)
+	}
 }

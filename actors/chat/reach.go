@@ -6,6 +6,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // Whether one user may reach another follows from wire.ReachOf. The edge node applies the caller's token, and bans and
@@ -47,10 +48,10 @@ func (s *Step) splitRecipients(only *wire.Recipients, users []string) (reached, 
 }
 
 // withholdFromBlockers takes a private message from the recipients who have blocked the caller, before it gets new
-// content. It reports whether there were any.
+// content. It reports whether there were any. A leader of release 0.4 would neither show nor erase Entry.Unreached.
 func (s *Step) withholdFromBlockers(e *schema.Entry) bool {
 	only := e.Message.Only
-	if only == nil || e.Message.From != s.In.User {
+	if only == nil || e.Message.From != s.In.User || s.Env.Level < release.V05 {
 		return false
 	}
 	reached, unreached := s.splitRecipients(only, only.Users)
