@@ -81,7 +81,7 @@ def test_an_answer_that_is_too_large_fails_once(play):
     async def story(client):
         async with worker(client, lambda _, answer: answer.write("x" * 70_000)):
             await until_answers(client, (None, "failed"))
-            assert "working" not in await client.get_room(ROOM)
+            assert "working" not in await client.room(ROOM)
 
     play(story)
 
