@@ -1,4 +1,10 @@
 Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
+// src/frame.ts
+function size(text) {
+	let bytes = 0;
+	for (const c of text) bytes += c.length > 1 ? 4 : c > "߿" ? 3 : c > "" ? 2 : 1;
+	return bytes;
+}
 // src/ai/answer.ts
 const MAX_PARTS_BYTES = 14e3;
 async function writeAnswer(answer, result) {
@@ -86,7 +92,7 @@ function toPart(event) {
 		};
 	}
 }
-const sizeOf = (value) => new TextEncoder().encode(JSON.stringify(value)).length;
+const sizeOf = (value) => size(JSON.stringify(value));
 function shorten(all, maxBytes) {
 	const [parts, omitted] = [all.map((part) => ({ ...part })), { omitted: true }];
 	const values = parts.flatMap((part) => ["input", "output"].map((key) => ({

@@ -43,7 +43,11 @@ function decode(frame) {
 	return out;
 }
 const encode = (command) => JSON.stringify(command).replace(/\\(?:u(d[89a-f])..|.)/g, (found, half) => half ? "�" : found);
-const size = (text) => new TextEncoder().encode(text).length;
+function size(text) {
+	let bytes = 0;
+	for (const c of text) bytes += c.length > 1 ? 4 : c > "߿" ? 3 : c > "" ? 2 : 1;
+	return bytes;
+}
 const nested = (value) => value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;
 function checkLimits(text, what) {
 	if (text.length * 3 > FRAME$1 && size(text) > FRAME$1) return fault("TOO_LARGE", `${what}: the command is larger than 64 KiB`, 125);
@@ -126,8 +130,6 @@ const PLACEHOLDER_FIELDS = [
 	"reload"
 ];
 const MAX_PARTICIPANTS = 5;
-const utf8 = new TextEncoder();
-const bytes = (text) => utf8.encode(text).length;
 const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
 const isPlaceholder = (entry) => Object.keys(entry).every((key) => PLACEHOLDER_FIELDS.includes(key));
 const isListed = (entry) => !entry.edits && !entry.reacted && !isPlaceholder(entry);
@@ -187,7 +189,7 @@ function withReply(m, reply) {
 	};
 }
 function appended(text, chunk) {
-	const known = bytes(text) - (chunk.at ?? 0);
+	const known = size(text) - (chunk.at ?? 0);
 	if (known < 0) return void 0;
 	return known === 0 ? text + chunk.text : text;
 }
@@ -5185,13 +5187,8 @@ function open(Socket, url) {
 	}
 }
 async function nodeSocket() {
-	const name = "ws";
 	try {
-		return (await import(
-			/* @vite-ignore */
-			/* webpackIgnore: true */
-			name
-)).WebSocket;
+		return (await nodeSocket.constructor("return import(\"ws\")")()).WebSocket;
 	} catch {
 		throw new FatalError({
 			name: "NO_WEBSOCKET",
@@ -8938,7 +8935,7 @@ async function appendAll(client, message, chunks, ending) {
 				at,
 				text
 			});
-			at += bytes(text);
+			at += size(text);
 		} while (next());
 		busy = false;
 		if (!reply.outcome) keepAlive = setTimeout(flush, KEEP_ALIVE_MS);

@@ -53,8 +53,12 @@ function decode(frame) {
 * because the server rejects the escape that JSON.stringify writes for it.
 */
 const encode = (command) => JSON.stringify(command).replace(/\\(?:u(d[89a-f])..|.)/g, (found, half) => half ? "�" : found);
-/** @internal */
-const size = (text) => new TextEncoder().encode(text).length;
+/** @internal Returns the length of a text in UTF-8 bytes. Jest's jsdom has no TextEncoder. */
+function size(text) {
+	let bytes = 0;
+	for (const c of text) bytes += c.length > 1 ? 4 : c > "߿" ? 3 : c > "" ? 2 : 1;
+	return bytes;
+}
 const nested = (value) => value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;
 /**
 * @internal Returns an error if a command is too large or too deeply nested. Sending it would make the server close the
@@ -148,9 +152,6 @@ const PLACEHOLDER_FIELDS = [
 	"reload"
 ];
 const MAX_PARTICIPANTS = 5;
-const utf8 = new TextEncoder();
-/** @internal Returns the length of a text in UTF-8 bytes, in which the positions of chunks are counted. */
-const bytes = (text) => utf8.encode(text).length;
 /** @internal Returns whether an entry is a message, even a deleted one. */
 const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
 /** @internal Returns whether an entry has nothing to show to this user. */
@@ -219,7 +220,7 @@ function withReply(m, reply) {
 }
 /** @internal Returns a streamed text with a chunk appended, or undefined if an earlier chunk is missing. */
 function appended(text, chunk) {
-	const known = bytes(text) - (chunk.at ?? 0);
+	const known = size(text) - (chunk.at ?? 0);
 	if (known < 0) return void 0;
 	return known === 0 ? text + chunk.text : text;
 }
@@ -5700,13 +5701,8 @@ function open(Socket, url) {
 }
 /** Loads the WebSocket class of the `ws` package. Node has its own only since version 22. */
 async function nodeSocket() {
-	const name = "ws";
 	try {
-		return (await import(
-			/* @vite-ignore */
-			/* webpackIgnore: true */
-			name
-)).WebSocket;
+		return (await nodeSocket.constructor("return import(\"ws\")")()).WebSocket;
 	} catch {
 		throw new FatalError({
 			name: "NO_WEBSOCKET",
@@ -9804,7 +9800,7 @@ async function appendAll(client, message, chunks, ending) {
 				at,
 				text
 			});
-			at += bytes(text);
+			at += size(text);
 		} while (next());
 		busy = false;
 		if (!reply.outcome) keepAlive = setTimeout(flush, KEEP_ALIVE_MS);

@@ -1384,7 +1384,7 @@ function Editor({ room, thread, store }) {
 	const onKeyDown = (event) => {
 		if (event.nativeEvent.isComposing || event.keyCode === 229) return;
 		const { key, shiftKey, ctrlKey, metaKey } = event;
-		const sends = ctrlKey || metaKey || !shiftKey && !matchMedia("(pointer: coarse)").matches;
+		const sends = ctrlKey || metaKey || !shiftKey && !globalThis.matchMedia?.("(pointer: coarse)").matches;
 		const previous = key === "ArrowUp" && !draft.text && !thread && can.editOwn && lastOwn();
 		if (picker.handleKey(event)) event.preventDefault();
 		else if (key === "Enter" && sends) event.preventDefault(), submit();
@@ -2618,7 +2618,7 @@ function Chat({ room: given, onRoomChange, defaultRoom, ...sidebar }) {
 		if (room) select(placeOf(muster.conversations.find((one) => one.room === room) ?? { room }));
 	});
 	useEffect(() => {
-		const inRoom = matchMedia("(pointer: coarse)").matches ? ".mu-main" : ".mu-main textarea";
+		const inRoom = globalThis.matchMedia?.("(pointer: coarse)").matches ? ".mu-main" : ".mu-main textarea";
 		if (chosen.byUser) root.current?.querySelector(chosen.room ? inRoom : "nav button")?.focus();
 	}, [chosen]);
 	const ending = useEnding();

@@ -1,13 +1,11 @@
+import { size } from "./frame.js";
 import type * as wire from "./wire.js";
 
 // Applies log entries and chunks to the messages on screen. Applying the same one twice has no further effect.
 
 const PLACEHOLDER_FIELDS = ["room", "offset", "at", "count", "reload"];
 const MAX_PARTICIPANTS = 5;
-const utf8 = new TextEncoder();
 
-/** @internal Returns the length of a text in UTF-8 bytes, in which the positions of chunks are counted. */
-export const bytes = (text: string) => utf8.encode(text).length;
 /** @internal Returns whether an entry is a message, even a deleted one. */
 export const isMessage = (entry: Partial<wire.RoomMessage>) =>
   !entry.edits && (entry.body !== undefined || !!entry.deleted);
@@ -60,7 +58,7 @@ function withReply<M extends wire.RoomMessage>(m: M, reply: wire.RoomMessage): M
 
 /** @internal Returns a streamed text with a chunk appended, or undefined if an earlier chunk is missing. */
 export function appended(text: string, chunk: wire.AppendPush): string | undefined {
-  const known = bytes(text) - (chunk.at ?? 0);
+  const known = size(text) - (chunk.at ?? 0);
   if (known < 0) return undefined;
   return known === 0 ? text + chunk.text : text; // a fetched text has only whole chunks
 }

@@ -26,8 +26,12 @@ export function decode(frame: unknown): wire.Reply[] {
 export const encode = (command: object): string =>
   JSON.stringify(command).replace(/\\(?:u(d[89a-f])..|.)/g, (found, half) => (half ? "\ufffd" : found));
 
-/** @internal */
-export const size = (text: string): number => new TextEncoder().encode(text).length;
+/** @internal Returns the length of a text in UTF-8 bytes. Jest's jsdom has no TextEncoder. */
+export function size(text: string): number {
+  let bytes = 0;
+  for (const c of text) bytes += c.length > 1 ? 4 : c > "\u07ff" ? 3 : c > "\x7f" ? 2 : 1;
+  return bytes;
+}
 
 const nested = (value: unknown): number =>
   value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;

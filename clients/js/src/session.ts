@@ -429,9 +429,9 @@ function open(Socket: SocketClass, url: string): Socket {
 
 /** Loads the WebSocket class of the `ws` package. Node has its own only since version 22. */
 async function nodeSocket(): Promise<SocketClass> {
-  const name = "ws"; // a variable, so that bundlers don't resolve the import
   try {
-    return (await import(/* @vite-ignore */ /* webpackIgnore: true */ name)).WebSocket;
+    // The import is compiled only here: bundlers would resolve it, and Hermes rejects any file that contains one.
+    return (await nodeSocket.constructor('return import("ws")')()).WebSocket;
   } catch {
     const message = "WebSocket is not available: install the ws package or set options.WebSocket";
     throw new FatalError({ name: "NO_WEBSOCKET", message });

@@ -1,4 +1,4 @@
-import { bytes } from "./entries.js";
+import { size } from "./frame.js";
 import { MusterError } from "./error.js";
 import type { Ending } from "./options.js";
 import type { Writer } from "./requests.js";
@@ -30,7 +30,7 @@ export async function appendAll(
       const text = next();
       unsent = unsent.slice(text.length);
       reply = await client.write("append", { ...message, at, text });
-      at += bytes(text);
+      at += size(text);
     } while (next());
     busy = false;
     if (!reply.outcome) keepAlive = setTimeout(flush, KEEP_ALIVE_MS);

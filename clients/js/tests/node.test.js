@@ -22,7 +22,7 @@ async function run(t, { ws, program, printed = () => {} }) {
     join(folder, "program.js"),
     `import { Muster } from "./muster.js";\ndelete globalThis.WebSocket;\n${program}`,
   );
-  const running = promisify(execFile)(process.execPath, [join(folder, "program.js")]);
+  const running = promisify(execFile)(process.execPath, [join(folder, "program.js")], { cwd: tmpdir() });
   running.child.stdout.on("data", printed);
   return (await running).stdout;
 }

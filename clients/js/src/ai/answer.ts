@@ -1,3 +1,4 @@
+import { size } from "../frame.js";
 import type { AnswerBody, Part, UIValue } from "./parts.js";
 
 const MAX_PARTS_BYTES = 14_000; // of a body's 16 KiB, which leaves some for the worker's own fields
@@ -65,7 +66,7 @@ function toPart(event: UIValue): Part | undefined {
   }
 }
 
-const sizeOf = (value: unknown) => new TextEncoder().encode(JSON.stringify(value)).length;
+const sizeOf = (value: unknown) => size(JSON.stringify(value));
 
 /** Returns parts that fit into a body. It replaces the largest inputs and outputs first, and then drops parts. */
 function shorten<P extends Part>(all: P[], maxBytes: number): P[] {

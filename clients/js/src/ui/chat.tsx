@@ -142,7 +142,7 @@ export function Chat({ room: given, onRoomChange, defaultRoom, ...sidebar }: Cha
   });
   useEffect(() => {
     // The focused button may have disappeared. A textarea with the focus would open a phone's keyboard.
-    const inRoom = matchMedia("(pointer: coarse)").matches ? ".mu-main" : ".mu-main textarea";
+    const inRoom = globalThis.matchMedia?.("(pointer: coarse)").matches ? ".mu-main" : ".mu-main textarea";
     if (chosen.byUser) root.current?.querySelector<HTMLElement>(chosen.room ? inRoom : "nav button")?.focus();
   }, [chosen]);
   const ending = useEnding();

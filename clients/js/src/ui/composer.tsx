@@ -173,7 +173,7 @@ function Editor({ room, thread, store }: { room?: string; thread?: number; store
     // These keys belong to an input method. Safari ends the composition before its Enter, which has the code 229.
     if (event.nativeEvent.isComposing || event.keyCode === 229) return;
     const { key, shiftKey, ctrlKey, metaKey } = event;
-    const sends = ctrlKey || metaKey || (!shiftKey && !matchMedia("(pointer: coarse)").matches);
+    const sends = ctrlKey || metaKey || (!shiftKey && !globalThis.matchMedia?.("(pointer: coarse)").matches);
     const previous = key === "ArrowUp" && !draft.text && !thread && can.editOwn && lastOwn();
     if (picker.handleKey(event)) event.preventDefault();
     else if (key === "Enter" && sends) event.preventDefault(), submit();
