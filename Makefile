@@ -27,6 +27,8 @@ MODULES := clients/js/node_modules/.package-lock.json
 CONSOLE := edge/console/node_modules/.package-lock.json
 # What the manual's site is built with.
 SITE := tools/site/node_modules/.package-lock.json
+# Jest, Vitest and Hermes, with which tests use the packed JavaScript SDK.
+TOOLCHAINS := clients/js/toolchains/node_modules/.package-lock.json
 # Pusher's own packages, eventsource and openapi-typescript, which tests run against Muster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 

@@ -111,7 +111,7 @@ test:
 ## test-more: the race detector, browsers, other SDKs, the last release, packages and proxies; installs what it lacks
 test-more:
 	@$(call lanes,prepare-more,)
-	@$(call lanes,test-system test-other-sdks test-needs-more test-last-release test-archive test-race,\
+	@$(call lanes,test-system test-other-sdks test-needs-more test-last-release test-archive test-toolchains test-race,\
 	  compile-ahead test-site test-packages lint-python lint)
 
 ## test-release: what is too slow for every change, such as all seeds and upgrades from all releases
@@ -187,7 +187,7 @@ prepare-more:
 	@$(MAKE) --no-print-directory build bin/releases/$(RELEASE)
 
 # Go's modules are downloaded here, because a download at the background's priority can time out.
-programs: packages $(MODULES) $(CONSOLE) $(SITE) $(PUSHER)
+programs: packages $(MODULES) $(CONSOLE) $(SITE) $(PUSHER) $(TOOLCHAINS)
 	@$(GO) list -deps -test ./... tool >/dev/null
 	@cd tools/release && $(GO) list -deps -test ./... >/dev/null
 	@for os in darwin windows; do GOOS=$$os $(GO) list -deps ./cmd/muster >/dev/null || exit 1; done
@@ -232,6 +232,9 @@ test-site:
 
 test-archive:
 	cd tools/release && $(call systest,archive) -run 'ServesTheDemo|InstalledWheel' ./dist
+
+test-toolchains:
+	cd clients/js && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) npm run test:toolchains
 
 test-packages:
 	cd clients/js && npm run test:package

@@ -22,6 +22,7 @@
 //	pace.ts, retry.ts                  the server's rate; back-off
 //	react/index.ts                     the hooks, an entry of their own: docs/reference/react.md
 //	ai/index.ts                        the entry for the package ai: docs/reference/use-chat.md
+//	testing/index.ts                   the fixture for an application's tests: docs/guides/testing-failures.md
 //	stores, ui, embed                  the chat kit: docs/reference/ui.md. The hooks build on the stores' sources
 //	wire.ts, commands.ts, rules.ts     the types, methods and rules of the protocol, written by make proto
 package js

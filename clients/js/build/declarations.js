@@ -8,6 +8,9 @@ import { rolldown } from "rolldown";
 import { dts } from "rolldown-plugin-dts";
 import { ENTRIES, keepImports, otherEntries, pathOf } from "./project.js";
 
+// Only the fixture for tests may use Node's types.
+const PROJECTS = ["tsconfig.kit.json", "src/testing/tsconfig.json"];
+
 /**
  * Returns the text of each declaration file. The declarations are in the .d.cts files, because an ES module can
  * re-export CommonJS, but not the reverse.
@@ -17,8 +20,10 @@ export async function bundleDeclarations() {
   const files = new Map();
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "muster-types-")));
   try {
-    const tsc = [pathOf("node_modules/typescript/bin/tsc"), "-p", pathOf("tsconfig.kit.json"), "--outDir", folder];
-    execFileSync(process.execPath, tsc, { stdio: "inherit" });
+    for (const project of PROJECTS) {
+      const tsc = [pathOf("node_modules/typescript/bin/tsc"), "-p", pathOf(project), "--outDir", folder];
+      execFileSync(process.execPath, tsc, { stdio: "inherit" });
+    }
     for (const entry of ENTRIES) {
       files.set(`${entry.name}.d.cts`, await bundleEntry(folder, entry));
       files.set(`${entry.name}.d.ts`, `export * from "./${entry.name}.cjs";\n`);

@@ -23,6 +23,7 @@ export const ENTRIES = [
   { name: "muster.ui", module: "ui/index", usesReact: true, esmOnly: ["marked"] },
   { name: "muster.ai", module: "ai/index" },
   { name: "muster.server", module: "server/index", esmOnly: ["jose"] },
+  { name: "muster.testing", module: "testing/index" },
 ];
 
 /**

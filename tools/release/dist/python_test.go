@@ -26,13 +26,21 @@ func TestInstalledWheel(t *testing.T) {
 	python("pip", "install", "--no-index", "--dry-run", wheel) // its requirements are met
 	python("pip", "install", "--no-index", "--no-deps", "--target", "site", wheel)
 	must(0, os.CopyFS(dir+"/tests", os.DirFS(checkout+"/clients/python/tests")))
+	guide := pythonBlocks("docs/guides/testing-failures.md")
+	contains(t, "the guide", guide, "def test_")
+	must(0, os.WriteFile(dir+"/tests/test_guide.py", []byte(guide), 0o644))
 	python("pytest", "--quiet", "tests")
 
-	var examples strings.Builder
+	examples := pythonBlocks("docs/reference/python.md")
+	contains(t, "the manual", examples, "run_bot(")
+	python("mypy", "--check-untyped-defs", "--disable-error-code", "import-untyped", "-c", examples)
+}
+
+func pythonBlocks(page string) string {
+	var code strings.Builder
 	blocks := regexp.MustCompile("(?s)```python\n(.*?)```")
-	for _, block := range blocks.FindAllStringSubmatch(readText(root, "docs/reference/python.md"), -1) {
-		examples.WriteString(block[1])
+	for _, block := range blocks.FindAllStringSubmatch(readText(root, page), -1) {
+		code.WriteString(block[1])
 	}
-	contains(t, "the manual", examples.String(), "run_bot(")
-	python("mypy", "--check-untyped-defs", "--disable-error-code", "import-untyped", "-c", examples.String())
+	return code.String()
 }

@@ -1,0 +1,21 @@
+// A backend's tests.
+import { Backend } from "muster-client/server";
+import { startNode } from "muster-client/testing";
+
+test("apps share no rooms", async () => {
+  const node = await startNode();
+  try {
+    const first = new Backend(node.createApp().backend);
+    const second = new Backend(node.createApp().backend);
+    await first.createRoom({ room: "team:general" });
+    await first.history("team:general");
+    await expect(second.history("team:general")).rejects.toMatchObject({ name: "UNKNOWN_TARGET" });
+  } finally {
+    await node.stop();
+  }
+});
+
+test("a node that does not start says why", async () => {
+  await expect(startNode({ flags: ["--no-such-flag"] })).rejects.toThrow("no-such-flag");
+  await expect(startNode({ binary: "no-such-program" })).rejects.toThrow("TEST_MUSTER_BINARY");
+});

@@ -1,0 +1,27 @@
+import jwt
+import pytest
+
+from muster import ApiError
+from muster.testing import DEV_KEY, start_node
+
+
+def test_apps_share_no_rooms(servers):
+    first, second = servers.node.create_app(), servers.node.create_app()
+    with first.backend() as api:
+        api.create_room(room="team:1")
+    with second.backend() as api, pytest.raises(ApiError):
+        api.history("team:1")
+    assert jwt.decode(second.token(7), DEV_KEY, ["HS256"])["app"] == second.name
+
+
+def test_the_settings_of_the_environment_do_not_apply(monkeypatch, tmp_path):
+    monkeypatch.setenv("MUSTER_DATA", str(tmp_path))
+    with start_node():
+        assert list(tmp_path.iterdir()) == []
+
+
+def test_a_node_that_does_not_start_says_why():
+    with pytest.raises(RuntimeError, match="no-such-flag"), start_node("--no-such-flag"):
+        pass
+    with pytest.raises(RuntimeError, match="TEST_MUSTER_BINARY"), start_node(binary="no-such-program"):
+        pass
