@@ -252,7 +252,7 @@ func register[I, O any](a *API, route declaredRoute, op huma.Operation, f func(c
 	} else {
 		op.Middlewares = append(op.Middlewares, a.reportUnknownParameters)
 	}
-	op.Middlewares = append(op.Middlewares, acceptFloats)
+	op.Middlewares = append(op.Middlewares, acceptFloats, a.normalizeJSON)
 	huma.Register(a.huma, op, func(ctx context.Context, in *I) (*body[O], error) {
 		out, err := f(ctx, in)
 		if err != nil {

@@ -79,7 +79,7 @@ func TestWordsOfRooms(t *testing.T) {
 
 func TestBadMemberSpoilsItsRowOnly(t *testing.T) {
 	call := inTeam(t)
-	const users = `{"users":["cat"," x",42,"\ud83d","dan"]`
+	const users = `{"users":["cat"," x",4.2,"\ud83d","dan"]`
 	for _, c := range [][2]string{{"", "}"}, {"/mute", `,"until":4000000000000}`}, {"/remove", "}"}} {
 		call("POST", "/members"+c[0], users+c[1], `"results":[{"user":"cat"},{"user":" x","error":{"code":107`)
 		if c[0] == "" {

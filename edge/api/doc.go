@@ -18,6 +18,7 @@
 //	api.go, serve.go, http.go, keys.go, errors.go  every request: its key, its encoding, its errors
 //	authorize.go, record.go                        what a route's declaration implies: scopes and the action log
 //	routes.go, params.go, message.go, command.go   commands: their operations, parameters and bodies; running one
+//	dialects.go, floats.go                         JSON as other languages write it
 //	plainsend.go                                   a shortcut for the most frequent command
 //	users.go, item.go                              user IDs; the items of a batch
 //	presence.go, lists.go, rooms.go                reading presence and occupants

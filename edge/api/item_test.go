@@ -9,7 +9,7 @@ import (
 )
 
 func TestBadIDSpoilsItsRowOnly(t *testing.T) {
-	const ids = `[null,42,"\ud83d",{},"42","bob"]`
+	const ids = `[null,4.2,"\ud83d",{},"42","bob"]`
 	const entry = `"client_id":"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55","body":1`
 	a := newAPI(t, newFake(t))
 	for _, c := range [][2]string{

@@ -20,7 +20,7 @@ func TestPlainSendAnswersLikeTheOperation(t *testing.T) {
 		for _, fields := range []string{
 			`"body":"<é>"`, `"body":{"A":[1, null]},"preview":"p"`, `"body":null`, `"preview":"p"`, `"Body":1`,
 			`"body":1,"preview":2`, `"body":1,"room":"team:b"`, `"body":1,"x":1`, `"body":"\ud800"`,
-			"\"body\":\"\xff\"",
+			"\"body\":\"\xff\"", `"body":"` + strings.Repeat(`\u044f`, 3000) + `"`,
 			`"body":1,"body":2`, `"body":1}{`, `"body":`, `"body":"` + strings.Repeat("x", 20_000) + `"`,
 		} {
 			body := `{"client_id":"` + newID("") + `",` + fields + `}`
