@@ -182,8 +182,7 @@ snapshots:
 				s = stateOf(now)
 				continue snapshots
 			}
-			s = s.applyEntry(m.entry, l.user)
-			if s, ahead, err = l.withSecrets(ctx, s, m.entry, ahead); err != nil {
+			if s, ahead, err = l.withSecrets(ctx, s, s.applyEntry(m.entry, l.user), m.entry, ahead); err != nil {
 				return asDeparture(err)
 			}
 			if !yield(LobbyChange{s, m.entry}) {

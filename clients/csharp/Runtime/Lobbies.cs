@@ -96,8 +96,11 @@ namespace Muster {
 		/// <summary>
 		/// Opens the live list of the running games in which it is the user's turn, or of all that they play in.
 		/// </summary>
-		public TurnList OpenTurns(bool all = false) {
-			var list = new TurnList(client, all);
+		public TurnList OpenTurns(bool all = false) => OpenTurns(new LobbyTurns { All = all });
+
+		/// <summary>Opens the live list of the games that a query selects, for example with Finished.</summary>
+		public TurnList OpenTurns(LobbyTurns query) {
+			var list = new TurnList(client, query.Copy());
 			TurnLists.Add(list);
 			return list;
 		}

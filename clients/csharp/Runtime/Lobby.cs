@@ -15,6 +15,7 @@ namespace Muster {
 		readonly Loop loop;
 		readonly Freshness freshness = new Freshness();
 		readonly GameTracker tracker;
+		bool handOutdated; // an entry has changed it since the snapshot
 		List<RoomMessage> since; // the entries that arrive while a snapshot is being fetched
 		bool stale; // another snapshot is needed
 		string launch = "", address = "";
@@ -216,18 +217,23 @@ namespace Muster {
 			var before = State;
 			if (entry.Offset <= before.Head) return;
 			var next = entry.Offset == before.Head + 1;
-			if (next) Become(Seating.Applied(before, entry, client.User), entry, true);
+			if (next) {
+				var after = Seating.Applied(before, entry, client.User);
+				handOutdated |= Seating.HandChanged(before.Game, after.Game, client.User);
+				Become(after, entry, true);
+			}
 			var own = entry.Members.Find(change => change.User == client.User);
 			// Log entries omit the owner's part of the document, so only a snapshot has it.
 			var untold = before.Role != State.Role || (State.Role == "owner" && entry.RoomChange?.Document != null);
 			// A deleted move lacks its patch of the game's state.
 			untold |= entry.Move?.Deleted == true;
-			untold |= entry.Game != null && Seating.LacksSecrets(State.Game, client.User);
+			untold |= entry.Game != null && LacksSecrets;
 			if (entry.Ended) Over(LeftReasons.Closed);
 			else if (own != null && own.Seat == null) Over(ReasonIn(entry, client.User));
 			else if (untold || entry.Erased || entry.Reload != null || (inOrder && !next)) Refresh();
 		}
 
+		internal bool LacksSecrets => handOutdated || Seating.LacksSecrets(State.Game, client.User);
 		internal bool HasListener => MessageReceived != null;
 
 		internal void Announce(RoomMessage entry) {
@@ -256,6 +262,7 @@ namespace Muster {
 			loop.Then(client.Sending.Call(new RoomGet { Room = Id }), state => {
 				if (state.Lobby == null) Over(LeftReasons.Gone);
 				if (LeftReason != null) return;
+				var fetched = state.Game;
 				foreach (var entry in since.OrderBy(entry => entry.Offset)) {
 					if (entry.Offset != state.Head + 1) continue;
 					state = Seating.Applied(state, entry, client.User);
@@ -264,8 +271,10 @@ namespace Muster {
 				var departure = since.FindLast(entry => entry.Members.Any(change => change.User == client.User));
 				var seated = Me != null;
 				since = null;
-				if (state.Epoch == State.Epoch && state.Head < State.Head) stale = true;
-				else Become(state, departure);
+				var isBehind = state.Epoch == State.Epoch && state.Head < State.Head;
+				if (!isBehind) handOutdated = Seating.HandChanged(fetched, state.Game, client.User);
+				stale |= isBehind || handOutdated;
+				if (!isBehind) Become(state, departure);
 				if (seated && Me == null) Over(ReasonIn(departure, client.User));
 				if (stale) Refresh();
 				else if (LeftReason == null) freshness.Load(client.Session.Link);

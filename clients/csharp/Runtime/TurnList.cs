@@ -11,9 +11,9 @@ namespace Muster {
 
 		readonly MusterClient client;
 
-		internal TurnList(MusterClient client, bool all) {
+		internal TurnList(MusterClient client, LobbyTurns query) {
 			this.client = client;
-			Copy = new Fetched<LobbyTurnsReply>(client, () => client.Sending.Call(new LobbyTurns { All = all }));
+			Copy = new Fetched<LobbyTurnsReply>(client, () => client.Sending.Call(query.Copy()));
 		}
 
 		/// <summary>Raised at most once per Update when the games or the status have changed.</summary>

@@ -50,6 +50,32 @@ static class Turns {
 		Want.True(lobby.Game.MyTurn && lobby.Game.Hand[0].Item == "ace", "her turn, with the card");
 	}
 
+	const string Zones = ",'zones':[{'name':'table','open':true}]";
+
+	static string Versioned(string text, int n) => text.Replace("'hand_size':1", $"'hand_size':1,'hand_ver':{n}");
+
+	static string Holding(string item, int turn) =>
+		Versioned(Snapshot(turn, 1, Zones + ",'hand':[{'pile':'deck','item':'" + item + "'}]"), turn);
+
+	static string Swap(int turn) => Versioned(Move(turn, 1).Replace(",'players'", Zones + ",'players'"), turn + 1);
+
+	public static void AHandThatKeepsItsSizeIsFetchedAgain() {
+		var sim = new Sim().Connected();
+		var lobby = Attach(sim, Holding("ace", 1));
+		sim.Push($"'messages':[{Swap(1)}]");
+		sim.Push($"'messages':[{Swap(2)}]");
+		sim.Answer("room.get", Holding("king", 2));
+		Want.True(!lobby.Game.Loaded, "an outdated hand");
+		sim.Answer("room.get", Holding("queen", 3));
+		Want.True(lobby.Game.MyTurn && lobby.Game.Hand[0].Item == "queen", "her turn, with the new card");
+
+		lobby.Game.MoveAsync(new LobbyMove { Call = true });
+		Want.True(lobby.Game.MyTurn, "her turn during a call");
+		sim.Answer("lobby.move", "{'head':3}");
+		lobby.Game.OfferAsync(new GameResult());
+		Want.Equal(sim.Answer("lobby.move", "{'head':3}")["proposal_kind"].AsString, "offer");
+	}
+
 	public static void AMoveIsPendingUntilTheGameShowsIt() {
 		var sim = new Sim().Connected();
 		var lobby = Attach(sim, Snapshot(1));

@@ -227,6 +227,47 @@ void main() {
     expect(await hosted.left, 'closed');
   });
 
+  _serverTest('hands and zones follow the transfers of a game with turns', () async {
+    const rules = LobbySettings(
+      start: 'ready',
+      minReady: 2,
+      countdownMs: 0,
+      turnMs: 3600000,
+      turnOrder: 'together',
+      code: true,
+      piles: [
+        Pile(name: 'deck', items: ['a', 'b'], deal: 1),
+      ],
+      transfers: [
+        TransferRule(from: 'hand', to: 'hands'),
+        TransferRule(from: 'hand', to: 'table'),
+      ],
+    );
+    final clients = [await _connect('uma'), await _connect('vic')];
+    final first = await clients[0].lobbies.create(
+      const RoomCreate(
+        kind: 'game',
+        settings: RoomSettings(lobby: rules),
+      ),
+    );
+    final lobbies = [first, await clients[1].lobbies.join(RoomJoin(code: first.status.code))];
+    Future<GameStatus> until(int i, bool Function(GameStatus) holds) async =>
+        (await lobbies[i].state.firstWhere((state) => state.game != null && holds(state.game!))).game!;
+    await Future.wait(lobbies.map((lobby) => lobby.setReady()));
+    final hands = [
+      for (final i in [0, 1]) (await until(i, (game) => game.hand.isNotEmpty)).hand,
+    ];
+    for (final i in [0, 1]) {
+      final pass = ItemTransfer(from: 'hand', to: 'hand', toSeat: lobbies[1 - i].ownSeat!.number, items: hands[i]);
+      await clients[i].call(LobbyMove(room: first.id, turn: 1, transfer: [pass]));
+    }
+    await until(1, (game) => game.hand.firstOrNull == hands[0].first);
+    for (final i in [0, 1]) {
+      await clients[i].call(LobbyMove(room: first.id, turn: 2, show: i == 0 ? hands[1] : []));
+    }
+    expect((await until(1, (game) => game.turn == 3)).zones.first.items, hands[1]);
+  });
+
   _serverTest('matchmaking seats two players in one lobby', () async {
     Future<Lobby> play(String user) async {
       final lobbies = (await _connect(user)).lobbies;

@@ -193,6 +193,116 @@ function appended(text, chunk) {
 	if (known < 0) return void 0;
 	return known === 0 ? text + chunk.text : text;
 }
+// src/seats.ts
+const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+function patched(value, patch) {
+	if (!isObject(patch)) return patch;
+	const fields = new Map(Object.entries(isObject(value) ? value : {}));
+	for (const [key, change] of Object.entries(patch)) if (change === null) fields.delete(key);
+	else fields.set(key, patched(fields.get(key), change));
+	return Object.fromEntries(fields);
+}
+function applied(state, entry, user) {
+	const now = {
+		...state,
+		head: entry.offset
+	};
+	if (entry.count) now.count = entry.count;
+	if (entry.lobby) now.lobby = {
+		...entry.lobby,
+		seats: state.lobby?.seats
+	};
+	if (entry.changed) change(now, entry.changed);
+	if (entry.members) reseat(now, entry.members, user);
+	if (entry.move || entry.game) now.game = played(now, entry, user);
+	return now;
+}
+function lacksSecrets(game, user) {
+	const me = playerOf(game, user);
+	if (!game || !me) return false;
+	return (game.hand?.length ?? 0) !== (me.hand_size ?? 0) || !!game.moved?.includes(me.seat) && !game.sealed;
+}
+function handChanged(before, after, user) {
+	return !!after?.zones?.length && playerOf(before, user)?.hand_ver !== playerOf(after, user)?.hand_ver;
+}
+function playerOf(game, user) {
+	return game?.players?.filter((player) => player.user === user).at(-1);
+}
+function without(items, taken) {
+	const rest = [...items];
+	for (const { pile, item } of taken) {
+		const at = rest.findIndex((held) => held.pile === pile && held.item === item);
+		if (at >= 0) rest.splice(at, 1);
+	}
+	return rest;
+}
+function withItems(zone, before, move) {
+	if (!zone.open) return zone;
+	let items = before?.zones?.find(({ name }) => name === zone.name)?.items ?? [];
+	for (const { from, to, items: moved = [] } of move?.transfer ?? []) {
+		if (to && from === zone.name) items = without(items, moved);
+		if (to === zone.name) items = [...items, ...moved];
+	}
+	return {
+		...zone,
+		items: items.length ? items : void 0
+	};
+}
+function played({ game, lobby }, entry, user) {
+	const { move, game: status = game } = entry;
+	if (!status) return void 0;
+	const before = game?.start === status.start ? game : void 0;
+	const userOf = (seat) => (before?.players?.find((p) => p.seat === seat) ?? lobby?.seats?.find((s) => s.number === seat))?.user;
+	const players = status.players?.map((player) => ({
+		...player,
+		user: userOf(player.seat)
+	}));
+	const hand = without(before?.hand ?? [], move && userOf(move.seat) === user && move.show || []);
+	return {
+		...status,
+		players,
+		state: move?.state ? patched(before?.state, move.state) : before?.state,
+		hand: hand.length ? hand : void 0,
+		sealed: before?.turn === status.turn && status.moved?.length ? before.sealed : void 0,
+		...status.zones && {
+			zones: status.zones.map((zone) => withItems(zone, before, move)),
+			seen: before?.seen
+		},
+		...before?.allies && { allies: before.allies }
+	};
+}
+function change(now, { settings, document }) {
+	now.ver = now.head;
+	if (settings) now.settings = {
+		...now.settings,
+		...settings,
+		lobby: {
+			...now.settings?.lobby,
+			...settings.lobby
+		}
+	};
+	if (document) now.document = patched(now.document, document);
+}
+function reseat(now, changes, me) {
+	const seats = new Map(now.lobby?.seats?.map((seat) => [seat.user, seat]));
+	for (const { user, seat, role, muted_until } of changes) {
+		if (seat) seats.set(user, {
+			...seat,
+			user
+		});
+		else seats.delete(user);
+		if (user === me) Object.assign(now, {
+			role,
+			muted_until
+		});
+	}
+	const sorted = [...seats.values()].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+	now.lobby = {
+		...now.lobby,
+		seats: sorted
+	};
+	now.members = sorted.filter((seat) => seat.state !== "reserved" && seat.state !== "pending").length;
+}
 // src/game.ts
 const NONE$2 = [];
 var TurnGame = class {
@@ -210,7 +320,7 @@ var TurnGame = class {
 		const { status, user, pending } = this.#source = source;
 		this.status = status;
 		this.players = status.players ?? NONE$2;
-		this.me = this.players.find((player) => player.user === user);
+		this.me = playerOf(status, user);
 		this.waiting = this.players.filter(({ seat }) => status.waiting?.includes(seat));
 		this.hand = status.hand ?? NONE$2;
 		this.moves = source.moves;
@@ -223,9 +333,18 @@ var TurnGame = class {
 	get state() {
 		return this.status.state ?? {};
 	}
+	get seen() {
+		return this.status.seen ?? NONE$2;
+	}
+	get allies() {
+		return this.players.filter(({ seat }) => this.status.allies?.includes(seat));
+	}
 	get winners() {
 		const { cause, result } = this.status;
 		return cause ? this.players.filter(({ seat }) => result?.winners?.includes(seat)) : void 0;
+	}
+	zone(name) {
+		return this.status.zones?.find((zone) => zone.name === name)?.items ?? NONE$2;
 	}
 	timeLeft() {
 		return Math.max(0, (this.status.until ?? 0) - this.#source.serverTime());
@@ -240,6 +359,28 @@ var TurnGame = class {
 			...how,
 			body,
 			turn: this.status.turn
+		});
+	}
+	call(body, how = {}) {
+		return this.#source.send({
+			...how,
+			body,
+			call: true,
+			turn: this.status.turn
+		});
+	}
+	claim(result, body, how = {}) {
+		return this.move(body, {
+			...how,
+			result,
+			proposal_kind: "claim"
+		});
+	}
+	offer(result, body, how = {}) {
+		return this.move(body, {
+			...how,
+			result,
+			proposal_kind: "offer"
 		});
 	}
 	async accept() {
@@ -838,89 +979,6 @@ function bindCommands(client) {
 	}
 	return methods;
 }
-// src/seats.ts
-const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-function patched(value, patch) {
-	if (!isObject(patch)) return patch;
-	const fields = new Map(Object.entries(isObject(value) ? value : {}));
-	for (const [key, change] of Object.entries(patch)) if (change === null) fields.delete(key);
-	else fields.set(key, patched(fields.get(key), change));
-	return Object.fromEntries(fields);
-}
-function applied(state, entry, user) {
-	const now = {
-		...state,
-		head: entry.offset
-	};
-	if (entry.count) now.count = entry.count;
-	if (entry.lobby) now.lobby = {
-		...entry.lobby,
-		seats: state.lobby?.seats
-	};
-	if (entry.changed) change(now, entry.changed);
-	if (entry.members) reseat(now, entry.members, user);
-	if (entry.move || entry.game) now.game = played(now, entry, user);
-	return now;
-}
-function lacksSecrets(game, user) {
-	const me = game?.players?.find((player) => player.user === user);
-	if (!game || !me) return false;
-	return (game.hand?.length ?? 0) !== (me.hand_size ?? 0) || !!game.moved?.includes(me.seat) && !game.sealed;
-}
-function played({ game, lobby }, entry, user) {
-	const { move, game: status = game } = entry;
-	if (!status) return void 0;
-	const before = game?.start === status.start ? game : void 0;
-	const userOf = (seat) => (before ? before.players?.find((p) => p.seat === seat) : lobby?.seats?.find((s) => s.number === seat))?.user;
-	const players = status.players?.map((player) => ({
-		...player,
-		user: userOf(player.seat)
-	}));
-	const hand = [...before?.hand ?? []];
-	for (const { pile, item } of move && userOf(move.seat) === user && move.show || []) {
-		const at = hand.findIndex((held) => held.pile === pile && held.item === item);
-		if (at >= 0) hand.splice(at, 1);
-	}
-	return {
-		...status,
-		players,
-		state: move?.state ? patched(before?.state, move.state) : before?.state,
-		hand: hand.length ? hand : void 0,
-		sealed: before?.turn === status.turn && status.moved?.length ? before.sealed : void 0
-	};
-}
-function change(now, { settings, document }) {
-	now.ver = now.head;
-	if (settings) now.settings = {
-		...now.settings,
-		...settings,
-		lobby: {
-			...now.settings?.lobby,
-			...settings.lobby
-		}
-	};
-	if (document) now.document = patched(now.document, document);
-}
-function reseat(now, changes, me) {
-	const seats = new Map(now.lobby?.seats?.map((seat) => [seat.user, seat]));
-	for (const { user, seat, role, muted_until } of changes) {
-		if (seat) seats.set(user, {
-			...seat,
-			user
-		});
-		else seats.delete(user);
-		if (user === me) Object.assign(now, {
-			role,
-			muted_until
-		});
-	}
-	const sorted = [...seats.values()].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
-	now.lobby = {
-		...now.lobby,
-		seats: sorted
-	};
-	now.members = sorted.filter((seat) => seat.state !== "reserved" && seat.state !== "pending").length;
-}
 // src/gametracker.ts
 const PAGE$3 = 100;
 var GameTracker = class {
@@ -1017,7 +1075,7 @@ var GameTracker = class {
 			status,
 			user: this.#user,
 			moves: this.#shown,
-			loaded: complete && !lacksSecrets(status, this.#user),
+			loaded: complete && !this.#lobby.lacksSecrets,
 			pending: this.#pending,
 			serverTime: () => this.#client.session.serverTime(),
 			send: (move) => this.#send(move)
@@ -1035,10 +1093,10 @@ var GameTracker = class {
 			...move,
 			room: lobby.id
 		});
-		if (!move.resign && !this.game?.pending) this.#setPending(move);
+		if (!move.resign && !move.call && !this.game?.pending) this.#setPending(move);
 		try {
 			const { head = 0 } = await written;
-			const isShown = () => (lobby.state.head ?? 0) >= head && !lacksSecrets(lobby.state.game, this.#user);
+			const isShown = () => (lobby.state.head ?? 0) >= head && !lobby.lacksSecrets;
 			await lobby.until(() => lobby.left || lobby.state.epoch !== epoch || isShown());
 		} finally {
 			if (this.#pending === move) this.#setPending(void 0);
@@ -1062,6 +1120,7 @@ var Lobby = class extends Target {
 	#stale = false;
 	#launch;
 	#tracker;
+	#handOutdated = false;
 	#address;
 	#hosted;
 	id;
@@ -1219,12 +1278,14 @@ var Lobby = class extends Target {
 		const { head = 0, role } = this.state;
 		if (entry.offset <= head || this.left) return;
 		const own = entry.members?.find((change) => change.user === this.#muster.user);
-		if (entry.offset === head + 1) this.#setState(applied(this.state, entry, this.#muster.user), entry);
+		const next = entry.offset === head + 1 ? applied(this.state, entry, this.#muster.user) : this.state;
+		this.#handOutdated ||= handChanged(this.state.game, next.game, this.#muster.user);
+		if (next !== this.state) this.#setState(next, entry);
 		if (entry.ended) return this.over("closed");
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
 		const gap = entry.offset > head + 1 && !pushed;
 		const hasHiddenChange = role !== this.state.role || role === "owner" && entry.changed?.document;
-		const gameIncomplete = entry.move?.deleted || entry.game && lacksSecrets(this.state.game, this.#muster.user);
+		const gameIncomplete = entry.move?.deleted || entry.game && this.lacksSecrets;
 		if (gap || hasHiddenChange || gameIncomplete || entry.erased || entry.reload) this.refresh();
 	}
 	checkEpoch(epoch) {
@@ -1233,6 +1294,9 @@ var Lobby = class extends Target {
 	resume() {
 		if (this.#stale) this.refresh();
 		this.#tracker.resume();
+	}
+	get lacksSecrets() {
+		return this.#handOutdated || lacksSecrets(this.state.game, this.#muster.user);
 	}
 	get outdated() {
 		return this.#stale || !!this.#buffered;
@@ -1249,11 +1313,14 @@ var Lobby = class extends Target {
 				this.#buffered = [];
 				let state = await request(this.#client.session, "room.get", { room: this.id });
 				if (!state.lobby) return this.over("gone");
+				const fetched = state.game;
 				for (const entry of this.#buffered.sort((a, b) => a.offset - b.offset)) {
 					if (entry.offset !== (state.head ?? 0) + 1) continue;
 					state = applied(state, entry, this.#muster.user);
 					this.#stale ||= lacksSecrets(state.game, this.#muster.user);
 				}
+				this.#handOutdated = handChanged(fetched, state.game, this.#muster.user);
+				this.#stale ||= this.#handOutdated;
 				if (!this.left) this.#setState(state);
 			}
 		} catch (error) {

@@ -3870,13 +3870,13 @@ interface Target<M> extends EventTarget {
 declare const Target: new <M>() => Target<M>;
 /** A move, a timeout or a forfeit, with its place in the lobby's log. */
 interface PlayedMove extends GameMove {
-  /** The player's user ID. It is undefined if the user has been erased. */
+  /** The player's user ID. It is undefined for anonymous transfers, and if the user has been erased. */
   user: string | undefined;
   offset: number;
   at: number;
 }
 /** What a move does besides carrying its body. See LobbyMove in docs/reference/protocol/lobbies.md. */
-type MoveOptions = Pick<LobbyMove, "state" | "next" | "draw" | "show" | "result">;
+type MoveOptions = Pick<LobbyMove, "state" | "next" | "draw" | "show" | "transfer" | "reverse" | "admit" | "result" | "proposal_kind">;
 /**
  * A game with turns at one moment: see {@link Lobby#game}. Every change replaces the object. Its methods act on the
  * turn that it shows, so a move that was chosen for an earlier turn rejects with CONFLICT.
@@ -3905,17 +3905,32 @@ export declare class TurnGame {
   readonly myTurn: boolean;
   /** The shared state, which moves patch with their option `state`. */
   get state(): Record<string, unknown>;
-  /** The winners, of whom a draw has none. It is undefined while the game runs. `status.cause` says why it ended. */
+  /** The items that transfers have shown to the user, oldest first. */
+  get seen(): readonly SeenItem[];
+  /** The other players who were dealt the same item of a pile's `allies` as the user. */
+  get allies(): readonly GamePlayer[];
+  /**
+   * The winners. It is undefined while the game runs, and empty after a draw or a game without a result. `status.cause`
+   * tells these apart, for example `disputed` or `aborted`.
+   */
   get winners(): readonly GamePlayer[] | undefined;
+  /** Returns the items of `table` or another open zone, in the order of their arrival. */
+  zone(name: string): readonly GameItem[];
   /** Returns the milliseconds until this turn times out, by the server's clock. */
   timeLeft(): number;
   /** Returns the milliseconds on a player's chess clock now. It needs the setting `clock_ms`. */
   clock({ seat }: Pick<GamePlayer, "seat">): number;
   /** Makes a move, and resolves once {@link Lobby#game} shows it and its draws. It is retried until then. */
   move(body: unknown, how?: MoveOptions): Promise<void>;
+  /** Makes a move out of turn, such as calling "Uno". The turn continues. It needs the setting `calls`. */
+  call(body: unknown, how?: Pick<MoveOptions, "draw" | "show" | "transfer">): Promise<void>;
+  /** Makes a move which claims that the rules have ended the game. If the others keep disagreeing, it is `disputed`. */
+  claim(result: GameResult, body?: unknown, how?: MoveOptions): Promise<void>;
+  /** Makes a move which offers a result, such as `{}` for a draw. It stands only if all others accept it. */
+  offer(result: GameResult, body?: unknown, how?: MoveOptions): Promise<void>;
   /** Uses the turn to confirm the result in `status.proposal`. Any other move rejects the proposal. */
   accept(): Promise<void>;
-  /** Forfeits the game, even out of turn. The user keeps their seat. */
+  /** Forfeits the game, even out of turn. The user keeps their seat. With `abort_ms`, it can abort instead. */
   resign(): Promise<void>;
 }
 /** The subset of React Native's AppState that the client uses. */
@@ -4573,7 +4588,7 @@ declare class Lobbies<Body = unknown> {
   attach(room: string): Promise<Lobby<Body>>;
   /** Lists the user's seats in lobbies that belong to a group, and their tickets. Call it at startup to rejoin. */
   mine(): Promise<LobbyMineReply>;
-  /** Lists the running games in which it is the user's turn, or with `all` every game that they play in. */
+  /** Lists the running games in which it is the user's turn, or more games with `all` and `finished`. */
   turns(query?: LobbyTurns): Promise<OwnGame[]>;
   /** Calls `show` with the result of {@link Lobbies#turns} and whenever it changes. Returns a function that stops. */
   watchTurns(show: (list: TurnList) => void, query?: LobbyTurns): () => void;

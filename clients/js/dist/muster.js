@@ -224,6 +224,124 @@ function appended(text, chunk) {
 	if (known < 0) return void 0;
 	return known === 0 ? text + chunk.text : text;
 }
+// src/seats.ts
+const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+/** @internal Returns a value after a JSON merge patch (RFC 7386). */
+function patched(value, patch) {
+	if (!isObject(patch)) return patch;
+	const fields = new Map(Object.entries(isObject(value) ? value : {}));
+	for (const [key, change] of Object.entries(patch)) if (change === null) fields.delete(key);
+	else fields.set(key, patched(fields.get(key), change));
+	return Object.fromEntries(fields);
+}
+/** Returns a lobby's state for a user after the next log entry. Unchanged parts keep their object identity. */
+function applied(state, entry, user) {
+	const now = {
+		...state,
+		head: entry.offset
+	};
+	if (entry.count) now.count = entry.count;
+	if (entry.lobby) now.lobby = {
+		...entry.lobby,
+		seats: state.lobby?.seats
+	};
+	if (entry.changed) change(now, entry.changed);
+	if (entry.members) reseat(now, entry.members, user);
+	if (entry.move || entry.game) now.game = played(now, entry, user);
+	return now;
+}
+/** @internal Returns whether the user has items or a sealed move that only a snapshot can show. */
+function lacksSecrets(game, user) {
+	const me = playerOf(game, user);
+	if (!game || !me) return false;
+	return (game.hand?.length ?? 0) !== (me.hand_size ?? 0) || !!game.moved?.includes(me.seat) && !game.sealed;
+}
+/** @internal Returns whether the user's hand or `seen` has changed in a game with zones, even if its size has not. */
+function handChanged(before, after, user) {
+	return !!after?.zones?.length && playerOf(before, user)?.hand_ver !== playerOf(after, user)?.hand_ver;
+}
+/** @internal Returns a user as a player. One who has left and been admitted again is listed twice. */
+function playerOf(game, user) {
+	return game?.players?.filter((player) => player.user === user).at(-1);
+}
+/** Returns the items without the first equal one for each of `taken`. */
+function without(items, taken) {
+	const rest = [...items];
+	for (const { pile, item } of taken) {
+		const at = rest.findIndex((held) => held.pile === pile && held.item === item);
+		if (at >= 0) rest.splice(at, 1);
+	}
+	return rest;
+}
+/** Returns a zone of an entry with its items, if it is open. */
+function withItems(zone, before, move) {
+	if (!zone.open) return zone;
+	let items = before?.zones?.find(({ name }) => name === zone.name)?.items ?? [];
+	for (const { from, to, items: moved = [] } of move?.transfer ?? []) {
+		if (to && from === zone.name) items = without(items, moved);
+		if (to === zone.name) items = [...items, ...moved];
+	}
+	return {
+		...zone,
+		items: items.length ? items : void 0
+	};
+}
+/** Returns the game after an entry. The hand loses the items that the user shows, and gains none. */
+function played({ game, lobby }, entry, user) {
+	const { move, game: status = game } = entry;
+	if (!status) return void 0;
+	const before = game?.start === status.start ? game : void 0;
+	const userOf = (seat) => (before?.players?.find((p) => p.seat === seat) ?? lobby?.seats?.find((s) => s.number === seat))?.user;
+	const players = status.players?.map((player) => ({
+		...player,
+		user: userOf(player.seat)
+	}));
+	const hand = without(before?.hand ?? [], move && userOf(move.seat) === user && move.show || []);
+	return {
+		...status,
+		players,
+		state: move?.state ? patched(before?.state, move.state) : before?.state,
+		hand: hand.length ? hand : void 0,
+		sealed: before?.turn === status.turn && status.moved?.length ? before.sealed : void 0,
+		...status.zones && {
+			zones: status.zones.map((zone) => withItems(zone, before, move)),
+			seen: before?.seen
+		},
+		...before?.allies && { allies: before.allies }
+	};
+}
+function change(now, { settings, document }) {
+	now.ver = now.head;
+	if (settings) now.settings = {
+		...now.settings,
+		...settings,
+		lobby: {
+			...now.settings?.lobby,
+			...settings.lobby
+		}
+	};
+	if (document) now.document = patched(now.document, document);
+}
+function reseat(now, changes, me) {
+	const seats = new Map(now.lobby?.seats?.map((seat) => [seat.user, seat]));
+	for (const { user, seat, role, muted_until } of changes) {
+		if (seat) seats.set(user, {
+			...seat,
+			user
+		});
+		else seats.delete(user);
+		if (user === me) Object.assign(now, {
+			role,
+			muted_until
+		});
+	}
+	const sorted = [...seats.values()].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+	now.lobby = {
+		...now.lobby,
+		seats: sorted
+	};
+	now.members = sorted.filter((seat) => seat.state !== "reserved" && seat.state !== "pending").length;
+}
 // src/game.ts
 const NONE$2 = [];
 /**
@@ -255,7 +373,7 @@ var TurnGame = class {
 		const { status, user, pending } = this.#source = source;
 		this.status = status;
 		this.players = status.players ?? NONE$2;
-		this.me = this.players.find((player) => player.user === user);
+		this.me = playerOf(status, user);
 		this.waiting = this.players.filter(({ seat }) => status.waiting?.includes(seat));
 		this.hand = status.hand ?? NONE$2;
 		this.moves = source.moves;
@@ -269,10 +387,25 @@ var TurnGame = class {
 	get state() {
 		return this.status.state ?? {};
 	}
-	/** The winners, of whom a draw has none. It is undefined while the game runs. `status.cause` says why it ended. */
+	/** The items that transfers have shown to the user, oldest first. */
+	get seen() {
+		return this.status.seen ?? NONE$2;
+	}
+	/** The other players who were dealt the same item of a pile's `allies` as the user. */
+	get allies() {
+		return this.players.filter(({ seat }) => this.status.allies?.includes(seat));
+	}
+	/**
+	* The winners. It is undefined while the game runs, and empty after a draw or a game without a result. `status.cause`
+	* tells these apart, for example `disputed` or `aborted`.
+	*/
 	get winners() {
 		const { cause, result } = this.status;
 		return cause ? this.players.filter(({ seat }) => result?.winners?.includes(seat)) : void 0;
+	}
+	/** Returns the items of `table` or another open zone, in the order of their arrival. */
+	zone(name) {
+		return this.status.zones?.find((zone) => zone.name === name)?.items ?? NONE$2;
 	}
 	/** Returns the milliseconds until this turn times out, by the server's clock. */
 	timeLeft() {
@@ -292,12 +425,37 @@ var TurnGame = class {
 			turn: this.status.turn
 		});
 	}
+	/** Makes a move out of turn, such as calling "Uno". The turn continues. It needs the setting `calls`. */
+	call(body, how = {}) {
+		return this.#source.send({
+			...how,
+			body,
+			call: true,
+			turn: this.status.turn
+		});
+	}
+	/** Makes a move which claims that the rules have ended the game. If the others keep disagreeing, it is `disputed`. */
+	claim(result, body, how = {}) {
+		return this.move(body, {
+			...how,
+			result,
+			proposal_kind: "claim"
+		});
+	}
+	/** Makes a move which offers a result, such as `{}` for a draw. It stands only if all others accept it. */
+	offer(result, body, how = {}) {
+		return this.move(body, {
+			...how,
+			result,
+			proposal_kind: "offer"
+		});
+	}
 	/** Uses the turn to confirm the result in `status.proposal`. Any other move rejects the proposal. */
 	async accept() {
 		if (!this.status.proposal) throw new TypeError("no result has been proposed");
 		await this.move(void 0, { result: this.status.proposal });
 	}
-	/** Forfeits the game, even out of turn. The user keeps their seat. */
+	/** Forfeits the game, even out of turn. The user keeps their seat. With `abort_ms`, it can abort instead. */
 	resign() {
 		return this.#source.send({
 			resign: true,
@@ -920,93 +1078,6 @@ function bindCommands(client) {
 	}
 	return methods;
 }
-// src/seats.ts
-const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-/** @internal Returns a value after a JSON merge patch (RFC 7386). */
-function patched(value, patch) {
-	if (!isObject(patch)) return patch;
-	const fields = new Map(Object.entries(isObject(value) ? value : {}));
-	for (const [key, change] of Object.entries(patch)) if (change === null) fields.delete(key);
-	else fields.set(key, patched(fields.get(key), change));
-	return Object.fromEntries(fields);
-}
-/** Returns a lobby's state for a user after the next log entry. Unchanged parts keep their object identity. */
-function applied(state, entry, user) {
-	const now = {
-		...state,
-		head: entry.offset
-	};
-	if (entry.count) now.count = entry.count;
-	if (entry.lobby) now.lobby = {
-		...entry.lobby,
-		seats: state.lobby?.seats
-	};
-	if (entry.changed) change(now, entry.changed);
-	if (entry.members) reseat(now, entry.members, user);
-	if (entry.move || entry.game) now.game = played(now, entry, user);
-	return now;
-}
-/** @internal Returns whether the user has items or a sealed move that only a snapshot can show. */
-function lacksSecrets(game, user) {
-	const me = game?.players?.find((player) => player.user === user);
-	if (!game || !me) return false;
-	return (game.hand?.length ?? 0) !== (me.hand_size ?? 0) || !!game.moved?.includes(me.seat) && !game.sealed;
-}
-/** Returns the game after an entry. The hand loses the items that the user shows, and gains none. */
-function played({ game, lobby }, entry, user) {
-	const { move, game: status = game } = entry;
-	if (!status) return void 0;
-	const before = game?.start === status.start ? game : void 0;
-	const userOf = (seat) => (before ? before.players?.find((p) => p.seat === seat) : lobby?.seats?.find((s) => s.number === seat))?.user;
-	const players = status.players?.map((player) => ({
-		...player,
-		user: userOf(player.seat)
-	}));
-	const hand = [...before?.hand ?? []];
-	for (const { pile, item } of move && userOf(move.seat) === user && move.show || []) {
-		const at = hand.findIndex((held) => held.pile === pile && held.item === item);
-		if (at >= 0) hand.splice(at, 1);
-	}
-	return {
-		...status,
-		players,
-		state: move?.state ? patched(before?.state, move.state) : before?.state,
-		hand: hand.length ? hand : void 0,
-		sealed: before?.turn === status.turn && status.moved?.length ? before.sealed : void 0
-	};
-}
-function change(now, { settings, document }) {
-	now.ver = now.head;
-	if (settings) now.settings = {
-		...now.settings,
-		...settings,
-		lobby: {
-			...now.settings?.lobby,
-			...settings.lobby
-		}
-	};
-	if (document) now.document = patched(now.document, document);
-}
-function reseat(now, changes, me) {
-	const seats = new Map(now.lobby?.seats?.map((seat) => [seat.user, seat]));
-	for (const { user, seat, role, muted_until } of changes) {
-		if (seat) seats.set(user, {
-			...seat,
-			user
-		});
-		else seats.delete(user);
-		if (user === me) Object.assign(now, {
-			role,
-			muted_until
-		});
-	}
-	const sorted = [...seats.values()].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
-	now.lobby = {
-		...now.lobby,
-		seats: sorted
-	};
-	now.members = sorted.filter((seat) => seat.state !== "reserved" && seat.state !== "pending").length;
-}
 // src/gametracker.ts
 const PAGE$3 = 100;
 /**
@@ -1111,7 +1182,7 @@ var GameTracker = class {
 			status,
 			user: this.#user,
 			moves: this.#shown,
-			loaded: complete && !lacksSecrets(status, this.#user),
+			loaded: complete && !this.#lobby.lacksSecrets,
 			pending: this.#pending,
 			serverTime: () => this.#client.session.serverTime(),
 			send: (move) => this.#send(move)
@@ -1130,10 +1201,10 @@ var GameTracker = class {
 			...move,
 			room: lobby.id
 		});
-		if (!move.resign && !this.game?.pending) this.#setPending(move);
+		if (!move.resign && !move.call && !this.game?.pending) this.#setPending(move);
 		try {
 			const { head = 0 } = await written;
-			const isShown = () => (lobby.state.head ?? 0) >= head && !lacksSecrets(lobby.state.game, this.#user);
+			const isShown = () => (lobby.state.head ?? 0) >= head && !lobby.lacksSecrets;
 			await lobby.until(() => lobby.left || lobby.state.epoch !== epoch || isShown());
 		} finally {
 			if (this.#pending === move) this.#setPending(void 0);
@@ -1162,6 +1233,7 @@ var Lobby = class extends Target {
 	#stale = false;
 	#launch;
 	#tracker;
+	#handOutdated = false;
 	#address;
 	#hosted;
 	id;
@@ -1353,12 +1425,14 @@ var Lobby = class extends Target {
 		const { head = 0, role } = this.state;
 		if (entry.offset <= head || this.left) return;
 		const own = entry.members?.find((change) => change.user === this.#muster.user);
-		if (entry.offset === head + 1) this.#setState(applied(this.state, entry, this.#muster.user), entry);
+		const next = entry.offset === head + 1 ? applied(this.state, entry, this.#muster.user) : this.state;
+		this.#handOutdated ||= handChanged(this.state.game, next.game, this.#muster.user);
+		if (next !== this.state) this.#setState(next, entry);
 		if (entry.ended) return this.over("closed");
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
 		const gap = entry.offset > head + 1 && !pushed;
 		const hasHiddenChange = role !== this.state.role || role === "owner" && entry.changed?.document;
-		const gameIncomplete = entry.move?.deleted || entry.game && lacksSecrets(this.state.game, this.#muster.user);
+		const gameIncomplete = entry.move?.deleted || entry.game && this.lacksSecrets;
 		if (gap || hasHiddenChange || gameIncomplete || entry.erased || entry.reload) this.refresh();
 	}
 	/** @internal Fetches a snapshot if the epoch has changed, because the log may have lost entries that were applied. */
@@ -1371,6 +1445,10 @@ var Lobby = class extends Target {
 	resume() {
 		if (this.#stale) this.refresh();
 		this.#tracker.resume();
+	}
+	/** @internal Whether the user has items or a sealed move that only a snapshot can show. */
+	get lacksSecrets() {
+		return this.#handOutdated || lacksSecrets(this.state.game, this.#muster.user);
 	}
 	/** @internal Whether a snapshot is needed or on its way. */
 	get outdated() {
@@ -1389,11 +1467,14 @@ var Lobby = class extends Target {
 				this.#buffered = [];
 				let state = await request(this.#client.session, "room.get", { room: this.id });
 				if (!state.lobby) return this.over("gone");
+				const fetched = state.game;
 				for (const entry of this.#buffered.sort((a, b) => a.offset - b.offset)) {
 					if (entry.offset !== (state.head ?? 0) + 1) continue;
 					state = applied(state, entry, this.#muster.user);
 					this.#stale ||= lacksSecrets(state.game, this.#muster.user);
 				}
+				this.#handOutdated = handChanged(fetched, state.game, this.#muster.user);
+				this.#stale ||= this.#handOutdated;
 				if (!this.left) this.#setState(state);
 			}
 		} catch (error) {
@@ -7691,7 +7772,7 @@ var Lobbies = class {
 	mine() {
 		return this.#tickets.mine();
 	}
-	/** Lists the running games in which it is the user's turn, or with `all` every game that they play in. */
+	/** Lists the running games in which it is the user's turn, or more games with `all` and `finished`. */
 	async turns(query = {}) {
 		return (await request(this.#client.session, "lobby.turns", query)).games ?? [];
 	}

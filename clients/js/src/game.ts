@@ -1,15 +1,19 @@
+import { playerOf } from "./seats.js";
 import type * as wire from "./wire.js";
 
 /** A move, a timeout or a forfeit, with its place in the lobby's log. */
 export interface PlayedMove extends wire.GameMove {
-  /** The player's user ID. It is undefined if the user has been erased. */
+  /** The player's user ID. It is undefined for anonymous transfers, and if the user has been erased. */
   user: string | undefined;
   offset: number;
   at: number;
 }
 
 /** What a move does besides carrying its body. See LobbyMove in docs/reference/protocol/lobbies.md. */
-export type MoveOptions = Pick<wire.LobbyMove, "state" | "next" | "draw" | "show" | "result">;
+export type MoveOptions = Pick<
+  wire.LobbyMove,
+  "state" | "next" | "draw" | "show" | "transfer" | "reverse" | "admit" | "result" | "proposal_kind"
+>;
 
 /** @internal */
 export type MoveRequest = Omit<wire.LobbyMove, "room">;
@@ -57,7 +61,7 @@ export class TurnGame {
     const { status, user, pending } = (this.#source = source);
     this.status = status;
     this.players = status.players ?? NONE;
-    this.me = this.players.find((player) => player.user === user);
+    this.me = playerOf(status, user);
     this.waiting = this.players.filter(({ seat }) => status.waiting?.includes(seat));
     this.hand = status.hand ?? NONE;
     this.moves = source.moves;
@@ -72,12 +76,27 @@ export class TurnGame {
   get state(): Record<string, unknown> {
     return (this.status.state ?? {}) as Record<string, unknown>;
   }
-  /** The winners, of whom a draw has none. It is undefined while the game runs. `status.cause` says why it ended. */
+  /** The items that transfers have shown to the user, oldest first. */
+  get seen(): readonly wire.SeenItem[] {
+    return this.status.seen ?? NONE;
+  }
+  /** The other players who were dealt the same item of a pile's `allies` as the user. */
+  get allies(): readonly wire.GamePlayer[] {
+    return this.players.filter(({ seat }) => this.status.allies?.includes(seat));
+  }
+  /**
+   * The winners. It is undefined while the game runs, and empty after a draw or a game without a result. `status.cause`
+   * tells these apart, for example `disputed` or `aborted`.
+   */
   get winners(): readonly wire.GamePlayer[] | undefined {
     const { cause, result } = this.status;
     return cause ? this.players.filter(({ seat }) => result?.winners?.includes(seat)) : undefined;
   }
 
+  /** Returns the items of `table` or another open zone, in the order of their arrival. */
+  zone(name: string): readonly wire.GameItem[] {
+    return this.status.zones?.find((zone) => zone.name === name)?.items ?? NONE;
+  }
   /** Returns the milliseconds until this turn times out, by the server's clock. */
   timeLeft(): number {
     return Math.max(0, (this.status.until ?? 0) - this.#source.serverTime());
@@ -93,12 +112,24 @@ export class TurnGame {
   move(body: unknown, how: MoveOptions = {}): Promise<void> {
     return this.#source.send({ ...how, body, turn: this.status.turn });
   }
+  /** Makes a move out of turn, such as calling "Uno". The turn continues. It needs the setting `calls`. */
+  call(body: unknown, how: Pick<MoveOptions, "draw" | "show" | "transfer"> = {}): Promise<void> {
+    return this.#source.send({ ...how, body, call: true, turn: this.status.turn });
+  }
+  /** Makes a move which claims that the rules have ended the game. If the others keep disagreeing, it is `disputed`. */
+  claim(result: wire.GameResult, body?: unknown, how: MoveOptions = {}): Promise<void> {
+    return this.move(body, { ...how, result, proposal_kind: "claim" });
+  }
+  /** Makes a move which offers a result, such as `{}` for a draw. It stands only if all others accept it. */
+  offer(result: wire.GameResult, body?: unknown, how: MoveOptions = {}): Promise<void> {
+    return this.move(body, { ...how, result, proposal_kind: "offer" });
+  }
   /** Uses the turn to confirm the result in `status.proposal`. Any other move rejects the proposal. */
   async accept(): Promise<void> {
     if (!this.status.proposal) throw new TypeError("no result has been proposed");
     await this.move(undefined, { result: this.status.proposal });
   }
-  /** Forfeits the game, even out of turn. The user keeps their seat. */
+  /** Forfeits the game, even out of turn. The user keeps their seat. With `abort_ms`, it can abort instead. */
   resign(): Promise<void> {
     return this.#source.send({ resign: true, turn: this.status.turn });
   }

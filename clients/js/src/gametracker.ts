@@ -3,7 +3,6 @@ import { asError } from "./error.js";
 import { type MoveRequest, type PlayedMove, TurnGame } from "./game.js";
 import type { Host } from "./host.js";
 import { request } from "./requests.js";
-import { lacksSecrets } from "./seats.js";
 import type * as wire from "./wire.js";
 
 const PAGE = 100;
@@ -13,6 +12,7 @@ export interface GameLobby {
   readonly id: string;
   readonly state: wire.RoomState;
   readonly left: string | undefined;
+  readonly lacksSecrets: boolean;
   until(holds: () => unknown): Promise<void>;
   emit(type: "change", detail: { state: wire.RoomState }): void;
 }
@@ -119,7 +119,7 @@ export class GameTracker {
       status,
       user: this.#user,
       moves: this.#shown,
-      loaded: complete && !lacksSecrets(status, this.#user),
+      loaded: complete && !this.#lobby.lacksSecrets,
       pending: this.#pending,
       serverTime: () => this.#client.session.serverTime(),
       send: (move) => this.#send(move),
@@ -136,10 +136,10 @@ export class GameTracker {
     const lobby = this.#lobby;
     const { epoch } = lobby.state;
     const written = this.#client.write("lobby.move", { ...move, room: lobby.id });
-    if (!move.resign && !this.game?.pending) this.#setPending(move);
+    if (!move.resign && !move.call && !this.game?.pending) this.#setPending(move);
     try {
       const { head = 0 } = await written; // a write that another tab has sent has no reply
-      const isShown = () => (lobby.state.head ?? 0) >= head && !lacksSecrets(lobby.state.game, this.#user);
+      const isShown = () => (lobby.state.head ?? 0) >= head && !lobby.lacksSecrets;
       await lobby.until(() => lobby.left || lobby.state.epoch !== epoch || isShown());
     } finally {
       if (this.#pending === move) this.#setPending(undefined);

@@ -92,7 +92,7 @@ export class Lobbies<Body = unknown> {
     return this.#tickets.mine();
   }
 
-  /** Lists the running games in which it is the user's turn, or with `all` every game that they play in. */
+  /** Lists the running games in which it is the user's turn, or more games with `all` and `finished`. */
   async turns(query: wire.LobbyTurns = {}): Promise<wire.OwnGame[]> {
     return (await request(this.#client.session, "lobby.turns", query)).games ?? [];
   }

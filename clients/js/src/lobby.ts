@@ -6,7 +6,7 @@ import { GameTracker } from "./gametracker.js";
 import type { Host, LobbyChat } from "./host.js";
 import type { CastOptions, SendOptions } from "./options.js";
 import { type Repeatable, request } from "./requests.js";
-import { applied, lacksSecrets } from "./seats.js";
+import { applied, handChanged, lacksSecrets } from "./seats.js";
 import type { Message } from "./unsent.js";
 import type * as wire from "./wire.js";
 
@@ -48,6 +48,7 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   #stale = false; // another snapshot is needed
   #launch: string | undefined;
   #tracker: GameTracker;
+  #handOutdated = false; // an entry has changed it since the snapshot
   #address: string | undefined;
   #hosted: string | undefined; // the launch and the term of the last `host` event
   readonly id: string;
@@ -204,14 +205,16 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     const { head = 0, role } = this.state;
     if (entry.offset <= head || this.left) return;
     const own = entry.members?.find((change) => change.user === this.#muster.user);
-    if (entry.offset === head + 1) this.#setState(applied(this.state, entry, this.#muster.user), entry);
+    const next = entry.offset === head + 1 ? applied(this.state, entry, this.#muster.user) : this.state;
+    this.#handOutdated ||= handChanged(this.state.game, next.game, this.#muster.user);
+    if (next !== this.state) this.#setState(next, entry);
     if (entry.ended) return this.over("closed");
     if (own && !own.seat) return this.over(own.reason ?? "gone"); // the user can no longer read the log
     const gap = entry.offset > head + 1 && !pushed; // the entries in between have expired
     // Log entries omit the owner's part of the document, so only a snapshot has it.
     const hasHiddenChange = role !== this.state.role || (role === "owner" && entry.changed?.document);
     // A deleted move lacks its patch of the game's state.
-    const gameIncomplete = entry.move?.deleted || (entry.game && lacksSecrets(this.state.game, this.#muster.user));
+    const gameIncomplete = entry.move?.deleted || (entry.game && this.lacksSecrets);
     if (gap || hasHiddenChange || gameIncomplete || entry.erased || entry.reload) this.refresh();
   }
   /** @internal Fetches a snapshot if the epoch has changed, because the log may have lost entries that were applied. */
@@ -226,6 +229,10 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     this.#tracker.resume();
   }
 
+  /** @internal Whether the user has items or a sealed move that only a snapshot can show. */
+  get lacksSecrets(): boolean {
+    return this.#handOutdated || lacksSecrets(this.state.game, this.#muster.user);
+  }
   /** @internal Whether a snapshot is needed or on its way. */
   get outdated(): boolean {
     return this.#stale || !!this.#buffered;
@@ -243,11 +250,14 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
         this.#buffered = [];
         let state = await request(this.#client.session, "room.get", { room: this.id });
         if (!state.lobby) return this.over("gone");
+        const fetched = state.game;
         for (const entry of this.#buffered.sort((a, b) => a.offset - b.offset)) {
           if (entry.offset !== (state.head ?? 0) + 1) continue;
           state = applied(state, entry, this.#muster.user);
           this.#stale ||= lacksSecrets(state.game, this.#muster.user);
         }
+        this.#handOutdated = handChanged(fetched, state.game, this.#muster.user);
+        this.#stale ||= this.#handOutdated;
         if (!this.left) this.#setState(state);
       }
     } catch (error) {

@@ -29,9 +29,40 @@ export function applied(state: wire.RoomState, entry: wire.RoomMessage, user: st
 
 /** @internal Returns whether the user has items or a sealed move that only a snapshot can show. */
 export function lacksSecrets(game: wire.Game | undefined, user: string): boolean {
-  const me = game?.players?.find((player) => player.user === user);
+  const me = playerOf(game, user);
   if (!game || !me) return false;
   return (game.hand?.length ?? 0) !== (me.hand_size ?? 0) || (!!game.moved?.includes(me.seat) && !game.sealed);
+}
+
+/** @internal Returns whether the user's hand or `seen` has changed in a game with zones, even if its size has not. */
+export function handChanged(before: wire.Game | undefined, after: wire.Game | undefined, user: string): boolean {
+  return !!after?.zones?.length && playerOf(before, user)?.hand_ver !== playerOf(after, user)?.hand_ver;
+}
+
+/** @internal Returns a user as a player. One who has left and been admitted again is listed twice. */
+export function playerOf(game: wire.Game | undefined, user: string): wire.GamePlayer | undefined {
+  return game?.players?.filter((player) => player.user === user).at(-1);
+}
+
+/** Returns the items without the first equal one for each of `taken`. */
+function without(items: wire.GameItem[], taken: wire.GameItem[]): wire.GameItem[] {
+  const rest = [...items];
+  for (const { pile, item } of taken) {
+    const at = rest.findIndex((held) => held.pile === pile && held.item === item);
+    if (at >= 0) rest.splice(at, 1);
+  }
+  return rest;
+}
+
+/** Returns a zone of an entry with its items, if it is open. */
+function withItems(zone: wire.GameZone, before: wire.Game | undefined, move: wire.GameMove | undefined): wire.GameZone {
+  if (!zone.open) return zone;
+  let items = before?.zones?.find(({ name }) => name === zone.name)?.items ?? [];
+  for (const { from, to, items: moved = [] } of move?.transfer ?? []) {
+    if (to && from === zone.name) items = without(items, moved);
+    if (to === zone.name) items = [...items, ...moved];
+  }
+  return { ...zone, items: items.length ? items : undefined };
 }
 
 /** Returns the game after an entry. The hand loses the items that the user shows, and gains none. */
@@ -40,19 +71,20 @@ function played({ game, lobby }: wire.RoomState, entry: wire.RoomMessage, user: 
   if (!status) return undefined;
   const before = game?.start === status.start ? game : undefined;
   const userOf = (seat: number) =>
-    (before ? before.players?.find((p) => p.seat === seat) : lobby?.seats?.find((s) => s.number === seat))?.user;
+    (before?.players?.find((p) => p.seat === seat) ?? lobby?.seats?.find((s) => s.number === seat))?.user;
   const players = status.players?.map((player) => ({ ...player, user: userOf(player.seat) }));
-  const hand = [...(before?.hand ?? [])];
-  for (const { pile, item } of (move && userOf(move.seat) === user && move.show) || []) {
-    const at = hand.findIndex((held) => held.pile === pile && held.item === item);
-    if (at >= 0) hand.splice(at, 1);
-  }
+  const hand = without(before?.hand ?? [], (move && userOf(move.seat) === user && move.show) || []);
   return {
     ...status,
     players,
     state: move?.state ? patched(before?.state, move.state) : before?.state,
     hand: hand.length ? hand : undefined,
     sealed: before?.turn === status.turn && status.moved?.length ? before.sealed : undefined,
+    ...(status.zones && {
+      zones: status.zones.map((zone) => withItems(zone, before, move)),
+      seen: before?.seen,
+    }),
+    ...(before?.allies && { allies: before.allies }),
   };
 }
 

@@ -194,3 +194,41 @@ test("the list of turns follows pushes, reconnects and the lobbies that the clie
   await turn();
   assert.equal(next.of("lobby.turns").length, 1);
 });
+
+test("with zones, a hand that keeps its size is fetched again, also if it changes during the fetch", async () => {
+  const table = new Table();
+  const swap = (item, hand_ver) => {
+    table.hand = [card(item)];
+    const players = [{ seat: 1, hand_size: 1, hand_ver }, { seat: 2 }];
+    return table.add({}, { players, zones: [{ name: "table", open: true }] });
+  };
+  swap("ace", 1);
+  const { socket, lobby } = await playing(table);
+  const usable = [];
+  lobby.addEventListener("change", () => lobby.game.myTurn && usable.push(lobby.game.hand[0].item));
+  socket.say(swap("king", 2));
+  assert.equal(lobby.game.loaded, false);
+  await turn();
+  const [get, outdated] = [socket.of("room.get").at(-1), table.state];
+  table.answered.add(get);
+  socket.say(swap("queen", 3), { id: get.id, "room.get": outdated });
+  await table.answer(socket);
+  assert.deepEqual([...new Set(usable)], ["queen"]);
+});
+
+test("a call leaves the turn to the player, and claims and offers name their kind", async () => {
+  const { socket, lobby } = await playing();
+  const { game } = lobby;
+  const sent = async (sending) => {
+    await turn();
+    const { room, client_id, ...move } = socket.of("lobby.move").at(-1)["lobby.move"];
+    const { myTurn } = lobby.game;
+    await reply(socket, "lobby.move", { head: 1 });
+    await sending;
+    return [move, myTurn];
+  };
+  assert.deepEqual(await sent(game.call("uno")), [{ body: "uno", call: true, turn: 1 }, true]);
+  const [win, draw] = [{ winners: [1] }, {}];
+  assert.deepEqual(await sent(game.claim(win)), [{ result: win, proposal_kind: "claim", turn: 1 }, false]);
+  assert.deepEqual(await sent(game.offer(draw, 7)), [{ body: 7, result: {}, proposal_kind: "offer", turn: 1 }, false]);
+});

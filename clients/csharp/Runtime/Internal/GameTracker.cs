@@ -106,7 +106,7 @@ namespace Muster.Internal {
 				outdated = false;
 			}
 			var before = Describe(Game);
-			var loaded = complete && !Seating.LacksSecrets(State.Game, User);
+			var loaded = complete && !lobby.LacksSecrets;
 			Game = State.Game == null ? null : new TurnGame(this, State.Game, shown, loaded, pending);
 			if (Describe(Game) != before) client.Lobbies.TurnsChanged(); // the server may push nothing else for that
 		}
@@ -126,11 +126,11 @@ namespace Muster.Internal {
 			var epoch = State.Epoch;
 			var term = client.Sending.Now;
 			var written = client.Sending.Call(move);
-			if (!move.Resign && Game?.Pending == null) SetPending(move);
+			if (!move.Resign && !move.Call && Game?.Pending == null) SetPending(move);
 			try {
 				var reply = await client.Loop.Result(written);
 				await client.Loop.Until(() => lobby.LeftReason != null || term.Ended != null || State.Epoch != epoch ||
-					(State.Head >= reply.Head && !Seating.LacksSecrets(State.Game, User)));
+					(State.Head >= reply.Head && !lobby.LacksSecrets));
 			} finally {
 				if (pending == move) SetPending(null);
 			}

@@ -23,9 +23,33 @@ namespace Muster.Internal {
 
 		/// <summary>Returns whether the user has items or a sealed move that only a snapshot can show.</summary>
 		public static bool LacksSecrets(GameStatus game, string user) {
-			var me = game?.Players.Find(player => player.User == user);
+			var me = PlayerOf(game, user);
 			if (me == null) return false;
 			return game.Hand.Count != me.HandSize || (game.Moved.Contains(me.Seat) && game.Sealed == null);
+		}
+
+		/// <summary>Returns whether the user's Hand or Seen has changed in a game with zones, at any size.</summary>
+		public static bool HandChanged(GameStatus before, GameStatus after, string user) =>
+			after?.Zones.Count > 0 && PlayerOf(before, user)?.HandVer != PlayerOf(after, user)?.HandVer;
+
+		/// <summary>Returns a user as a player. One who has left and been admitted again is listed twice.</summary>
+		public static GamePlayer PlayerOf(GameStatus game, string user) =>
+			game?.Players.FindLast(player => player.User == user);
+
+		/// <summary>Returns a zone of an entry with its items, if it is open.</summary>
+		static GameZone WithItems(GameZone zone, GameStatus before, GameMove move) {
+			if (!zone.Open) return zone;
+			var after = zone.Copy();
+			after.Items = before?.Zones.Find(other => other.Name == zone.Name)?.Items.ToList() ?? new List<GameItem>();
+			foreach (var transfer in move?.Transfer ?? Enumerable.Empty<ItemTransfer>()) {
+				if (transfer.To != "" && transfer.From == zone.Name) Remove(after.Items, transfer.Items);
+				if (transfer.To == zone.Name) after.Items.AddRange(transfer.Items);
+			}
+			return after;
+		}
+
+		static void Remove(List<GameItem> items, List<GameItem> taken) {
+			foreach (var one in taken) items.Remove(items.Find(held => held.Pile == one.Pile && held.Item == one.Item));
 		}
 
 		/// <summary>Returns the game after an entry. The hand loses what the user shows, and gains nothing.</summary>
@@ -35,19 +59,20 @@ namespace Muster.Internal {
 			var before = state.Game?.Start == game.Start ? state.Game : null;
 			game.Players = game.Players.ConvertAll(player => player.Copy());
 			foreach (var player in game.Players) {
-				player.User = (before != null ? before.Players.Find(other => other.Seat == player.Seat)?.User :
-					state.Lobby.Seats.Find(seat => seat.Number == player.Seat)?.User) ?? "";
+				player.User = before?.Players.Find(other => other.Seat == player.Seat)?.User ??
+					state.Lobby.Seats.Find(seat => seat.Number == player.Seat)?.User ?? "";
 			}
 			game.State = before?.State ?? JsonValue.Null;
 			game.Hand = before?.Hand.ToList() ?? new List<GameItem>();
 			game.Sealed = before?.Turn == game.Turn && game.Moved.Count > 0 ? before.Sealed : null;
+			game.Seen = before?.Seen ?? new List<SeenItem>();
+			game.Allies = before?.Allies ?? new List<ulong>();
 			var move = entry.Move;
+			game.Zones = game.Zones.ConvertAll(zone => WithItems(zone, before, move));
 			if (move == null) return game;
 			if (!move.State.IsNull) game.State = game.State.Patched(move.State);
 			if (!game.Players.Exists(player => player.Seat == move.Seat && player.User == user)) return game;
-			foreach (var shown in move.Show) {
-				game.Hand.Remove(game.Hand.Find(held => held.Pile == shown.Pile && held.Item == shown.Item));
-			}
+			Remove(game.Hand, move.Show);
 			return game;
 		}
 

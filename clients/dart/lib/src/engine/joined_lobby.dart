@@ -50,8 +50,7 @@ final class JoinedLobby {
     // No entry describes the owner's part of the document.
     final affectsOwnerData = role != before.role || (role == 'owner' && entry.roomChange?.document != null);
     // A deleted move lacks its patch of the game's state.
-    final lacksGameData =
-        entry.move?.deleted == true || (entry.game != null && lacksSecrets(state.value.game, _engine.user));
+    final lacksGameData = entry.move?.deleted == true || (entry.game != null && _lacksSecrets(before, state.value));
     if (entry.ended) {
       end('closed');
     } else if (own != null && own.seat == null) {
@@ -60,6 +59,9 @@ final class JoinedLobby {
       refresh();
     }
   }
+
+  bool _lacksSecrets(RoomState before, RoomState after) =>
+      lacksSecrets(after.game, _engine.user) || handChanged(before.game, after.game, _engine.user);
 
   MemberChange? _ownChange(RoomMessage entry) => entry.members.where((m) => m.user == _engine.user).firstOrNull;
 
@@ -96,8 +98,9 @@ final class JoinedLobby {
     if (left.isCompleted) return;
     for (final entry in journal..sort((a, b) => a.offset.compareTo(b.offset))) {
       if (entry.offset != snapshot.head + 1) continue;
-      snapshot = applyEntry(snapshot, entry, _engine.user);
-      if (lacksSecrets(snapshot.game, _engine.user)) _isStale = true;
+      final before = snapshot;
+      snapshot = applyEntry(before, entry, _engine.user);
+      if (_lacksSecrets(before, snapshot)) _isStale = true;
     }
     if (snapshot.epoch == state.value.epoch && snapshot.head < state.value.head) {
       _isStale = true;

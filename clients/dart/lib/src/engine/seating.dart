@@ -28,9 +28,27 @@ RoomState applyEntry(RoomState state, RoomMessage entry, String user) {
 
 /// Returns whether [user] has items or a sealed move that only a snapshot can show.
 bool lacksSecrets(GameStatus? game, String user) {
-  final me = game?.players.where((player) => player.user == user).firstOrNull;
+  final me = _playerOf(game, user);
   if (game == null || me == null) return false;
   return game.hand.length != me.handSize || (game.moved.contains(me.seat) && game.sealed == null);
+}
+
+/// Returns whether the `hand` or `seen` of [user] has changed in a game with zones, even if its size has not.
+bool handChanged(GameStatus? before, GameStatus? after, String user) =>
+    after != null && after.zones.isNotEmpty && _playerOf(before, user)?.handVer != _playerOf(after, user)?.handVer;
+
+/// A user who has left and been admitted again is listed twice.
+GamePlayer? _playerOf(GameStatus? game, String user) => game?.players.where((player) => player.user == user).lastOrNull;
+
+/// Returns a zone of an entry with its items, if it is open.
+GameZone _withItems(GameZone zone, GameStatus? before, GameMove? move) {
+  if (!zone.open) return zone;
+  final items = [...?before?.zones.where((other) => other.name == zone.name).firstOrNull?.items];
+  for (final transfer in move?.transfer ?? const <ItemTransfer>[]) {
+    if (transfer.to.isNotEmpty && transfer.from == zone.name) transfer.items.forEach(items.remove);
+    if (transfer.to == zone.name) items.addAll(transfer.items);
+  }
+  return zone.copyWith(items: List.unmodifiable(items));
 }
 
 /// Returns a game with turns after an entry. The hand loses the items that [user] shows, and gains none.
@@ -38,9 +56,10 @@ GameStatus? _played(GameStatus? game, List<Seat> seats, RoomMessage entry, Strin
   final status = entry.game ?? game, move = entry.move;
   if (status == null) return null;
   final before = game?.start == status.start ? game : null;
-  final users = before == null
-      ? {for (final seat in seats) seat.number: seat.user}
-      : {for (final player in before.players) player.seat: player.user};
+  final users = {
+    for (final seat in seats) seat.number: seat.user,
+    for (final player in before?.players ?? const <GamePlayer>[]) player.seat: player.user,
+  };
   final hand = [...?before?.hand];
   if (move != null && users[move.seat] == user) move.show.forEach(hand.remove);
   return status.copyWith(
@@ -48,6 +67,9 @@ GameStatus? _played(GameStatus? game, List<Seat> seats, RoomMessage entry, Strin
     state: move?.state == null ? before?.state : mergePatch(before?.state, move?.state),
     hand: List.unmodifiable(hand),
     sealed: before?.turn == status.turn && status.moved.isNotEmpty ? before?.sealed : null,
+    zones: List.unmodifiable(status.zones.map((zone) => _withItems(zone, before, move))),
+    seen: before?.seen,
+    allies: before?.allies,
   );
 }
 
