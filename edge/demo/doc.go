@@ -28,7 +28,9 @@
 //	turns/play.js                     their clocks and results
 //	chess/main.js, chess/rules.js     chess; replaying its moves with chess/chess.js, which make chess fetches
 //	chess/board.js, chess/pieces.js   the board and its input; the pieces
-//	cards/main.js, cards/rules.js     a card game with a pile and sealed turns; its scoring
+//	cards/main.js, cards/rules.js     Hearts, with zones and sealed turns; its rules and scoring
+//	cards/view.js, cards/player.js    its cards and score sheet; the moves that need no decision
+//	cards/computers.js                its computer players, which choose cards with cards/strategy.js
 //	game/talk.js, game/bubble.js      the lobby's chat; one message
 //	shared                            the signed-in user, the client, status, contacts, the lobby and rendering
 //

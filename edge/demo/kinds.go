@@ -10,7 +10,11 @@ var (
 
 const puckTeams = `lobby.types=[{"type":"red","capacity":2},{"type":"blue","capacity":2}]`
 
-// deck returns the setting piles for 52 playing cards, of which each player is dealt three.
+// heartsTransfers allows passing, playing a card, collecting the played cards and dealing.
+const heartsTransfers = `[{"from":"hand","to":"hands","max":3},{"from":"hand","to":"table","max":1},` +
+	`{"from":"table","to":"deck","max":52},{"from":"deck","to":"hands","max":52}]`
+
+// deck returns the setting piles for 52 playing cards, of which each player is dealt 13.
 func deck() string {
 	var cards []string
 	for rank := range strings.FieldsSeq("2 3 4 5 6 7 8 9 10 J Q K A") {
@@ -18,7 +22,7 @@ func deck() string {
 			cards = append(cards, rank+string(suit))
 		}
 	}
-	return `[{"name":"deck","deal":3,"items":["` + strings.Join(cards, `","`) + `"]}]`
+	return `[{"name":"deck","deal":13,"items":["` + strings.Join(cards, `","`) + `"]}]`
 }
 
 // Kinds are the lobbies of the games and of the desk, as entries of the setting room-defaults.
@@ -50,19 +54,27 @@ var Kinds = []string{
 	`demo-chess:lobby.clock_ms=300000`,
 	`demo-chess:lobby.increment_ms=3000`,
 	`demo-chess:lobby.turn_order=random`,
+	`demo-chess:lobby.rotate_first=true`, // a rematch swaps the colors
+	`demo-chess:lobby.lag_ms=300`,
+	`demo-chess:lobby.abort_ms=120000`,
+	`demo-chess:lobby.game_grace_ms=120000`,
+	`demo-chess:lobby.strict_results=true`,
 	`demo-chess:lock=all`,
 	`demo-chess:unlock=lobby.listed`,
 
-	`demo-cards:lobby.types=[{"type":"player","capacity":4,"min":2}]`,
-	`demo-cards:lobby.code=true`,
-	`demo-cards:lobby.start=ready`,
-	`demo-cards:lobby.countdown_ms=0`,
-	`demo-cards:lobby.turn_ms=60000`,
-	`demo-cards:lobby.on_timeout=skip`,
-	`demo-cards:lobby.turn_order=together`,
-	`demo-cards:lobby.piles=` + deck(),
-	`demo-cards:lock=all`,
-	`demo-cards:unlock=lobby.listed`,
+	`demo-hearts:lobby.capacity=4`,
+	`demo-hearts:lobby.min_ready=4`,
+	`demo-hearts:lobby.code=true`,
+	`demo-hearts:lobby.start=ready`,
+	`demo-hearts:lobby.countdown_ms=0`,
+	`demo-hearts:lobby.turn_ms=600000`,
+	`demo-hearts:lobby.turn_order=together`, // for passing; a card names the next player
+	`demo-hearts:lobby.fresh_turns=2`,       // whoever takes a trick with its last card also leads
+	`demo-hearts:lobby.strict_results=true`,
+	`demo-hearts:lobby.piles=` + deck(),
+	`demo-hearts:lobby.transfers=` + heartsTransfers,
+	`demo-hearts:lock=all`,
+	`demo-hearts:unlock=lobby.listed`,
 
 	`demo-case:lobby.types=[{"type":"customer","capacity":1},{"type":"agent","capacity":1}]`,
 	`demo-case:lobby.spectators=0`,

@@ -15,7 +15,7 @@ const DEMOS = {
   "/presence": { name: "Presence", lead: "See who is online, set your status and leave notes for offline users." },
   "/game": { name: "Game", lead: "Join a lobby, pick a team and play two-on-two ice hockey." },
   "/chess": { name: "Chess", lead: "Play chess with clocks. No game server is involved: Muster referees the turns." },
-  "/cards": { name: "High card", lead: "A card game in which Muster deals, and hides cards until all have played." },
+  "/cards": { name: "Hearts", lead: "Play with friends or the computer. Muster deals, and keeps each hand secret." },
   "/desk": {
     name: "Support desk",
     lead: "Customers wait in a queue, and each agent takes one case at a time.",

@@ -13,22 +13,23 @@ import (
 	"muster/test/testkit/chrome"
 )
 
-// TestTurnsInBrowsers plays chess and the card game to their ends. The server restarts in the middle of both.
+// TestTurnsInBrowsers plays chess and Hearts. The server restarts in the middle of both.
 func TestTurnsInBrowsers(t *testing.T) {
 	t.Parallel()
 	cfg := node.Config{
 		Dev: true, Data: t.TempDir(), Listen: "127.0.0.1:" + testkit.FreePort(t),
 		RoomDefaults: []string{ // no timer is to decide a game on a slow machine
-			"demo-chess:lobby.clock_ms=3000000", "demo-cards:lobby.turn_ms=3000000",
-			"demo-chess:lobby.grace_ms=900000", "demo-cards:lobby.grace_ms=900000",
+			"demo-chess:lobby.clock_ms=3000000", "demo-hearts:lobby.turn_ms=3000000",
+			"demo-chess:lobby.grace_ms=900000", "demo-hearts:lobby.grace_ms=900000",
+			"demo-chess:lobby.abort_ms=3000000", "demo-chess:lobby.game_grace_ms=3000000",
 		},
 	}
 	server := testkit.StartNode(t, cfg)
 	b := chrome.StartLight(t).At(cfg.Listen)
-	finishChess, finishCards := beginChess(t, b), beginCards(t, b)
+	finishChess, finishHearts := beginChess(t, b), beginHearts(t, b)
 	server.Kill()
 	finishChess(func() { testkit.StartNode(t, cfg) })
-	finishCards()
+	finishHearts()
 }
 
 // seatTwo starts a game between a player on a laptop and one on a phone.
@@ -112,57 +113,40 @@ func beginChess(t *testing.T, b *chrome.Browser) (finish func(restart func())) {
 			document.querySelector("#near .name").textContent)`)
 		saveScreenshot(laptop, "chess-end")
 		white.Activate("#ready")
+		black.Eventually("a rematch is offered", chrome.HasText("#ready", "Accept the rematch"))
 		black.Activate("#ready")
+		movePiece(black, "e2", "e4") // the colors have changed
+		white.Eventually("the game can be aborted", myTurn+" && "+chrome.HasText("#resign", "Abort"))
+		white.Activate("#resign")
+		black.Eventually("it is aborted", saying("#status", "was aborted"))
+		white.Activate("#ready")
+		black.Activate("#ready")
+		movePiece(black, "e2", "e4") // aborting does not change them
+		movePiece(white, "e7", "e5")
 		phone.Activate("#resign")
 		laptop.Eventually("the rematch is resigned",
-			chrome.HasText("#status", "Bob resigned. Ann wins.")+" && "+chrome.HasText("#log", ""))
+			chrome.HasText("#status", "Bob resigned. Ann wins.")+" && "+chrome.HasText("#log", "1. e4 e5"))
+		stallAfterMate(white, black)
 	}
 }
 
-const handCards = `[...document.querySelectorAll("#hand [data-card]")].map((e) => e.dataset.card).join()`
-
-// playCard waits for a round, plays the first card of the hand and returns it.
-func playCard(tb *chrome.Tab, round int) (card string) {
-	tb.T.Helper()
-	tb.Eventually("a full hand", saying("#round", fmt.Sprint("^Round ", round))+" && "+myTurn+
-		` && document.querySelectorAll("#hand button").length === 3`)
-	card = tb.Eval(`document.querySelector("#hand button").dataset.card`)
-	tb.Activate("#hand button")
-	return card
-}
-
-// beginCards plays one round, and Ann's sealed move of the second.
-func beginCards(t *testing.T, b *chrome.Browser) (finish func()) {
-	ann, bob := seatTwo(t, b, "cards")
-	playCard(ann, 1)
-	playCard(bob, 1)
-	sealed := playCard(ann, 2)
-	shows := func(where string) string { return chrome.Visible(`%s [data-card="%s"]`, where, sealed) }
-	bob.Eventually("a card lies face down", myTurn+" && "+chrome.Visible(`[data-user="ann"] .back`)+" && "+
-		chrome.Not(shows("body")))
-	ann.Eventually("she sees her own", shows("#plays"))
-	hand := ann.Eval(handCards)
-	saveScreenshot(ann, "cards-laptop")
-	saveScreenshot(bob, "cards-phone")
-	checkWithAxe(ann, "the card game")
-	bob.Require("the table fits a phone", fits)
-
-	return func() {
-		other := ann.OpenSibling("/cards?as=ann" + ann.Eval("location.hash"))
-		other.Eventually("a second tab has her hand and her sealed move",
-			shows("#plays")+fmt.Sprintf(" && %s === %q", handCards, hand))
-		playCard(bob, 2)
-		bob.Eventually("the card is revealed", shows("#log"))
-		for round, tb := range []*chrome.Tab{other, ann, other} {
-			playCard(tb, round+3)
-			playCard(bob, round+3)
-		}
-		ann.Eventually("the result", saying("#status", `wins?\.$`))
-		result := ann.Eval(`document.querySelector("#status").textContent`)
-		for _, tb := range []*chrome.Tab{bob, other} {
-			tb.Eventually("the same result", chrome.HasText("#status", result)+
-				` && document.querySelectorAll("#log [data-card]").length === 10`)
-		}
-		saveScreenshot(ann, "cards-end")
-	}
+// stallAfterMate plays a rematch in which white is mated, and then answers black's claims with empty moves.
+func stallAfterMate(white, black *chrome.Tab) {
+	white.Activate("#ready")
+	black.Activate("#ready")
+	movePiece(white, "f2", "f3")
+	movePiece(black, "e7", "e5")
+	movePiece(white, "g2", "g4")
+	black.Eventually("white has moved", myTurn)
+	room := white.Eval("location.hash.slice(1)")
+	white.Activate("#back") // so that the page does not confirm the claim
+	white.Eventually("the page has left the game", chrome.Visible("#home"))
+	white.Eval(fmt.Sprintf(`void import("/shared/session.js").then(async ({ muster }) => {
+		const lobby = await muster.lobbies.join(%q);
+		const stall = () => lobby.game.myTurn && lobby.game.move(undefined);
+		lobby.addEventListener("change", stall);
+		stall();
+	}), ""`, room))
+	movePiece(black, "d8", "h4")
+	black.Eventually("the dispute", saying("#status", `^Checkmate\. The players disagree`))
 }

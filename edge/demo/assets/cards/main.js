@@ -1,88 +1,120 @@
-// High card, a game with a pile and sealed turns. No page ever receives another player's hand, or their card before
-// everyone has played.
-/** @import { TurnGame, wire } from "../muster.js" */
-/** @import { Round } from "./rules.js" */
-import { $, draw, h, phrase, unseen } from "../shared/dom.js";
-import { avatar, nameList, nameOf, summary } from "../shared/people.js";
-import { attempt } from "../shared/session.js";
+// Hearts, a game with zones and sealed turns. Muster shuffles and deals, and sends each hand only to its player.
+/** @import { Lobby, TurnGame } from "../muster.js" */
+/** @import { Child } from "../shared/dom.js" */
+/** @import { Table } from "./rules.js" */
+import { $, draw, h, phrase } from "../shared/dom.js";
+import { enter, lobby } from "../shared/lobby.js";
+import { attempt, muster, redraw } from "../shared/session.js";
 import { startPage } from "../turns/home.js";
-import { clockFace, reportResult, whilePlaying } from "../turns/play.js";
-import { ROUNDS, rankOf, resultOf, roundsOf, scoreOf } from "./rules.js";
+import { actionButton } from "../turns/lobby.js";
+import { clockFace, complainUnlessLate, whilePlaying } from "../turns/play.js";
+import { addComputers, canAddComputers, hostComputers } from "./computers.js";
+import { cardsOf, forcedMove, newPlanner, tableOf } from "./player.js";
+import { currentTrick, legalCards, PASSED, passMove, playMove, recipientOf, tricksOf, winnerOf } from "./rules.js";
+import { face, nameAt, place, scoreSheet, sorted, suitName, trickCards } from "./view.js";
 
-/** @type {Record<string, string>} */
-const NAMES = {
-  J: "jack", Q: "queen", K: "king", A: "ace", "♠": "spades", "♥": "hearts", "♦": "diamonds", "♣": "clubs",
-};
+const KIND = "demo-hearts";
+const CLOCK_SHOWN_MS = 60_000;
 
-/** @param {number} n */
-const points = (n) => `${n} ${n === 1 ? "point" : "points"}`;
+const carryOut = newPlanner();
+/** The cards that the user has picked to pass. @type {string[]} */
+let picked = [];
+/** The hand before the pass, which tells the received cards from the others. @type {string[]} */
+let dealt = [];
 
-startPage("demo-cards", "High card", drawGame);
+startPage(KIND, "Hearts", drawGame, followLobby);
 whilePlaying(drawClock);
+$("solo").onclick = () => attempt(playAlone());
+
+async function playAlone() {
+  await enter(muster.lobbies.create({ kind: KIND }), {});
+  if (!lobby) return;
+  addComputers(lobby);
+  await lobby.ready();
+}
+
+/** @param {Lobby} [joined] */
+function followLobby(joined) {
+  hostComputers(joined);
+  if (!joined) carryOut(undefined, undefined);
+  if (!joined || !canAddComputers(joined)) return [];
+  return [actionButton("computers", "Add computer players", () => addComputers(joined))];
+}
 
 /** @param {TurnGame} game */
 function drawGame(game) {
-  const [rounds, result] = [roundsOf(game), resultOf(game)];
-  const number = game.status.turn - game.status.first_turn + 1;
-  const over = !!(result || game.winners);
-  const chosen = (game.pending ?? game.status.sealed)?.show?.[0]?.item;
-  reportResult(game, result);
+  const table = tableOf(game);
+  const forced = game.myTurn ? forcedMove(game, table) : undefined;
+  carryOut(game, forced);
+  const chooses = game.myTurn && !forced;
+  if (game.loaded && table.phase === "pass") dealt = cardsOf(game);
+  if (table.plays.length > 4) dealt = [];
+  if (game.loaded && table.phase !== "pass") picked = [];
 
-  draw($("round"), over ? "Final score" : `Round ${number} of ${ROUNDS} · ${points(number)}`);
+  const sent = game.pending ?? game.status.sealed;
+  const gone = [...(sent?.show ?? []), ...(sent?.transfer?.[0]?.items ?? [])].map(({ item }) => item);
+  const played = sent?.show?.map(({ item }) => ({ seat: game.me?.seat ?? 0, card: item })) ?? [];
+  const hand = table.phase === "over" ? [] : sorted(cardsOf(game).filter((card) => !gone.includes(card)));
+  const playable = !chooses ? [] : table.phase === "pass" ? hand : legalCards(hand, table.plays);
+
+  $("table").dataset.phase = table.phase;
+  draw($("places"), ...game.players.map((player) => place(game, table, player)));
+  draw($("trick"), ...trickCards(game, [...table.plays, ...played]));
+  draw($("prompt"), h("p", { role: "status" }, prompt(game, table, playable)), chooses && passButton(game, table));
+  if (game.loaded) draw($("hand"), ...hand.map((card) => handCard(game, table, card, playable)));
+  draw($("sheet"), ...scoreSheet(game, table));
   drawClock(game);
-  draw($("plays"), ...game.players.map((player) => place(game, player, rounds, over, chosen)));
-  draw($("deck"), `${game.status.piles?.[0] ?? 0} cards in the deck`);
-  const hand = over ? [] : game.hand.filter(({ item }) => item !== chosen);
-  draw($("hand"), ...hand.toSorted((a, b) => rankOf(a.item) - rankOf(b.item)).map((card) => handCard(game, card)));
-  draw($("log"), ...rounds.map(logRow), !rounds.length && h("li.hint", {}, "No cards have been revealed yet."));
-
-  const last = rounds.at(-1);
-  const winners = last?.plays.filter(({ wins }) => wins).map(({ user }) => user) ?? [];
-  return { note: !over && last && winners.length > 0 && phrase`${nameList(winners)} took ${points(last.points)}.` };
+  return { note: !!table.cheat && phrase`${nameAt(game, table.cheat)} broke the rules.` };
 }
 
 /** @param {TurnGame} game */
 function drawClock(game) {
-  draw($("turn-clock"), !game.winners && clockFace(game.timeLeft(), true, "Time left in this round"));
+  const isLate = !game.winners && game.timeLeft() < CLOCK_SHOWN_MS;
+  draw($("turn-clock"), isLate && clockFace(game.timeLeft(), true, "Time left for this move"));
 }
 
-/** @param {TurnGame} game @param {wire.GameItem} card */
-function handCard(game, card) {
-  const onclick = () => game.myTurn && attempt(game.move(undefined, { show: [card], draw: [{ pile: "deck" }] }));
-  const attributes = { type: "button", "data-key": card.item, "aria-disabled": String(!game.myTurn), onclick };
-  return face("button", card.item, attributes);
+/** @param {TurnGame} game @param {Table} table @param {string[]} playable @returns {Child} */
+function prompt(game, table, playable) {
+  const { phase, plays, actor } = table;
+  const [lead] = currentTrick(plays);
+  if (phase === "over" || game.winners) return "The game is over.";
+  if (phase === "deal") return phrase`${nameAt(game, actor)} is shuffling for the next deal.`;
+  if (phase === "pass" && !playable.length) return "The players are passing three cards.";
+  if (phase === "pass") return phrase`Pick three cards for ${nameAt(game, recipientOf(table, game.me?.seat ?? 0))}.`;
+  if (phase === "open") return playable.length ? "You begin with the two of clubs." : "The two of clubs begins.";
+  if (!playable.length && lead) return phrase`${nameAt(game, actor)} is playing.`;
+  if (!playable.length) return phrase`${nameAt(game, winnerOf(tricksOf(plays).at(-1) ?? []).seat)} takes the trick.`;
+  if (!lead) return "You take the trick. Lead a card.";
+  const suit = suitName(lead.card);
+  return suitName(playable[0]) === suit ? `Your turn: follow ${suit}.` : `Your turn: you have no ${suit}.`;
 }
 
-/** @param {string} tag @param {string} card @param {import("../shared/dom.js").Attributes} more */
-function face(tag, card, more = {}) {
-  const [rank, suit] = [card.slice(0, -1), card.slice(-1)];
-  const drawn = { "aria-hidden": "true" };
-  return h(`${tag}.playing-card`, { "data-card": card, "data-suit": NAMES[suit], ...more },
-    h("b", drawn, rank),
-    h("span", drawn, `${suit}\ufe0e`), // as text, not as an emoji
-    unseen(`${NAMES[rank] ?? rank} of ${NAMES[suit]}`));
+/** @param {TurnGame} game @param {Table} table */
+function passButton(game, table) {
+  if (table.phase !== "pass") return undefined;
+  const pass = () => game.move(undefined, passMove(table, game.me?.seat ?? 0, picked));
+  const button = actionButton("pass", "Pass", pass, ".primary");
+  button.toggleAttribute("disabled", picked.length !== PASSED);
+  return button;
 }
 
-/**
- * Renders a player with their score and their card of this round.
- * @param {TurnGame} game @param {wire.GamePlayer} player @param {Round[]} rounds @param {boolean} over
- * @param {string | undefined} chosen the user's own card
- */
-function place(game, player, rounds, over, chosen) {
-  const { user = "", seat, out } = player;
-  const final = over ? rounds.at(-1)?.plays.find((play) => play.seat === seat)?.card : undefined;
-  const open = final ?? (player === game.me && chosen);
-  const hidden = !over && game.status.moved?.includes(seat);
-  const slot = h(`span.playing-card.${hidden ? "back" : "empty"}`, {}, unseen(hidden ? "has played" : "no card"));
-  return h("li", { "data-key": seat, "data-user": user },
-    open ? face("span", open) : slot,
-    h("div.row", {}, avatar(user), summary(nameOf(user), out ? "out" : points(scoreOf(rounds, seat)))));
+/** @param {TurnGame} game @param {Table} table @param {string} card @param {string[]} playable */
+function handCard(game, table, card, playable) {
+  const [passes, enabled] = [table.phase === "pass", playable.includes(card)];
+  const seat = game.me?.seat ?? 0;
+  const play = () => game.move(undefined, playMove(table, { seat, card })).catch(complainUnlessLate);
+  return face("button", card, {
+    type: "button",
+    "aria-disabled": String(!enabled),
+    "aria-pressed": passes && String(picked.includes(card)),
+    "data-illegal": playable.length > 0 && !enabled,
+    "data-received": dealt.length > 0 && !dealt.includes(card),
+    onclick: () => enabled && (passes ? pick(card) : play()),
+  });
 }
 
-/** @param {Round} round */
-function logRow({ plays, points: number }) {
-  return h("li", {}, h("span.hint", {}, `${number}.`), ...plays.map(({ user, card, wins }) =>
-    h("span.play", { "data-wins": wins },
-      card ? face("span", card) : h("span.playing-card.empty", {}, unseen("no card")),
-      phrase`${nameOf(user)}`, wins && unseen(" wins"))));
+/** A fourth card replaces the first. @param {string} card */
+function pick(card) {
+  picked = picked.includes(card) ? picked.filter((other) => other !== card) : [...picked, card].slice(-PASSED);
+  redraw();
 }

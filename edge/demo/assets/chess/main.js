@@ -34,8 +34,8 @@ function drawGame(game) {
   draw($("log"), ...played.flatMap((white, i) => (i % 2 ? [] : logRow(i / 2 + 1, white, played[i + 1]))));
   draw($("announcement"), last && `${pieceName({ color: last.color, type: last.piece })} ${last.from} to ${last.to}`);
 
-  const { proposal } = game.status;
-  const drawOffered = canMove && !!proposal && !proposal.winners?.length;
+  const { proposal, proposal_kind } = game.status;
+  const drawOffered = canMove && proposal_kind === "offer" && !proposal?.winners?.length;
   const offer = actionButton("offer", "Offer a draw", () => void (offersDraw = !offersDraw));
   offer.ariaPressed = String(offersDraw);
   const notes = [chess.inCheck() && "Check.", drawOffered && "You are offered a draw. A move declines it.",
@@ -43,14 +43,16 @@ function drawGame(game) {
   return {
     note: ending?.reason ?? (!game.winners && notes.filter(Boolean).join(" ")),
     buttons: [drawOffered ? actionButton("accept", "Accept the draw", () => game.accept(), ".primary") : offer],
+    canAbort: !game.moves.some(({ seat }) => seat === game.me?.seat),
   };
 }
 
-/** A move that ends the game proposes its result. @param {TurnGame} game @param {Move} move */
+/** A move that ends the game claims its result. @param {TurnGame} game @param {Move} move */
 function play(game, { san }) {
-  const result = replay(game, san).ending?.result ?? (offersDraw ? { winners: [] } : undefined);
+  const result = replay(game, san).ending?.result;
+  if (result) attempt(game.claim(result, san));
+  else attempt(offersDraw ? game.offer({}, san) : game.move(san));
   offersDraw = false;
-  attempt(game.move(san, { result }));
 }
 
 /** @param {TurnGame} game */

@@ -1,5 +1,6 @@
 // What chess and the card game share outside a game: finding a lobby, and the list of the user's running games.
-/** @import { JoinOptions, TurnGame, wire } from "../muster.js" */
+/** @import { JoinOptions, Lobby, TurnGame, wire } from "../muster.js" */
+/** @import { Child } from "../shared/dom.js" */
 import { $, button, draw, field, h, submitted } from "../shared/dom.js";
 import { enter, lobby } from "../shared/lobby.js";
 import { avatar, nameList, summary } from "../shared/people.js";
@@ -22,15 +23,17 @@ let games = [];
  * @param {string} kind
  * @param {string} title
  * @param {(game: TurnGame) => import("./lobby.js").Panel} drawGame draws the table
+ * @param {(lobby?: Lobby) => Child[]} followLobby runs before each redraw, and returns buttons for an open lobby
  */
-export function startPage(kind, title, drawGame) {
+export function startPage(kind, title, drawGame, followLobby = () => []) {
   signIn({}, () => {
     const game = lobby?.game;
     setTitle(title, lobby ? Number(!!game?.myTurn) : games.filter((own) => own.your_turn).length);
     $("home").hidden = $("own").hidden = !!lobby;
     $("side").hidden = !lobby;
     $("table").hidden = $("record").hidden = !game;
-    if (lobby) drawLobby(lobby, game && drawGame(game));
+    const lobbyButtons = followLobby(lobby);
+    if (lobby) drawLobby(lobby, lobbyButtons, game && drawGame(game));
     else draw($("games"), ...games.map(row), !games.length && h("li.hint", {}, "You have no running games."));
   });
   muster.lobbies.watchTurns((list) => {

@@ -7,25 +7,34 @@ import { avatar, nameList, nameOf, summary } from "../shared/people.js";
 import { attempt, me, peer } from "../shared/session.js";
 
 /**
- * What a game adds to the card: a sentence before the status, and buttons while it runs.
- * @typedef {{ note?: Child, buttons?: Child[] }} Panel
+ * What a game adds to the card: a sentence before the status, buttons while it runs, and whether resigning aborts it.
+ * @typedef {{ note?: Child, buttons?: Child[], canAbort?: boolean }} Panel
  */
 
 /** @type {Record<string, string>} */
 const FORFEITS = { timeout: "ran out of time", resigned: "resigned", left: "left" };
+/** @type {Record<string, string>} */
+const NO_RESULT = {
+  abandoned: "The game has ended without a result.",
+  cancelled: "The game has ended without a result.",
+  aborted: "The game was aborted before both sides had moved.",
+  disputed: "The players disagree about the result, so nobody has won.",
+};
 
 /** @param {string} id @param {string} label @param {() => Promise<void> | void} action */
 export const actionButton = (id, label, action, looks = "") =>
   h(`button${looks}`, { id, "data-key": id, type: "button", onclick: () => attempt(Promise.resolve(action())) }, label);
 
-/** @param {Lobby} lobby @param {Panel} [panel] */
-export function drawLobby(lobby, { note, buttons = [] } = {}) {
+/** @param {Lobby} lobby @param {Child[]} lobbyButtons @param {Panel} [panel] */
+export function drawLobby(lobby, lobbyButtons, { note, buttons = [], canAbort } = {}) {
   const { game, status: { code = "" } } = lobby;
   const running = !!game && !game.winners;
   const link = { href: `?as=${peer}#${code}`, target: "_blank", rel: "noopener" };
   const plays = running ? !!game.me && !game.me.out : lobby.me?.type !== "spectator";
   const ready = !!lobby.me?.ready;
-  const readyLabel = ready ? "Not ready" : game ? "Play again" : "Ready";
+  const isOffered = lobby.seats.some((seat) => seat.ready);
+  const readyLabel = ready ? "Not ready" : !game ? "Ready" : isOffered ? "Accept the rematch" : "Offer a rematch";
+  const resign = actionButton("resign", canAbort ? "Abort" : "Resign", () => game?.resign());
   draw(
     $("lobby"),
     h("div.title", {},
@@ -36,7 +45,8 @@ export function drawLobby(lobby, { note, buttons = [] } = {}) {
       note, note && " ", game ? gameLine(game) : waitingLine(lobby)),
     !running && h("ul.rows", {}, ...lobby.seats.map(seatRow)),
     h("div.actions", { "data-key": "actions" },
-      ...(running && plays ? [...buttons, actionButton("resign", "Resign", () => game.resign())] : []),
+      ...(running && plays ? [...buttons, resign] : []),
+      ...(running ? [] : lobbyButtons),
       !running && plays && actionButton("ready", readyLabel, () => lobby.ready(!ready), ready ? "" : ".primary"),
       running && plays // quitting would forfeit
         ? actionButton("back", "Your games", () => lobby.detach())
@@ -56,7 +66,7 @@ function seatRow({ user = "", state, type, ready }) {
 /** @param {Lobby} lobby */
 const waitingLine = ({ status }) =>
   status.waiting_for === "players"
-    ? "Waiting for another player. Friends can join with this code."
+    ? "Waiting for more players. Friends can join with this code."
     : "The game starts when all players are ready.";
 
 /** @param {TurnGame} game */
@@ -67,7 +77,7 @@ function gameLine(game) {
     const others = waiting.filter((player) => player !== game.me);
     return game.myTurn ? "Your turn." : others.length > 0 && phrase`Waiting for ${names(others)}.`;
   }
-  if (status.cause === "abandoned" || status.cause === "cancelled") return "The game has ended without a result.";
+  if (NO_RESULT[status.cause ?? ""]) return NO_RESULT[status.cause ?? ""];
   const forfeits = players.map(({ user, out }) => out && phrase`${nameOf(user)} ${new Text(FORFEITS[out])}. `);
   if (!winners.length) return h("span", {}, ...forfeits, "The game is a draw.");
   const won = winners.length > 1 ? phrase`${names(winners)} share the win.` : phrase`${names(winners)} wins.`;

@@ -19,14 +19,18 @@ export const whilePlaying = (tick) => setInterval(() => lobby?.game && !lobby.ga
 let reportedTurn = "";
 
 /**
- * Uses the user's turn to report the result that this page has derived from the moves. The game ends when all pages
- * have reported the same one.
+ * Uses the user's turn to claim the result that this page has derived from the moves. The game ends when all pages
+ * have claimed the same one, or as disputed if they keep disagreeing.
  * @param {TurnGame} game @param {wire.GameResult | undefined} result undefined while the rules let the game go on
  */
 export function reportResult(game, result) {
   const turn = `${lobby?.id} ${game.status.turn}`;
   if (!result || !game.myTurn || turn === reportedTurn) return;
   reportedTurn = turn;
-  const otherTabWasFirst = (/** @type {Error} */ error) => ["CONFLICT", "EXPIRED"].includes(error.name);
-  game.move(undefined, { result }).catch((error) => otherTabWasFirst(error) || complain(error));
+  game.claim(result).catch(complainUnlessLate);
+}
+
+/** Shows the error of a move, unless another tab or click was first or the game is over. @param {Error} error */
+export function complainUnlessLate(error) {
+  if (!["CONFLICT", "EXPIRED", "CLOSED"].includes(error.name)) complain(error);
 }
