@@ -1,6 +1,7 @@
 package turns_test
 
 import (
+	"slices"
 	"testing"
 
 	"muster/actors/actorstest"
@@ -30,6 +31,10 @@ var checkers = simtest.Checkers{
 	{Name: "one result", Says: "results"},
 	{Name: "waits on disk", Says: "in memory"},
 	{Name: "nothing left", Says: "what is left"},
+	{Name: "limits", Says: "exceeded the limit"},
+	{Name: "anonymity", Says: "anonymous author"},
+	{Name: "fair endings", Says: "unfair"},
+	{Name: "standoffs end", Says: "standoff"},
 }
 
 func defect(name, by string, b bug) simtest.Bug {
@@ -105,7 +110,7 @@ var defects = []simtest.Bug{
 }
 
 // TestBugs shows that each injected bug turns its checker red.
-func TestBugs(t *testing.T) { simtest.Found(t, defects) }
+func TestBugs(t *testing.T) { simtest.Found(t, slices.Concat(defects, zoneDefects)) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.
-func TestVerification(t *testing.T) { simtest.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, slices.Concat(defects, zoneDefects)) }

@@ -39,8 +39,12 @@ type referee struct {
 	notified map[string]bool   // in this turn
 
 	began, ends int64 // of the turn
-	kept        bool
+	again, kept bool  // the player has named only themselves; they get no new time for that
 	clocks      map[uint64]int64
+	repeats     uint32 // the fresh turns in a row
+
+	last       map[uint64]*wire.GameMove // each seat's last move that used a turn, unless they have resigned
+	rejections map[uint64]int            // each seat's moves against another's claim, while one stands
 }
 
 func newReferee(t *table, settings *wire.LobbySettings) *referee {
@@ -48,6 +52,7 @@ func newReferee(t *table, settings *wire.LobbySettings) *referee {
 		t: t, settings: settings, turnMs: int64(*settings.TurnMs), users: map[uint64]string{},
 		public: map[string]bool{}, erased: map[string]bool{}, accepted: map[uint64]string{},
 		notified: map[string]bool{}, clocks: map[uint64]int64{},
+		last: map[uint64]*wire.GameMove{}, rejections: map[uint64]int{},
 	}
 }
 
@@ -57,11 +62,22 @@ func (r *referee) running() bool { return r.game != nil && r.game.Cause == "" }
 func (r *referee) uptime() int64 { return r.t.now - r.t.downtime }
 
 func (r *referee) deadline(seat uint64) int64 {
-	if r.settings.ClockMs == nil {
-		return r.ends
+	ends := r.ends
+	if r.settings.AbortMs != nil && r.last[seat] == nil && !r.wasAdmitted(seat) {
+		ends = min(ends, r.began+int64(*r.settings.AbortMs))
 	}
-	return min(r.ends, r.began+r.clocks[seat])
+	if r.settings.ClockMs == nil {
+		return ends
+	}
+	return min(ends, r.began+r.clocks[seat])
 }
+
+func (r *referee) wasAdmitted(seat uint64) bool {
+	return slices.ContainsFunc(r.moves, func(m *wire.RoomMessage) bool { return slices.Contains(m.Move.Admit, seat) })
+}
+
+// used returns the time that this turn has taken from a clock.
+func (r *referee) used() int64 { return max(r.uptime()-r.began, 0) }
 
 func (r *referee) seatOf(user string) uint64 {
 	for seat, holder := range r.users {
@@ -77,10 +93,11 @@ func (r *referee) check(in *kernel.Input, out *kernel.Output) {
 		r.erased[in.From] = true
 	}
 	r.checkAuthority(in, out)
-	if m := in.Command.GetLobbyMove(); m != nil && !m.Resign && out.Reply.OK() && len(out.Writes) > 0 {
+	if m := in.Command.GetLobbyMove(); m != nil && !m.Resign && !m.Call && out.Reply.OK() && len(out.Writes) > 0 {
 		r.acceptMove(r.seatOf(in.User), m)
 	}
 	r.checkSecrets(in, out)
+	r.checkStandoff(effects(out).Entries)
 	for _, m := range effects(out).Entries {
 		r.follow(m)
 	}
@@ -105,7 +122,9 @@ func (r *referee) checkAuthority(in *kernel.Input, out *kernel.Output) {
 		if r.running() && changes && c != nil && c.GetLobbyMove() == nil && c.GetRoomQuit() == nil {
 			simtest.Fail("%s has interfered with the game by %s", in.User, c.Name())
 		}
-		if m.Move.GetMissed() == "left" && r.users[m.Move.Seat] != in.User+in.From {
+		user := r.users[m.Move.GetSeat()]
+		dropped := in.Timer && r.settings.GameGraceMs != nil && !r.t.here[user]
+		if m.Move.GetMissed() == "left" && user != in.User+in.From && !dropped {
 			simtest.Fail("somebody has interfered with seat %d", m.Move.Seat)
 		}
 	}
@@ -126,8 +145,9 @@ func (r *referee) acceptMove(seat uint64, m *wire.LobbyMove) {
 	namesAnother := slices.ContainsFunc(r.game.Players, func(p *wire.GamePlayer) bool {
 		return p.Seat != seat && p.Out == "" && slices.Contains(m.Next, p.Seat)
 	})
-	r.kept = !r.game.SealedTurn && slices.Contains(m.Next, seat) && !namesAnother
-	if r.clocks[seat] -= r.uptime() - r.began; !r.kept {
+	r.again = !r.game.SealedTurn && slices.Contains(m.Next, seat) && !namesAnother
+	r.kept = r.again && r.repeats >= r.settings.GetFreshTurns()
+	if r.clocks[seat] -= r.used(); !r.kept {
 		r.clocks[seat] += int64(r.settings.GetIncrementMs())
 	}
 }
@@ -135,7 +155,7 @@ func (r *referee) acceptMove(seat uint64, m *wire.LobbyMove) {
 func (r *referee) follow(m *wire.RoomMessage) {
 	r.head = m.Offset
 	for _, c := range m.Members {
-		if c.Seat != nil && r.game == nil {
+		if c.Seat != nil {
 			r.users[c.Seat.Number] = c.User
 		}
 	}
@@ -149,6 +169,13 @@ func (r *referee) follow(m *wire.RoomMessage) {
 
 func (r *referee) followMove(entry *wire.RoomMessage) {
 	m := entry.Move
+	if m.Call || m.Seat == 0 {
+		r.moves = append(r.moves, proto.CloneOf(entry))
+		return
+	}
+	for _, seat := range m.Admit {
+		r.clocks[seat] = int64(r.settings.GetClockMs())
+	}
 	dropsOut := m.Missed == "left" || m.Missed == "resigned"
 	switch {
 	case m.Turn != r.game.Turn || !slices.Contains(r.due, m.Seat) && !dropsOut:
@@ -159,7 +186,7 @@ func (r *referee) followMove(entry *wire.RoomMessage) {
 		simtest.Fail("seat %d has lost %d ms of clock time", m.Seat, r.deadline(m.Seat)-r.uptime())
 	}
 	if m.Missed != "" && slices.Contains(r.due, m.Seat) && r.accepted[m.Seat] == "" {
-		r.clocks[m.Seat] = max(r.clocks[m.Seat]-(r.uptime()-r.began), 0)
+		r.clocks[m.Seat] = max(r.clocks[m.Seat]-r.used(), 0)
 	}
 	r.due = slices.DeleteFunc(r.due, func(seat uint64) bool { return seat == m.Seat })
 	delete(r.accepted, m.Seat)
@@ -178,12 +205,19 @@ func (r *referee) followStatus(game *wire.Game) {
 			simtest.Fail("turn %d follows %d, in which %v have no outcome", game.Turn, r.game.GetTurn(), r.due)
 		}
 		if r.began = r.uptime(); !r.kept {
+			r.began += int64(r.settings.GetLagMs())
 			r.ends = r.began + r.turnMs
 		}
-		r.due, r.kept = slices.Clone(game.Waiting), false
+		if !r.again {
+			r.repeats = 0
+		} else if !r.kept {
+			r.repeats++
+		}
+		r.due, r.again, r.kept = slices.Clone(game.Waiting), false, false
 		clear(r.notified)
 	}
 	r.game = game
+	r.checkEnding()
 	for _, p := range game.Players {
 		if r.running() && r.settings.ClockMs != nil && int64(p.ClockMs) != r.clocks[p.Seat] {
 			simtest.Fail("seat %d has %d ms of clock time, want %d", p.Seat, p.ClockMs, r.clocks[p.Seat])
@@ -198,6 +232,9 @@ func (r *referee) checkRows() {
 		simtest.Fail("snapshot and entries differ: %v, state %s", stored, r.state)
 	}
 	stored.State = ""
+	for _, z := range stored.Zones {
+		z.Items = nil
+	}
 	for _, p := range stored.Players {
 		if r.erased[r.users[p.Seat]] && p.User != "" {
 			simtest.Fail("what is left names %s", p.User)
@@ -243,7 +280,8 @@ func (r *referee) checkSecrets(in *kernel.Input, out *kernel.Output) {
 		for _, item := range slices.Concat(m.Move.GetShow(), m.Move.GetDrawn()) {
 			r.public[item.Item] = true
 		}
-		if complete && m.Move != nil {
+		r.notePublicItems(m)
+		if m.Move.GetCall() || complete && m.Move != nil {
 			r.public[strings.Trim(m.Move.Body, `"`)] = true
 		}
 	}
@@ -252,7 +290,7 @@ func (r *referee) checkSecrets(in *kernel.Input, out *kernel.Output) {
 			seen[item.Item]++
 		}
 	}
-	for n := 0; n < deckSize && len(secrets.Piles) > 0; n++ {
+	for n := 0; n < deckSize && len(secrets.Piles) > 0 && len(secrets.Zones) == 0; n++ { // or the auditor counts
 		if r.public[card(n)] || slices.Contains(secrets.Piles[0].Items, card(n)) {
 			seen[card(n)]++
 		}
@@ -282,13 +320,27 @@ func (r *referee) checkSecrets(in *kernel.Input, out *kernel.Output) {
 	}
 }
 
+// notePublicItems adds what an entry of a game with zones has published. The auditor checks that it may.
+func (r *referee) notePublicItems(m *wire.RoomMessage) {
+	var items []*wire.GameItem
+	for _, t := range m.Move.GetTransfer() {
+		items = append(items, t.Items...)
+	}
+	for _, p := range m.Game.GetPlayers() {
+		items = append(items, p.Revealed...)
+	}
+	for _, item := range items {
+		r.public[item.Item] = true
+	}
+}
+
 // pileSetting matches the public list of a pile's items.
-var pileSetting = regexp.MustCompile(`"items":\[[^\]]*\]`)
+var pileSetting = regexp.MustCompile(`"(items|allies)":\["[^\]]*\]`)
 
 // closesTurn reports whether every player of the turn has an outcome after a step.
 func (r *referee) closesTurn(out *kernel.Output) bool {
 	return !slices.ContainsFunc(r.due, func(seat uint64) bool {
-		isOutcome := func(m *wire.RoomMessage) bool { return m.Move.GetSeat() == seat }
+		isOutcome := func(m *wire.RoomMessage) bool { return m.Move.GetSeat() == seat && !m.Move.Call }
 		return !slices.ContainsFunc(effects(out).Entries, isOutcome)
 	})
 }
@@ -325,5 +377,64 @@ func (r *referee) checkEnded() {
 	}
 	if len(r.t.rows) > 0 {
 		simtest.Fail("what is left: %d rows", len(r.t.rows))
+	}
+}
+
+// claimed returns the result that a seat's last move has claimed, or nil. The simulator's offers say that they are.
+func (r *referee) claimed(seat uint64) *wire.GameResult {
+	m := r.last[seat]
+	if kind := m.GetProposalKind(); kind == "claim" || kind == "" && len(m.GetResult().GetWinners()) > 0 {
+		return m.Result
+	}
+	return nil
+}
+
+// checkStandoff follows the claims through a step's entries, and requires that nobody plays on against one for long.
+func (r *referee) checkStandoff(entries []*wire.RoomMessage) {
+	before, claims := maps.Clone(r.last), map[uint64]*wire.GameResult{}
+	for seat := range before {
+		claims[seat] = r.claimed(seat)
+	}
+	for _, e := range entries {
+		switch m := e.Move; {
+		case m.GetMissed() == "resigned" && r.last[m.Seat] != nil:
+			r.last[m.Seat] = &wire.GameMove{}
+		case m.GetSeat() != 0 && m.Missed == "" && !m.Call:
+			r.last[m.Seat] = proto.CloneOf(m)
+		}
+	}
+	var standing []*wire.GameResult
+	for seat, claim := range claims {
+		if claim != nil && proto.Equal(claim, r.claimed(seat)) {
+			standing = append(standing, claim)
+		}
+	}
+	if len(standing) == 0 {
+		clear(r.rejections)
+	}
+	for _, p := range r.game.GetPlayers() {
+		m := r.last[p.Seat]
+		rejects := func(claim *wire.GameResult) bool { return !proto.Equal(claim, m.Result) }
+		if m != before[p.Seat] && m.Seat != 0 && slices.ContainsFunc(standing, rejects) {
+			r.rejections[p.Seat]++
+		}
+		if r.rejections[p.Seat] > 2 {
+			simtest.Fail("seat %d prolongs a standoff", p.Seat)
+		}
+	}
+}
+
+// checkEnding requires that no claim loses to time, and that with strict_results everyone has sent the agreed result.
+func (r *referee) checkEnding() {
+	for _, p := range r.game.Players {
+		claim, cause := r.claimed(p.Seat), r.game.Cause
+		overruled := claim != nil && !slices.Equal(claim.Winners, r.game.Result.GetWinners())
+		if overruled && (cause == "forfeit" && p.Out != "" || cause == "agreed" && p.Out == "") {
+			simtest.Fail("the ending %s is unfair to the claim of seat %d", cause, p.Seat)
+		}
+		silent := p.Out == "" && !proto.Equal(r.last[p.Seat].GetResult(), r.game.Result)
+		if cause == "agreed" && r.settings.GetStrictResults() && silent {
+			simtest.Fail("the ending is unfair to seat %d, which has not agreed", p.Seat)
+		}
 	}
 }

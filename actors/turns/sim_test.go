@@ -18,6 +18,7 @@ import (
 type sim struct {
 	*table
 	referee *referee
+	auditor *auditor // set if the game has zones
 	players []string // the first one owns the lobby
 	sent    []*kernel.Input
 	trace   []string
@@ -36,13 +37,19 @@ func pick[T any](s *sim, from ...T) T { return from[s.random.IntN(len(from))] }
 func (s *sim) chance(percent int) bool { return s.random.IntN(100) < percent }
 
 func simulate(seed uint64, b bug) (trace, failure string) {
-	s := &sim{table: newTable(seed)}
+	return (&sim{table: newTable(seed)}).run(b)
+}
+
+func (s *sim) run(b bug) (trace, failure string) {
 	defer func() { trace = strings.Join(s.trace, "\n") }()
 	defer simtest.Recover(&failure)
 	s.setUp(b)
 	s.crashes = func() bool { return s.chance(2) }
 	for n := 0; n < 120 && s.referee.running(); n++ {
 		s.act()
+	}
+	if s.auditor != nil && s.chance(50) {
+		s.standOff()
 	}
 	s.crashes = nil
 	s.referee.checkHistory(s.send("", `"history":{"after":0,"limit":1000}`))
@@ -54,7 +61,7 @@ func simulate(seed uint64, b bug) (trace, failure string) {
 		}
 	}
 	s.pass(s.referee.turnMs + 3_600_000)
-	if s.referee.game.Cause == "disputed" {
+	if s.referee.game.Cause == "disputed" || s.referee.settings.GetResultMs() != 0 {
 		s.pass(day)
 	}
 	s.referee.checkEnded()
@@ -74,10 +81,16 @@ func (s *sim) setUp(b bug) {
 	for n := range deckSize {
 		settings.Piles[0].Items = append(settings.Piles[0].Items, card(n))
 	}
+	if s.auditor != nil {
+		s.addZones(settings)
+	}
 	s.referee = newReferee(s.table, settings)
 	s.bug, s.observe = b, func(in *kernel.Input, out *kernel.Output) {
 		s.trace = append(s.trace, fmt.Sprintf("%d %s %s: %d %s, %d entries", s.now, in.User, in.Command.Name(),
 			out.Reply.Code, out.Reply.Message, len(effects(out).Entries)))
+		if s.auditor != nil {
+			s.auditor.check(in, out)
+		}
 		s.referee.check(in, out)
 	}
 	s.here["ann"], s.here[spectator] = true, true
@@ -154,6 +167,13 @@ func (s *sim) move(user string) {
 	} else if s.chance(5) {
 		m.Result = &wire.GameResult{Winners: []uint64{anySeat()}}
 	}
+	if s.auditor != nil {
+		s.addZoneFields(user, m)
+	}
+	s.sendMove(user, m)
+}
+
+func (s *sim) sendMove(user string, m *wire.LobbyMove) {
 	in := &kernel.Input{
 		Caller: actorstest.As(user), ClientID: actorstest.ClientID(s.time(), fmt.Sprint(len(s.sent))),
 		Command: &wire.Command{Method: &wire.Command_LobbyMove{LobbyMove: m}},

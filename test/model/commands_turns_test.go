@@ -12,9 +12,11 @@ func init() {
 			}
 			return t.maybe(30, t.maybe(100, args, "body", t.content()), "draw", []object{{"pile": "deck"}})
 		}), movePlayed},
-		"lobby.turns": {1, func(t *turn) object { return t.maybe(50, object{}, "all", true) }, nil},
+		"lobby.turns": {1, func(t *turn) object {
+			return t.maybe(50, t.maybe(50, object{}, "all", true), "finished", true)
+		}, nil},
 	})
-	addOpenings(opening{"sealed turns", sealedTurns})
+	addOpenings(opening{"sealed turns", sealedTurns}, opening{"a dispute", dispute})
 }
 
 func hasTurns(m *room) bool { return m.view.state.has("game.waiting") }
@@ -53,4 +55,26 @@ func sealedTurns(r *run) {
 	r.erase(cat, true)
 	r.addUser("new")
 	move(bob, 2)
+}
+
+// dispute ends a game with zones in a standoff, which the lobby keeps. One of its players is then erased.
+func dispute(r *run) {
+	ann, bob := r.users[0], r.users[1]
+	m := r.createRoom("game", object{"lobby": object{
+		"turn_ms": 86_400_000, "push_per_game": true, "rematch_ms": 86_400_000,
+		"piles":     []object{{"name": "deck", "items": []string{"a", "b", "c", "d", "e"}, "deal": 1}},
+		"transfers": []object{{"from": "deck", "to": "hand", "max": 1}},
+	}}, ann, bob)
+	r.startGame(m, ann, bob)
+	for turn, u := range []*user{ann, bob, ann, bob} {
+		r.must(r.client(u, "lobby.move", object{
+			"room": m.id, "turn": turn + 1, "body": r.mark(), "transfer": []object{{"from": "deck", "to": "hand"}},
+			"result": object{"winners": []int{turn%2 + 1}},
+		}))
+	}
+	list := r.must(r.client(ann, "lobby.turns", object{"finished": true}))
+	r.expect(list, len(list.reply.objects("games")) == 1, "the disputed game is not listed")
+	r.erase(bob, true)
+	r.addUser("new")
+	r.must(r.client(ann, "lobby.turns", object{"finished": true}))
 }
