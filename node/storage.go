@@ -37,7 +37,7 @@ func (n *Node) storageConfig(create *persistence.Identity) (durable.Config, erro
 		BatchWindow: n.cfg.BatchWindow,
 		Store: persistence.Options{
 			Create: create, Cluster: n.cfg.ClusterID, Cache: cache, Files: listen.StoreFiles(), Ballast: ballast,
-			Supersedes: inventory.Supersedes, Logger: n.log, Fatal: n.failDisk,
+			Supersedes: inventory.Supersedes, Journal: n.cfg.BackupLocation != "", Logger: n.log, Fatal: n.failDisk,
 		},
 	}, nil
 }

@@ -40,6 +40,9 @@ func newBackupEncoder(w io.Writer, origin BackupOrigin, base *Manifest, files *f
 	e := &backupEncoder{out: streamWriter{w: w}, base: base, inBase: map[chunkHash]int{}}
 	e.manifest.BackupRef = BackupRef{ID: origin.ID, Cluster: origin.Cluster, TakenAt: origin.TakenAt}
 	e.manifest.Positions, e.manifest.groups = map[uint32]LogPosition{}, map[uint32][]chunkHash{}
+	if origin.Format >= firstPatchFormat {
+		e.manifest.Marks = map[uint32]journalMark{}
+	}
 	e.patches = base != nil && origin.Format >= firstPatchFormat
 	var err error
 	e.zstd, err = newBlockEncoder()
@@ -55,6 +58,9 @@ func (e *backupEncoder) beginGroup(h groupHead) error {
 		return err
 	}
 	e.manifest.Positions[h.group] = position
+	if e.manifest.Marks != nil {
+		e.manifest.Marks[h.group] = markOf(&h.state)
+	}
 	e.group, e.nextReuse = h.group, 0
 	e.groups++
 	clear(e.inBase)
@@ -66,10 +72,21 @@ func (e *backupEncoder) beginGroup(h groupHead) error {
 	return e.out.chunk(chunkGroup, h.encode())
 }
 
+// findReusable returns the position of a chunk in the base, if the group's next chunk can refer to it.
+func (e *backupEncoder) findReusable(hash chunkHash) (position int, ok bool) {
+	position, ok = e.inBase[hash]
+	return position, ok && position >= e.nextReuse
+}
+
+func (e *backupEncoder) canReuse(hash chunkHash) bool {
+	_, ok := e.findReusable(hash)
+	return ok
+}
+
 // reuse adds a chunk by reference if the base has it, and reports whether it did.
 func (e *backupEncoder) reuse(hash chunkHash) bool {
-	position, ok := e.inBase[hash]
-	if !ok || position < e.nextReuse {
+	position, ok := e.findReusable(hash)
+	if !ok {
 		return false
 	}
 	e.block = binary.AppendUvarint(e.block, uint64(position-e.nextReuse)<<1|1)

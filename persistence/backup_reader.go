@@ -130,6 +130,7 @@ func (r *backupReader) checkEnd(last []byte) error {
 	if r.manifest != nil {
 		r.manifest.BackupRef = m.BackupRef
 		r.manifest.Positions = m.Positions
+		r.manifest.Marks = m.Marks
 	}
 	return nil
 }

@@ -110,6 +110,7 @@ type localSource struct {
 	it      *pebble.Iterator
 	session *chunkSession
 	chunker chunker
+	journal map[uint32][]journalRecord // nil until a group needs it
 }
 
 func (s *Store) openLocalSource(groups []uint32) (*localSource, error) {
@@ -140,9 +141,13 @@ func (l *localSource) writeGroup(ctx context.Context, out *backupEncoder, group 
 		return err
 	}
 	previous, index := l.session.takePrevious(group), &chunkIndex{}
+	sink := l.chooseSink(out, previous, markOf(&state))
 	var start []byte // of the next chunk
 	for i, seek := 0, true; ctx.Err() == nil; {
-		if previous.canSkip(i, start) && out.reuse(previous.hashes[i]) {
+		if previous.canSkip(i, start) && out.canReuse(previous.hashes[i]) {
+			if err := sink.add(chunk{hash: previous.hashes[i]}); err != nil {
+				return err
+			}
 			start, seek = previous.end(i), true
 			index.add(start, previous.hashes[i])
 			i++
@@ -153,8 +158,7 @@ func (l *localSource) writeGroup(ctx context.Context, out *backupEncoder, group 
 		}
 		c, end, err := l.readChunk(group)
 		if err == nil && len(c.rows) > 0 {
-			c.patch = out.newPatch(c, previous)
-			err = out.add(c)
+			err = sink.add(c)
 		}
 		if err != nil {
 			return err
@@ -162,11 +166,27 @@ func (l *localSource) writeGroup(ctx context.Context, out *backupEncoder, group 
 		index.add(end, c.hash)
 		if end == nil {
 			l.session.install(group, index)
-			return nil
+			return sink.finish()
 		}
 		start, i, seek = end, previous.find(end), false
 	}
 	return ctx.Err()
+}
+
+// chooseSink uses the journal if the cache does not describe the base, as after a restart or another node's backup.
+func (l *localSource) chooseSink(out *backupEncoder, previous *chunkIndex, now journalMark) chunkSink {
+	fromCache := cachePatcher{out: out, previous: previous}
+	if !out.patches || previous.describes(out.base.groups[out.group]) {
+		return fromCache
+	}
+	if l.journal == nil {
+		l.journal = l.store.readJournal(out.base.Marks)
+	}
+	base, marked := out.base.Marks[out.group]
+	if written := keysBetween(base, now, l.journal[out.group]); marked && written != nil {
+		return &gapPatcher{out: out, written: written}
+	}
+	return fromCache
 }
 
 // readChunk reads the chunk at the iterator's position, and returns the smallest key after it. If the group ends

@@ -35,6 +35,11 @@ func (x *chunkIndex) add(end []byte, hash chunkHash) {
 	}
 }
 
+// describes reports whether a backup has the index's chunks. It lacks the last one if that is empty.
+func (x *chunkIndex) describes(hashes []chunkHash) bool {
+	return slices.Equal(x.hashes, hashes) || len(x.hashes) > 0 && slices.Equal(x.hashes[:len(x.limits)], hashes)
+}
+
 // canSkip reports whether chunk i is unchanged, starts at start and is not the last.
 func (x *chunkIndex) canSkip(i int, start []byte) bool {
 	return i < len(x.limits) && x.written[i] == keyFilter{} && bytes.Equal(x.end(i-1), start)
@@ -71,8 +76,8 @@ func (x *chunkIndex) markDirty(key, end []byte) {
 	}
 }
 
-// chunkCache lets an incremental backup skip rows that have not changed. It is in memory only, and losing it only
-// makes the next backup slower and larger.
+// chunkCache lets an incremental backup skip rows that have not changed. It is in memory only. Without it, the
+// next backup reads every row, and learns from the journal which have changed.
 //
 // Invariant: a chunk has the same rows as the store, except for its written keys. Everything that changes rows must
 // therefore call noteWrites with Store.mu held, or run inside beginReplace.

@@ -91,11 +91,7 @@ func (e *backupEncoder) newPatch(c chunk, previous *chunkIndex) *chunkPatch {
 	if !e.patches || len(previous.hashes) == 0 {
 		return nil
 	}
-	p := &chunkPatch{hash: c.hash}
-	p.first, _ = firstRow(c.rows)
-	for key := range eachRow(c.rows) {
-		p.last = key
-	}
+	p := emptyPatch(c)
 	first, last := previous.find(p.first), previous.find(p.last)
 	from := e.inBase[previous.hashes[first]]
 	if from < e.nextReuse-1 {
@@ -110,6 +106,21 @@ func (e *backupEncoder) newPatch(c chunk, previous *chunkIndex) *chunkPatch {
 		p.to = uint64(position + 1)
 	}
 	p.from = uint64(max(from, e.nextReuse))
+	return p.withRowsOf(c)
+}
+
+// emptyPatch returns a patch with the hash and the range of a chunk.
+func emptyPatch(c chunk) *chunkPatch {
+	p := &chunkPatch{hash: c.hash}
+	p.first, _ = firstRow(c.rows)
+	for key := range eachRow(c.rows) {
+		p.last = key
+	}
+	return p
+}
+
+// withRowsOf adds the written rows of a chunk. It returns nil if too much has changed.
+func (p *chunkPatch) withRowsOf(c chunk) *chunkPatch {
 	for key, row := range eachRow(c.rows) {
 		if p.written.has(key) {
 			p.rows = append(p.rows, row...)

@@ -16,6 +16,7 @@
 //	pebble/    Pebble's files and its LOCK, which keeps a second process out
 //	synced     the sequence number of the first write after the last sync (see below)
 //	marks      the starts on this directory, and how far other nodes have synced
+//	journal, journal.old  the keys of recent writes, with Options.Journal
 //	staged/    received snapshots that are not yet part of the store; emptied by Open
 //	scrub      the scrub's progress, and the damaged tables that it has found
 //	purged     when the last complete purge began
@@ -42,6 +43,8 @@
 //	backup_spool.go              the temporary file that bounds the memory for reading a long chain
 //	chunk_patch.go               storing only the changed rows of a chunk
 //	chunk_cache.go               which rows have changed since the last backup
+//	journal.go, journal_read.go  the same for any recent backup, on disk
+//	chunk_gaps.go                patching with either of the two
 //	mark.go, copies.go           detecting lost writes and copied directories
 //	space.go, pressure.go        a disk that is full or too slow
 //	levels.go, pacing.go         the shape of the LSM tree; spreading compactions over time

@@ -55,6 +55,7 @@ type BackupRef struct {
 type Manifest struct {
 	BackupRef
 	Positions map[uint32]LogPosition `json:"positions,omitempty"` // by group
+	Marks     map[uint32]journalMark `json:"marks,omitempty"`     // by group; since 0.5
 	Digest    []byte                 `json:"digest,omitempty"`    // a chunkDigest, in place of groups
 	groups    map[uint32][]chunkHash
 }
@@ -84,7 +85,7 @@ func (m *Manifest) withoutHashes() *Manifest {
 			digest.add(group, hash)
 		}
 	}
-	return &Manifest{BackupRef: m.BackupRef, Positions: m.Positions, Digest: digest.Sum(nil)}
+	return &Manifest{BackupRef: m.BackupRef, Positions: m.Positions, Marks: m.Marks, Digest: digest.Sum(nil)}
 }
 
 // LogPosition is how far a replica has applied its log. A higher generation is newer, whatever its index.
@@ -196,7 +197,7 @@ func (m *Manifest) WriteTo(w io.Writer) (int64, error) {
 
 // Select returns the part of the manifest that covers groups.
 func (m *Manifest) Select(groups []uint32) *Manifest {
-	part := &Manifest{BackupRef: m.BackupRef, groups: map[uint32][]chunkHash{}}
+	part := &Manifest{BackupRef: m.BackupRef, Marks: m.Marks, groups: map[uint32][]chunkHash{}}
 	for _, group := range groups {
 		part.groups[group] = m.groups[group]
 	}

@@ -65,6 +65,11 @@ func open(dir string, o Options, readOnly bool) (s *Store, err error) {
 	if err := s.loadReplicas(); err != nil {
 		return s, err
 	}
+	if !readOnly {
+		if err := s.openJournal(); err != nil {
+			return s, err
+		}
+	}
 	return s, s.Err()
 }
 
@@ -421,7 +426,8 @@ func (s *Store) loadReplicas() (err error) {
 			return err
 		}
 		s.groups[g] = &replicaLog{
-			first: first, last: last, truncatedTerm: st.TruncatedTerm, id: st.Replica, applied: st.Applied, generation: st.Generation,
+			first: first, last: last, truncatedTerm: st.TruncatedTerm, id: st.Replica,
+			applied: st.Applied, at: st.At, generation: st.Generation,
 		}
 	}
 	return nil
@@ -443,7 +449,7 @@ func (s *Store) Close() error {
 		errs = append(errs, s.db.Close())
 		s.db = nil
 	}
-	errs = append(errs, s.mark.close())
+	errs = append(errs, s.mark.close(), s.journal.close())
 	if s.lock != nil {
 		errs = append(errs, s.lock.Close())
 		s.lock = nil

@@ -26,9 +26,10 @@ const (
 )
 
 // purger removes deleted and overwritten data from all files. The reclaimer alone would leave small deletions on disk
-// indefinitely. Such data can be in five places:
+// indefinitely. Such data can be in six places:
 //
 //   - Raft log entries, which the caller truncates first.
+//   - The journal, which contains keys.
 //   - Tables in which a newer value shadows it, and deletion markers, which contain keys. Only these tables are
 //     rewritten (purge_scan.go, purge_tables.go).
 //   - Write-ahead logs, including reused ones.
@@ -125,6 +126,9 @@ func (p *purger) purge(ctx context.Context, paced bool) (rewritten uint64, err e
 	defer s.pacer.hurry()()
 	if err := p.dropLogs(ctx); err != nil {
 		return 0, fmt.Errorf("truncating the Raft logs: %w", err)
+	}
+	if err := s.clearJournal(); err != nil {
+		return 0, err
 	}
 	tables := tablePurge{s: s, since: p.since}
 	if tables.before, err = s.flushAll(ctx); err != nil {

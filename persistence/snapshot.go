@@ -214,7 +214,10 @@ func (s *Store) Ingest(t *Staged, term, vote, replica uint64) (err error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.setReplica(t.Group, &replicaLog{first: st.Applied + 1, last: st.Applied, truncatedTerm: st.AppliedTerm, id: replica, applied: st.Applied, generation: st.Generation})
+	s.setReplica(t.Group, &replicaLog{
+		first: st.Applied + 1, last: st.Applied, truncatedTerm: st.AppliedTerm, id: replica,
+		applied: st.Applied, at: st.At, generation: st.Generation,
+	})
 	return s.commitSynced()
 }
 

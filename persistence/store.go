@@ -38,6 +38,10 @@ type Options struct {
 	// calls it with the header of the newest backup. It may be nil.
 	Pending func(BackupOrigin) ([]byte, error)
 
+	// Journal records the keys of recent writes, which keeps an increment small after a restart or another node's
+	// backup. It requires that each Update with ops advances State.Applied or the generation.
+	Journal bool
+
 	tableSize int64 // for tests; 0: derived
 
 	Logger *slog.Logger // default slog.Default
@@ -71,8 +75,9 @@ type Store struct {
 	cuts    atomic.Pointer[[][]byte] // see cutTables
 	pacer   compactionPacer
 
-	mu   sync.Mutex // serializes writes; guards mark
-	mark syncMark
+	mu      sync.Mutex // serializes writes; guards mark and journal
+	mark    syncMark
+	journal journal
 
 	logs       sync.RWMutex // guards the next two fields, which are written only with mu held too
 	groups     map[uint32]*replicaLog
@@ -95,6 +100,7 @@ type replicaLog struct {
 	truncatedTerm uint64 // term of first-1
 	id            uint64 // replica ID
 	applied       uint64
+	at            int64 // the shard time of that entry
 	generation    uint64
 }
 

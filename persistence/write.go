@@ -38,6 +38,7 @@ func (s *Store) Write(us []Update, sync bool) error {
 		}
 	}
 	s.chunks.noteWrites(us)
+	s.appendJournal(us)
 	s.recordChanges(b)
 	if err := s.commit(b, sync); err != nil {
 		return err
@@ -167,6 +168,7 @@ func addState(b *pebble.Batch, u *Update, r *replicaLog, next uint64) error {
 		return fail(ErrInvalid, nil, "group %d: applied %d is outside the log (%d, %d]", u.Group, st.Applied, st.Truncated, r.last)
 	}
 	r.id, r.truncatedTerm, r.applied, r.generation = st.Replica, st.TruncatedTerm, st.Applied, st.Generation
+	r.at = st.At
 	return b.Set(stateKey(u.Group), encodeState(st), nil)
 }
 
