@@ -44,6 +44,8 @@ type backupReader struct {
 	origin BackupOrigin
 	base   chunkBase
 
+	decompress func(block []byte) ([]byte, error)
+
 	manifest *Manifest // is filled with what has been read; may be nil
 	spool    *spool    // of the chain that this file starts; may be nil
 
@@ -64,6 +66,7 @@ type backupReader struct {
 func openBackup(file BackupFile) (r *backupReader, err error) {
 	r = &backupReader{
 		name: file.Name, in: &streamReader{r: file.Reader}, seen: map[uint32]bool{}, digest: newChunkDigest(),
+		decompress: decompressBlock,
 	}
 	r.origin, err = r.in.origin()
 	return r, r.blame(err)
@@ -209,7 +212,7 @@ func (r *backupReader) readBlock() error {
 	case kind != chunkBlock:
 		return damaged("unexpected chunk %q in the rows of a group", kind)
 	}
-	block, err := decompressBlock(payload)
+	block, err := r.decompress(payload)
 	r.items = packed.Reader{Rest: block}
 	r.releaseBuffer()
 	return err

@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/klauspost/compress/zstd"
+	"github.com/klauspost/compress/s2"
 
 	"muster/persistence/packed"
 )
@@ -24,25 +24,20 @@ const (
 
 // spool is a temporary file with the increments of a long chain. All files of a chain are read side by side, and each
 // would otherwise hold a large block, a connection and the buffers of its decryption. The spool has small blocks, and
-// is encrypted with keys that exist only in memory.
+// is encrypted with keys that exist only in memory. Its blocks use S2, because zstd would take most of the time.
 type spool struct {
 	file *os.File
 	out  *bufio.Writer
 	size int64
-	zstd *zstd.Encoder
 }
 
 // newSpool creates a spool in the first of dirs that allows it, or else in the temporary directory. It returns nil if
 // that fails too, because a restore that needs more memory is better than none.
 func newSpool(dirs []string) *spool {
-	encoder, err := newBlockEncoder()
-	if err != nil {
-		return nil
-	}
 	for _, dir := range append(dirs, os.TempDir()) {
 		if file, err := os.CreateTemp(dir, "muster-chain-"); err == nil {
 			_ = os.Remove(file.Name()) // so that a crash leaves nothing
-			return &spool{file: file, out: bufio.NewWriterSize(file, 64<<10), zstd: encoder}
+			return &spool{file: file, out: bufio.NewWriterSize(file, 64<<10)}
 		}
 	}
 	return nil
@@ -74,6 +69,7 @@ func (s *spool) add(r *backupReader) error {
 	}
 	copied := cipher.StreamReader{S: cipher.NewCTR(block, iv), R: io.NewSectionReader(s.file, s.size, out.n)}
 	r.in = &streamReader{r: bufio.NewReader(copied), version: r.in.version, mayHaveFiles: r.in.mayHaveFiles}
+	r.decompress = decompressSpooled
 	s.size += out.n
 	return nil
 }
@@ -92,7 +88,7 @@ func (s *spool) copyStream(out *streamWriter, in *streamReader) error {
 			}
 			return out.writeEnd(groups, manifest.withoutHashes())
 		case chunkBlock:
-			err = s.splitBlock(out, payload)
+			err = splitBlock(out, payload)
 		case chunkEnd:
 			groups++
 			fallthrough
@@ -106,15 +102,23 @@ func (s *spool) copyStream(out *streamWriter, in *streamReader) error {
 }
 
 // splitBlock writes a block as several small ones.
-func (s *spool) splitBlock(out *streamWriter, compressed []byte) error {
+func splitBlock(out *streamWriter, compressed []byte) error {
 	block, err := decompressBlock(compressed)
 	for err == nil && len(block) > 0 {
 		n := smallBlockSize(block)
-		out.buf = s.zstd.EncodeAll(block[:n], out.buf[:0])
+		out.buf = s2.Encode(out.buf[:cap(out.buf)], block[:n])
 		err = out.chunk(chunkBlock, out.buf)
 		block = block[n:]
 	}
 	return err
+}
+
+func decompressSpooled(compressed []byte) ([]byte, error) {
+	block, err := s2.Decode(nil, compressed)
+	if err != nil {
+		return nil, damaged("a temporary copy of a block cannot be decompressed: %v", err)
+	}
+	return block, nil
 }
 
 // smallBlockSize returns the size of the items at the start of a block that belong in one block of the spool.
