@@ -269,7 +269,7 @@ test-old-releases: $(addprefix bin/releases/,0.3 0.2 0.1)
 test-released:
 	$(call systest,released) -timeout=4h -tags released ./test/released -releases all
 
-test-rollout:
+test-rollout: bin/releases/0.4
 	@sh .ci/packages.sh control-plane
 	cd tools/release && $(call gotest,rollout) -count=1 .
 

@@ -39,15 +39,15 @@ core:
   # If true, a pod stays pending rather than share a zone with another, because its volume would pin it to that zone.
   requireZones: false
   maxStopDelaySeconds: 86400 # how long a deleted pod keeps voting while the majority depends on it
-  skipUpgradeCheck: false # upgrade from the chart of 0.4 even if that causes an outage
-  settings: {} # for this role only
+  skipUpgradeCheck: false # replace pods of 0.4 while one is down, which causes an outage
+  settings: {} # for this role only; these override all other values
   nodeSelector: {}
   tolerations: []
 
 edge:
   replicas: 2 # with 0, the core pods accept clients
   resources: {requests: {cpu: "1", memory: 1Gi}, limits: {memory: 1Gi}} # see docs/operations/sizing.md
-  settings: {} # for this role only
+  settings: {} # for this role only; these override all other values
   nodeSelector: {}
   tolerations: []
 

@@ -108,14 +108,6 @@ func (c *controlPlane) helm(args ...string) string {
 	return c.run(helmProgram, args...)
 }
 
-func (c *controlPlane) helmFails(want string, args ...string) {
-	c.t.Helper()
-	out, err := c.try(helmProgram, args...)
-	if err == nil || !strings.Contains(out, want) {
-		c.t.Fatalf("helm %s did not fail with %q:\n%s", args, want, out)
-	}
-}
-
 func (c *controlPlane) kubectl(args ...string) string {
 	c.t.Helper()
 	return c.run("../../bin/kubectl/bin/kubectl", args...)

@@ -23,22 +23,44 @@ func awaitDelayedStop(t *testing.T, p *process) {
 
 func TestHelmUpgradesTheReleasedChart(t *testing.T) {
 	m := startMachine(t)
-	m.run("git", "-C ../.. archive --prefix=muster/ --output", m.dir+"/old.tgz", "d44caa8d:docs/deploy/chart")
-	a := m.install(m.dir + "/old.tgz --set settings.push=true")
-
-	m.helm("upgrade muster", m.dir+"/old.tgz --reuse-values --set core.replicas=4")
-	m.awaitRollout()
-	m.helm(upgrade, "--set core.replicas=3 --dry-run=server") // the operator may have drained the pod
-	repair := m.breakPod("muster-core-0", 3)
-	m.helmFails("Only 3 of 4 core pods are ready", upgrade)
-	m.helm(upgrade, "--set core.skipUpgradeCheck=true --dry-run=server")
-	repair()
-	m.awaitRollout()
-
+	a := m.install(releasedChart(t), "--set settings.push=true")
+	middle, last := m.processOf("muster-core-1"), m.processOf("muster-core-2")
 	a.during(func() {
+		repair := m.breakPod("muster-core-0", 2)
+		if strings.Contains(m.helm(upgrade, "--set core.skipUpgradeCheck=true --dry-run=server"), "partition") {
+			t.Error("skipUpgradeCheck has no effect")
+		}
+		for range 2 {
+			if notes := m.helm(upgrade); !strings.Contains(notes, "only 2 of 3 are ready") {
+				t.Fatalf("the notes lack a warning:\n%s", notes)
+			}
+			m.assertSpared(a, last)
+		}
+		repair()
+		m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.readyReplicas}=3")
+
+		// A pod fails after the rollout has replaced the first one.
 		m.helm(upgrade)
+		m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.updatedReplicas}=1")
+		m.kubectl("wait --timeout=3m --for=condition=Ready pod/muster-core-2")
+		repair = m.breakPod("muster-core-0", 1)
+		m.assertSpared(a, middle)
+		repair()
 		m.awaitRollout()
+		m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.updatedReplicas}=3")
 	})
+}
+
+// assertSpared fails if the StatefulSet's controller has deleted a pod in response to its current state.
+func (m *machine) assertSpared(a application, p *process) {
+	m.t.Helper()
+	generation := m.kubectl("get sts/muster-core -o jsonpath={.metadata.generation}")
+	m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.observedGeneration}=" + generation)
+	a.writeToManyShards()
+	deleted := m.kubectl("get pods -l role=core -o jsonpath={.items[*].metadata.deletionTimestamp}")
+	if deleted != "" || !p.alive() {
+		m.t.Fatal("a pod was replaced although the majority depended on it")
+	}
 }
 
 func TestHelmUpgradeKeepsTheMajority(t *testing.T) {

@@ -61,7 +61,10 @@ func TestHelmStartsAllPodsWithEveryDocumentedSetting(t *testing.T) {
 	}
 	delete(settings, "jwt-key") // their files replace these two
 	delete(settings, "cluster-secret")
-	values := must(json.Marshal(map[string]any{"settings": settings, "secretFiles": []string{"keys"}}))
+	values := must(json.Marshal(map[string]any{
+		"core": map[string]any{"settings": settings}, "edge": map[string]any{"settings": settings},
+		"secretFiles": []string{"keys"},
+	}))
 	m.install(chart, "--values", m.write("values.json", string(values)))
 }
 
@@ -78,7 +81,9 @@ func TestChartRendersValues(t *testing.T) {
 		{"core", "settings.cache=1GiB,core.settings.cache=3GiB", "3GiB", "1GiB"},
 		{"core", "settings.file-store=false", `MUSTER_FILE_STORE, value: "off"`, "ACCESS_KEY"},
 		{"core", "backups.location=/backups", "MUSTER_BACKUP_LOCATION", "ACCESS_KEY"},
-		{"core", "env[0].name=MUSTER_ZONE,env[0].value=a", `"MUSTER_ZONE"`, "name: MUSTER_ZONE"},
+		{"core", "env[0].name=MUSTER_CACHE,env[0].value=a", `"MUSTER_CACHE"`, "name: MUSTER_CACHE"},
+		{"core", "settings.zone=a", "WARNING: settings.zone is ignored on core pods", `value: "a"`},
+		{"core", "core.settings.zone=a", `MUSTER_ZONE, value: "a"`, "WARNING"},
 		{"core", "image.tag=0.4.0", "MUSTER_SAFE_STOP", "--safe-stop"},
 		{"core", "podSecurityContext.runAsUser=null,podSecurityContext.fsGroup=7", "fsGroup: 7", "runAsUser"},
 		{"edge", "securityContext.readOnlyRootFilesystem=false", "Filesystem: false", "Filesystem: true"},

@@ -33,18 +33,29 @@ WARNING: {{ $prefix }}settings.{{ $key }} is ignored, because Muster {{ $.Chart.
 {{- end }}
 {{- end }}
 {{- end }}
+{{- range $role := list "core" "edge" }}
+{{- $own := include "muster.ownSettings" (list $ $role) | fromJson }}
+{{- range $key, $_ := $.Values.settings }}
+{{- if and (hasKey $own (include "muster.flag" $key)) (int (get $.Values $role).replicas) }}
+WARNING: settings.{{ $key }} is ignored on {{ $role }} pods, because the chart sets it. Use {{ $role }}.settings.
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 
-{{/* Rejects an upgrade that would endanger the majority of pods that run without safe-stop, as those of 0.4 do. */}}
-{{- define "muster.checkUpgrade" -}}
+{{/*
+Explains why the core pods must not be replaced yet, or is empty. Kubernetes replaces the first pod even if another is
+down, and pods of 0.4 cannot delay their stop. From then on, the new pods pause the rollout with their readiness.
+*/}}
+{{- define "muster.holdReason" -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-core") }}
 {{- if and $live (not .Values.core.skipUpgradeCheck) }}
   {{- $hasSafeStop := regexMatch "--safe-stop|MUSTER_SAFE_STOP" (toJson $live.spec.template) }}
+  {{- $isHeld := hasKey ($live.metadata.annotations | default dict) "muster/held" }}
   {{- $ready := int $live.status.readyReplicas }}
   {{- $replicas := min $live.spec.replicas .Values.core.replicas | int }}
-  {{- $override := "To accept an outage instead, set core.skipUpgradeCheck=true." }}
-  {{- if and (not $hasSafeStop) (ge $ready 2) (lt $ready $replicas) }}
-    {{- fail (printf "Only %d of %d core pods are ready. Repair the others first. %s" $ready $replicas $override) }}
+  {{- if and (or $isHeld (not $hasSafeStop)) (ge $ready 2) (lt $ready $replicas) }}
+    {{- printf "only %d of %d are ready" $ready $replicas }}
   {{- end }}
 {{- end }}
 {{- end }}

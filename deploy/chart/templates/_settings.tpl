@@ -8,48 +8,90 @@ role data node-name bind advertise join expect listen api-listen dev
 {{ . | lower | replace "_" "-" }}
 {{- end }}
 
+{{- define "muster.variable" -}}
+MUSTER_{{ . | upper | replace "-" "_" }}
+{{- end }}
+
+{{/* A reference to a key of the Secret, as JSON. Takes a list of the root and the key. */}}
+{{- define "muster.fromSecret" -}}
+{{ dict "secretKeyRef" (dict "name" (include "muster.secret" (first .)) "key" (last .)) | toJson }}
+{{- end }}
+
+{{/* The settings that only a role's `settings` override, as JSON. Takes a list of the root and the role. */}}
+{{- define "muster.ownSettings" -}}
+{{- $values := (first .).Values }}
+{{- $own := dict }}
+{{- if or (eq (last .) "edge") (not (int $values.edge.replicas)) }}
+  {{- $_ := set $own "origin" ($values.origins | default list) }}
+{{- end }}
+{{- if eq (last .) "core" }}
+  {{- /* Kubernetes 1.35 and later copy this label from the machine. On older versions it is empty. */}}
+  {{- $_ := set $own "zone" (dict "fieldRef" (dict "fieldPath" "metadata.labels['topology.kubernetes.io/zone']")) }}
+  {{- $_ := set $own "max-user-message-bytes" (dig "maxUserMessageBytes" "" $values.core) }}
+  {{- with $values.backups.location }}
+    {{- range $key, $value := pick $values.backups "location" "region" "credentials" }}
+      {{- if $value }}{{ $_ := set $own (print "backup-" $key) $value }}{{ end }}
+    {{- end }}
+    {{- if and (contains "://" .) (not $values.backups.credentials) }}
+      {{- range list "backup-access-key" "backup-secret-key" }}
+        {{- $_ := set $own . (include "muster.fromSecret" (list (first $) .) | fromJson) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- toJson $own }}
+{{- end }}
+
+{{/* Those of some `settings` that have an effect, as JSON by the name of their flag. Takes the root and the map. */}}
+{{- define "muster.validSettings" -}}
+{{- $known := (first .).Files.Lines "settings.txt" }}
+{{- $fixed := include "muster.fixedSettings" . | splitList " " }}
+{{- $valid := dict }}
+{{- range $key, $value := last . }}
+  {{- $name := include "muster.flag" $key }}
+  {{- if and (has $name $known) (not (has $name $fixed)) (not (kindIs "invalid" $value)) }}
+    {{- $_ := set $valid $name $value }}
+  {{- end }}
+{{- end }}
+{{- toJson $valid }}
+{{- end }}
+
+{{/* The settings that override `settings` and `env`, as JSON. Takes a list of the root and the role. */}}
+{{- define "muster.finalSettings" -}}
+{{- $final := include "muster.ownSettings" . | fromJson }}
+{{- $ofRole := (get (first .).Values (last .)).settings }}
+{{- range $name, $value := include "muster.validSettings" (list (first .) $ofRole) | fromJson }}
+  {{- $_ := set $final $name $value }}
+{{- end }}
+{{- toJson $final }}
+{{- end }}
+
 {{/*
 The settings of a role, as JSON by the name of their flag. A map is a variable's valueFrom. Takes a list of the root
-and the role. Later sources win: the chart's own values, `settings`, the role's `settings`, and `env`.
+and the role. Later sources win: `files`, `settings`, `env`, the chart's other values, and the role's `settings`.
 */}}
 {{- define "muster.settings" -}}
 {{- $root := first . }}
-{{- $role := last . }}
 {{- $values := $root.Values }}
 {{- $all := dict }}
-{{- if eq $role "core" }}
-  {{- /* Kubernetes 1.35 and later copy this label from the machine. On older versions it is empty. */}}
-  {{- $_ := set $all "zone" (dict "fieldRef" (dict "fieldPath" "metadata.labels['topology.kubernetes.io/zone']")) }}
-  {{- $_ := set $all "max-user-message-bytes" ($values.core.maxUserMessageBytes | default "") }}
-{{- end }}
-{{- if or (eq $role "edge") (not (int $values.edge.replicas)) }}
-  {{- $_ := set $all "origin" ($values.origins | default list) }}
-{{- end }}
-{{- range $prefix, $bucket := dict "file" $values.files "backup" $values.backups }}
-  {{- if or $bucket.store $bucket.location }}
-    {{- range $key, $value := pick $bucket "store" "location" "region" "credentials" }}
-      {{- if $value }}{{ $_ := set $all (print $prefix "-" $key) $value }}{{ end }}
-    {{- end }}
+{{- if $values.files.store }}
+  {{- range $key, $value := pick $values.files "store" "region" "credentials" }}
+    {{- if $value }}{{ $_ := set $all (print "file-" $key) $value }}{{ end }}
   {{- end }}
 {{- end }}
-
-{{- $known := $root.Files.Lines "settings.txt" }}
-{{- $fixed := include "muster.fixedSettings" . | splitList " " }}
-{{- range list $values.settings (get $values $role).settings }}
-  {{- range $key, $value := . }}
-    {{- $name := include "muster.flag" $key }}
-    {{- if and (has $name $known) (not (has $name $fixed)) (not (kindIs "invalid" $value)) }}
-      {{- $_ := set $all $name $value }}
-    {{- end }}
-  {{- end }}
+{{- range $name, $value := include "muster.validSettings" (list $root $values.settings) | fromJson }}
+  {{- $_ := set $all $name $value }}
 {{- end }}
-{{- /* YAML reads a bare off as false. */}}
-{{- if eq (get $all "file-store" | toString) "false" }}{{ $_ := set $all "file-store" "off" }}{{ end }}
 {{- range $values.env }}
   {{- if hasPrefix "MUSTER_" .name }}
     {{- $_ := set $all (trimPrefix "MUSTER_" .name | include "muster.flag") (.valueFrom | default .value) }}
   {{- end }}
 {{- end }}
+{{- range $name, $value := include "muster.finalSettings" . | fromJson }}
+  {{- $_ := set $all $name $value }}
+{{- end }}
+{{- /* YAML reads a bare off as false. */}}
+{{- if eq (get $all "file-store" | toString) "false" }}{{ $_ := set $all "file-store" "off" }}{{ end }}
 
 {{- /* The Secret supplies the keys that have no other source. */}}
 {{- $keys := list "api-key" }}
@@ -64,7 +106,7 @@ and the role. Later sources win: the chart's own values, `settings`, the role's 
 {{- end }}
 {{- range $keys }}
   {{- if not (hasKey $all .) }}
-    {{- $_ := set $all . (dict "secretKeyRef" (dict "name" (include "muster.secret" $root) "key" .)) }}
+    {{- $_ := set $all . (include "muster.fromSecret" (list $root .) | fromJson) }}
   {{- end }}
 {{- end }}
 {{- toJson $all }}
@@ -75,17 +117,20 @@ and the role. Later sources win: the chart's own values, `settings`, the role's 
 {{- $values := (first .).Values }}
 {{- $isEdge := eq (last .) "edge" }}
 {{- $verbatim := dict }}
-{{- range $values.env }}{{ $_ := set $verbatim .name true }}{{ end -}}
+{{- range $values.env }}{{ $_ := set $verbatim .name true }}{{ end }}
+{{- range $name, $_ := include "muster.finalSettings" . | fromJson }}
+{{- $_ := unset $verbatim (include "muster.variable" $name) }}
+{{- end -}}
 - {name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
 - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
 {{- range $name, $value := include "muster.settings" . | fromJson }}
-{{- $variable := print "MUSTER_" ($name | upper | replace "-" "_") }}
+{{- $variable := include "muster.variable" $name }}
 {{- if not (or (hasKey $verbatim $variable) (and $isEdge (hasPrefix "backup-" $name))) }}
 - {name: {{ $variable }}, {{ include "muster.value" $value }}}
 {{- end }}
 {{- end }}
 {{- range $values.env }}
-{{- if not (and $isEdge (hasPrefix "MUSTER_BACKUP_" .name)) }}
+{{- if and (hasKey $verbatim .name) (not (and $isEdge (hasPrefix "MUSTER_BACKUP_" .name))) }}
 - {{ toJson . }}
 {{- end }}
 {{- end }}
