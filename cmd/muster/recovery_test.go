@@ -1,13 +1,19 @@
 package main
 
 import (
+	"crypto/rand"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"muster/node"
 	"muster/node/backups"
+	"muster/node/push/native/providertest"
 	"muster/test/testkit"
 	"muster/test/testkit/wait"
 )
@@ -152,4 +158,71 @@ func TestDirectoryWithCredentialsIsNoGoodBackup(t *testing.T) {
 	if doc := b.describe(testkit.StartNode(t, cfg)).Backup; doc.LastAt != 0 || !strings.Contains(doc.Error, "local") {
 		t.Errorf("%+v", doc)
 	}
+}
+
+func TestCopySendsNoPushUntilItIsPromoted(t *testing.T) {
+	t.Parallel()
+	b, n := newBackedUp(t)
+	n.Stop()
+	provider := providertest.Start(t, 0)
+	cfg := b.config(b.restore())
+	cfg.APNs = provider.APNs()
+	cfg.Copy = true
+	api := testkit.StartNode(t, cfg).APIURL()
+	testkit.Call(t, api, "/v1/users/ann/devices/phone", `{"provider":"apns","token":"a1"}`)
+	testkit.Call(t, api, "/v1/rooms/team:1/messages?user=ray", `{"body":1,"preview":"a drill"}`)
+	wait.Until(t, "the decision to push", func() bool {
+		return strings.Contains(testkit.Call(t, api, "/v1/events?types=push.request", ""), "a drill")
+	})
+	if answer := testkit.Call(t, api, "/v1/users/ann/push/test", "{}"); !strings.Contains(answer, "is a copy") {
+		t.Error("a test push got", answer)
+	}
+
+	// An owner that starts only now has time to decide on a push and deliver it.
+	control := testkit.StartNode(t, node.Config{Dev: true, APNs: provider.APNs()}).APIURL()
+	testkit.Call(t, control, "/v1/users/ann/devices/phone", `{"provider":"apns","token":"b2"}`)
+	testkit.Call(t, control, "/v1/publish", fmt.Sprintf(`{"users":["ann"],"client_id":%q,"body":1}`,
+		uuid.Must(uuid.NewV7())))
+	wait.Until(t, "the owner's push", func() bool { return len(provider.Accepted("b2")) > 0 })
+	if sent := provider.Accepted("a1"); len(sent) > 0 {
+		t.Fatalf("the copy has sent %+v", sent)
+	}
+
+	b.run("promote", "--api", api)
+	wait.Until(t, "the push that was held back", func() bool { return len(provider.Accepted("a1")) > 0 })
+}
+
+func TestFirstIncrementAfterARestartHasOnlyTheChanges(t *testing.T) {
+	t.Parallel()
+	const rooms = 20
+	b := backedUp{t, t.TempDir()}
+	cfg := b.config(t.TempDir())
+	n := testkit.StartNode(t, node.Config{Dev: true, Data: cfg.Data})
+	send := func(room int, text string) {
+		testkit.Call(t, n.APIURL(), fmt.Sprintf("/v1/rooms/team:%d/messages", room), fmt.Sprintf(`{"body":%q}`, text))
+	}
+	for room := range rooms {
+		testkit.Call(t, n.APIURL(), "/v1/rooms", fmt.Sprintf(`{"room":"team:%d"}`, room))
+		noise := make([]byte, 3000)
+		_, _ = rand.Read(noise) // never fails
+		send(room, fmt.Sprintf("%x", noise))
+	}
+	n.Stop()
+	n = b.serve(cfg.Data)
+	for room := range rooms {
+		send(room, "short")
+	}
+	n.Stop()
+	cfg.BackupInterval = time.Second
+	testkit.StartNode(t, cfg)
+	var sums []string
+	wait.Until(t, "an increment", func() bool {
+		sums, _ = filepath.Glob(b.location + "/backups/*/*/*-after-*.sha256")
+		return len(sums) > 0
+	})
+	increment, err := os.ReadFile(strings.TrimSuffix(sums[0], ".sha256"))
+	if err != nil || len(increment) > 40_000 { // the earlier messages alone have 60 KB
+		t.Errorf("the increment has %d bytes: %v", len(increment), err)
+	}
+	b.run("verify", b.location)
 }

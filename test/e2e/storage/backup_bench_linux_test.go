@@ -22,6 +22,7 @@ import (
 
 	"muster/internal/bucket"
 	"muster/lab/bench/corpus"
+	"muster/node"
 	"muster/test/testkit"
 	"muster/test/testkit/wait"
 )
@@ -32,8 +33,8 @@ const (
 	weekOfFiles = 672
 )
 
-// BenchmarkIncrement measures the largest of three scheduled increments, and the first one after a restart. "added" is
-// every new file at the location but the manifest, which replaces the one before it.
+// BenchmarkIncrement measures the largest of three scheduled increments, and those that span a restart and a kill.
+// "added" is every new file at the location but the manifest, which replaces the one before it.
 func BenchmarkIncrement(b *testing.B) {
 	for _, size := range [][2]int{{1500, 40}, {15000, 40}, {1500, 400}} {
 		for _, build := range []string{"0.4", "current"} {
@@ -44,18 +45,40 @@ func BenchmarkIncrement(b *testing.B) {
 				b.ReportMetric(s.megabytes()[s.backups()[0]], "full-MB")
 				var largest float64
 				for range 3 {
-					added, manifest := s.measureIncrement()
+					added, manifest := s.measureIncrement(func() {})
 					largest = max(largest, added)
 					b.ReportMetric(manifest, "manifest-MB")
 				}
 				b.ReportMetric(largest, "added-MB")
-				s.stop()
-				s.startBackups("20s")
-				added, _ := s.measureIncrement()
-				b.ReportMetric(added, "added-after-restart-MB")
+				for name, end := range map[string]func(){"restart": s.stop, "kill": func() { s.server.Kill() }} {
+					added, _ := s.measureIncrement(func() {
+						end()
+						s.startBackups("10s")
+					})
+					b.ReportMetric(added, "added-after-"+name+"-MB")
+				}
 			})
 		}
 	}
+}
+
+// BenchmarkFailover measures the increment that spans the loss of the node that writes the backups, one of three.
+func BenchmarkFailover(b *testing.B) {
+	s := newEmptySite(b, "current", 1500)
+	nodes, err := node.StartCluster(b.Context(), 3, node.Config{
+		Dev: true, BackupLocation: s.location, BackupInterval: 30 * time.Second,
+		BackupRecipient: []string{s.identity.Recipient().String()},
+	})
+	s.check(err)
+	defer nodes.Stop()
+	s.api = nodes[0].APIURL()
+	s.run("import", s.writeArchive(40), "--api", s.api)
+	s.awaitBackups(len(s.backups()) + 2) // one may be under way
+	writer := testkit.CallJSON[node.ClusterDoc](b, nodes[0], node.ClusterPath, "").Backup.Node
+	added, _ := s.measureIncrement(func() {
+		nodes[slices.IndexFunc(nodes, func(n *node.Node) bool { return n.Name() == writer })].Stop()
+	})
+	b.ReportMetric(added, "added-MB")
 }
 
 // BenchmarkChain measures the peak memory for reading a week's chain, which each build writes at one file per second.
@@ -96,6 +119,14 @@ type chatSite struct {
 }
 
 func newChatSite(b *testing.B, build string, rooms, messages int) *chatSite {
+	s := newEmptySite(b, build, rooms)
+	s.start()
+	s.run("import", s.writeArchive(messages), "--api", s.api)
+	s.stop()
+	return s
+}
+
+func newEmptySite(b *testing.B, build string, rooms int) *chatSite {
 	s := &chatSite{
 		b: b, binary: testkit.Binary(b), data: b.TempDir(), location: b.TempDir(), rooms: rooms,
 		text: corpus.Latin(), random: rand.New(rand.NewPCG(1, 1)),
@@ -107,9 +138,6 @@ func newChatSite(b *testing.B, build string, rooms, messages int) *chatSite {
 	//lint:ignore SA1019 many versions of age-keygen create only these keys
 	s.identity, err = age.GenerateX25519Identity()
 	s.check(err)
-	s.start()
-	s.run("import", s.writeArchive(messages), "--api", s.api)
-	s.stop()
 	return s
 }
 
@@ -204,10 +232,15 @@ func (s *chatSite) awaitBackups(n int) {
 	}
 }
 
-func (s *chatSite) measureIncrement() (added, manifest float64) {
-	before := s.megabytes()
+// measureIncrement sends the messages of one increment, and then calls interrupt. Call it right after a backup.
+func (s *chatSite) measureIncrement(interrupt func()) (added, manifest float64) {
+	before, count := s.megabytes(), len(s.backups())
 	s.sendMessages()
-	s.awaitBackups(len(s.backups()) + 1)
+	if len(s.backups()) != count {
+		s.b.Fatal("the machine is too slow: a backup has only some of the messages")
+	}
+	interrupt()
+	s.awaitBackups(count + 1)
 	for path, size := range s.megabytes() {
 		if _, old := before[path]; old {
 			continue
