@@ -117,8 +117,9 @@
 // A compressed backup cuts each group's rows into chunks, and ends with a manifest of their hashes. An
 // incremental backup holds only the chunks that its base's manifest lacks. It depends on nothing but the
 // rows and that manifest, so any replica can write it. The chunk cache saves reading. It also knows which keys
-// were written since the last backup, so that a changed chunk can be stored as a patch with those rows. Local
-// attachments follow the groups, and the manifest lists them like chunks (backup_files.go).
+// were written since the last backup, so that a changed chunk can be stored as a patch with those rows. After a restart
+// or another node's backup, the journal supplies these keys. Local attachments follow the groups, and the manifest
+// lists them like chunks (backup_files.go).
 //
 // A restored cluster must not be mistaken for the original. It gets new IDs, much higher terms and higher replica IDs,
 // and State.Generation jumps to the current time. Code that assigns offsets includes the generation in its epoch, so

@@ -252,16 +252,15 @@ func (s *chatSite) measureSlowFullBackup(m *meteredBucket) {
 	s.check(err)
 	chains := catalog.Chains()
 	began := chains[1][0].At
-	var longest time.Duration
-	for i, b := range chains[0] {
-		next := finished
-		if i+1 < len(chains[0]) {
-			next = chains[0][i+1].At
-		}
-		if next.After(began) {
-			longest = max(longest, next.Sub(b.At))
+	var longest time.Duration // without a new increment, while the full backup was written
+	previous := began
+	for _, increment := range chains[0] {
+		if increment.At.After(began) {
+			longest = max(longest, increment.At.Sub(previous))
+			previous = increment.At
 		}
 	}
+	longest = max(longest, finished.Sub(previous))
 	sizes, _ := m.objects(s, chains[1][0].Key)
 	s.b.ReportMetric(finished.Sub(began).Seconds(), "slow-full-s")
 	s.b.ReportMetric(longest.Seconds(), "longest-gap-s")
