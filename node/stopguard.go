@@ -16,7 +16,7 @@ import (
 const rolloutPoll = 500 * time.Millisecond
 
 // GuardRollout makes /readyz fail while the majority depends on a core node of release 0.4, which lacks AwaitSafeStop.
-// A rollout waits for the nodes that it has already replaced, and so spares that one, which takes the traffic meanwhile.
+// A rollout waits for the nodes that it has already replaced, and so spares that one, which takes their traffic.
 // It returns when ctx ends, or when no such node can be in the cluster.
 func (n *Node) GuardRollout(ctx context.Context) {
 	defer n.rolloutHold.Store(nil)

@@ -167,8 +167,9 @@ func TestRemotePartIsPatchedFromTheJournal(t *testing.T) {
 	chain.extend(r)
 	r.apply(1, scatteredChanges(0)...)
 	r.restart()
-	part, _ := scheduledBackup(t, r.Store, BackupPlan{Base: chain.base.Select([]uint32{1}), Groups: []uint32{1}}, func() {})
-	remote := []RemotePart{{Groups: []uint32{1}, Stream: bytes.NewReader(part)}}
+	groups := []uint32{1}
+	part, _ := scheduledBackup(t, r.Store, BackupPlan{Base: chain.base.Select(groups), Groups: groups}, func() {})
+	remote := []RemotePart{{Groups: groups, Stream: bytes.NewReader(part)}}
 	file, _ := scheduledBackup(t, r.Store, BackupPlan{Base: chain.base, Remote: remote}, func() {})
 	if len(file) > 20_000 || !maps.Equal(chainRows(t, chain.files[0], file), rowsOf(t, r.Store)) {
 		t.Errorf("the increment has %d bytes, or other rows than the store", len(file))
@@ -211,7 +212,8 @@ func TestJournalOfAnotherHistoryIsIgnored(t *testing.T) {
 func TestPurgeRemovesTheJournal(t *testing.T) {
 	r := newJournaled(t, 5)
 	r.apply(1, del("erased-user"))
-	p := purger{s: r.Store, dropLogs: func(context.Context) error { return nil }, damaged: func() []uint64 { return nil }}
+	p := purger{s: r.Store, dropLogs: func(context.Context) error { return nil }}
+	p.damaged = func() []uint64 { return nil }
 	_, err := p.purge(t.Context(), false)
 	r.check(err)
 	r.apply(1, del("later"))

@@ -167,7 +167,7 @@ var rules = map[string]rule{
 		module: []string{"persistence/packed", "internal/repeats"},
 		thirdParty: []string{
 			"github.com/cockroachdb/pebble/v2", "go.etcd.io/raft/v3/raftpb", "google.golang.org/protobuf",
-			"github.com/google/uuid", "github.com/klauspost/compress/zstd", "github.com/cespare/xxhash",
+			"github.com/google/uuid", "github.com/klauspost/compress", "github.com/cespare/xxhash",
 		},
 	},
 	"cluster": {

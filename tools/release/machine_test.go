@@ -216,7 +216,6 @@ func (m *machine) install(args ...string) application {
 
 func (m *machine) uninstall() {
 	m.helm("uninstall muster --cascade foreground --wait")
-	if pods := m.kubectl("get pods -o name"); pods != "" {
-		m.t.Fatalf("pods remain: %s", pods)
-	}
+	// Helm sometimes returns before the last pod has stopped.
+	until(m.t, "all pods are gone", func() bool { return m.kubectl("get pods -o name") == "" })
 }

@@ -15,7 +15,8 @@ import (
 // releasedChart returns an archive with the chart of 0.4.
 func releasedChart(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "released.tgz")
-	git := exec.Command("git", "-C", "../..", "archive", "--prefix=muster/", "--output", path, "d44caa8d:docs/deploy/chart")
+	git := exec.Command("git", "archive", "--prefix=muster/", "--output", path, "d44caa8d:docs/deploy/chart")
+	git.Dir = "../.."
 	if out, err := git.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}

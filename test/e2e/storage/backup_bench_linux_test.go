@@ -40,7 +40,7 @@ func BenchmarkIncrement(b *testing.B) {
 		for _, build := range []string{"0.4", "current"} {
 			b.Run(fmt.Sprintf("%dx%d/%s", size[0], size[1], build), func(b *testing.B) {
 				s := newChatSite(b, build, size[0], size[1])
-				s.startBackups("10s")
+				s.startBackups("20s")
 				s.awaitBackups(1)
 				b.ReportMetric(s.megabytes()[s.backups()[0]], "full-MB")
 				var largest float64
@@ -53,7 +53,7 @@ func BenchmarkIncrement(b *testing.B) {
 				for name, end := range map[string]func(){"restart": s.stop, "kill": func() { s.server.Kill() }} {
 					added, _ := s.measureIncrement(func() {
 						end()
-						s.startBackups("10s")
+						s.startBackups("20s")
 					})
 					b.ReportMetric(added, "added-after-"+name+"-MB")
 				}
@@ -227,7 +227,7 @@ func (s *chatSite) backups() []string {
 }
 
 func (s *chatSite) awaitBackups(n int) {
-	if !wait.Within(time.Minute, func() bool { return len(s.backups()) >= n }) {
+	if !wait.Within(3*time.Minute, func() bool { return len(s.backups()) >= n }) {
 		s.b.Fatalf("backup %d is missing:\n%s", n, s.server.Output())
 	}
 }

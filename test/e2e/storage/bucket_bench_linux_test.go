@@ -151,7 +151,9 @@ func (s *chatSite) startWithBucket(m *meteredBucket, interval string) {
 	s.start("--backup-location", m.config.URL, "--backup-interval", interval,
 		"--backup-access-key", testkit.S3AccessKey, "--backup-secret-key", testkit.S3SecretKey,
 		"--backup-recipient", s.identity.Recipient().String())
-	s.await("a backup", func() bool { return strings.Contains(testkit.Call(s.b, s.api, node.ClusterPath, ""), "last_at") })
+	s.await("a backup", func() bool {
+		return strings.Contains(testkit.Call(s.b, s.api, node.ClusterPath, ""), "last_at")
+	})
 }
 
 func (s *chatSite) await(what string, done func() bool) {
