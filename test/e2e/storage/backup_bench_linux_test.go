@@ -73,7 +73,7 @@ func BenchmarkFailover(b *testing.B) {
 	defer nodes.Stop()
 	s.api = nodes[0].APIURL()
 	s.run("import", s.writeArchive(40), "--api", s.api)
-	s.awaitBackups(len(s.backups()) + 2) // one may be under way
+	s.awaitBackups(len(s.backups()) + 1) // may have only part of the import
 	writer := testkit.CallJSON[node.ClusterDoc](b, nodes[0], node.ClusterPath, "").Backup.Node
 	added, _ := s.measureIncrement(func() {
 		nodes[slices.IndexFunc(nodes, func(n *node.Node) bool { return n.Name() == writer })].Stop()
@@ -232,8 +232,9 @@ func (s *chatSite) awaitBackups(n int) {
 	}
 }
 
-// measureIncrement sends the messages of one increment, and then calls interrupt. Call it right after a backup.
+// measureIncrement sends the messages of one increment, and then calls interrupt.
 func (s *chatSite) measureIncrement(interrupt func()) (added, manifest float64) {
+	s.awaitBackups(len(s.backups()) + 1) // a slow backup would have used up part of the interval
 	before, count := s.megabytes(), len(s.backups())
 	s.sendMessages()
 	if len(s.backups()) != count {
