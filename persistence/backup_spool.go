@@ -106,6 +106,7 @@ func splitBlock(out *streamWriter, compressed []byte) error {
 	block, err := decompressBlock(compressed)
 	for err == nil && len(block) > 0 {
 		n := smallBlockSize(block)
+		//lint:ignore SA1019 its successor, MinLZ, limits a block to 8 MiB
 		out.buf = s2.Encode(out.buf[:cap(out.buf)], block[:n])
 		err = out.chunk(chunkBlock, out.buf)
 		block = block[n:]
