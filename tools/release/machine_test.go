@@ -215,7 +215,9 @@ func (m *machine) install(args ...string) application {
 }
 
 func (m *machine) uninstall() {
-	m.helm("uninstall muster --cascade foreground --wait")
-	// Helm sometimes returns before the last pod has stopped.
-	until(m.t, "all pods are gone", func() bool { return m.kubectl("get pods -o name") == "" })
+	m.helm("uninstall muster") // its --wait sometimes returns before the last pod has stopped
+	m.kubectl("wait --for=delete pod -l app=muster --timeout=5m")
+	if pods := m.kubectl("get pods -o name"); pods != "" {
+		m.t.Fatalf("pods remain: %s", pods)
+	}
 }
