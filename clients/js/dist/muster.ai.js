@@ -91,7 +91,7 @@ function toPart(event) {
 		};
 	}
 }
-const sizeOf = (value) => size(JSON.stringify(value));
+const sizeOf = (value) => size(JSON.stringify(value) ?? "");
 function shorten(all, maxBytes) {
 	const [parts, omitted] = [all.map((part) => ({ ...part })), { omitted: true }];
 	const values = parts.flatMap((part) => ["input", "output"].map((key) => ({

@@ -66,7 +66,7 @@ function toPart(event: UIValue): Part | undefined {
   }
 }
 
-const sizeOf = (value: unknown) => size(JSON.stringify(value));
+const sizeOf = (value: unknown) => size(JSON.stringify(value) ?? "");
 
 /** Returns parts that fit into a body. It replaces the largest inputs and outputs first, and then drops parts. */
 function shorten<P extends Part>(all: P[], maxBytes: number): P[] {
