@@ -14,7 +14,9 @@ func init() {
 
 // handleCast publishes transient data to the room's occupants. It stores nothing.
 func (s *Step) handleCast(me *schema.Member, m *wire.Cast) kernel.Reply {
-	if named := m.To != "" || len(m.Only.GetUsers()) > 0; named && s.forbidsPrivate() { // a host still gets its input
+	named := m.To != "" || len(m.Only.GetUsers()) > 0
+	toOwner := m.Only.GetOwner() && !s.extended() // a lobby's host needs its players' input
+	if (named || toOwner) && s.forbidsPrivate() {
 		return rejectPrivate()
 	}
 	cast := &wire.CastPush{Room: s.room.id, From: s.In.User, Key: m.Key, To: m.To, Only: m.Only, Body: m.Body}

@@ -187,3 +187,24 @@ func TestBlockWithholdsPrivateMessagesOnceAllLeadersCanHideThat(t *testing.T) {
 		w.do("bob", `"history":{"after":3}`, `"only":{"users":["cat"]}`)
 	}
 }
+
+func TestBlockedUsersReactionToAPrivateMessageStaysWithThem(t *testing.T) {
+	for reactor, blocker := range map[string]string{"bob": "cat", "cat": "bob"} {
+		w, _ := whisperRoom(t, "")
+		in := w.input(reactor, `"react":{"offset":3,"key":"boo"}`)
+		in.Env = &Env{Level: release.V05, BlockedBy: []string{blocker}}
+		wantReceivers(t, "boo", w.expect(in), reactor)
+		w.do(reactor, `"history":{"after":2}`, "boo")
+		w.do(blocker, `"history":{"after":2}`, "psst", "!boo")
+		w.do(blocker, `"reactions":{"offset":3}`, "!boo")
+
+		w.do(reactor, `"react":{"offset":3,"key":"boo","end":true}`)
+		w.do(reactor, `"history":{"after":2}`, "!boo", `"head":3`)
+	}
+}
+
+func TestOnlyALobbysOwnerGetsCastsOncePrivateMessagesAreOff(t *testing.T) {
+	w, _ := whisperRoom(t, "")
+	w.do("ann", `"room.set":{"settings":{"private_messages":false}}`)
+	w.do("bob", `"cast":{"body":1,"only":{"owner":true}}`, "refused: the room does not allow private messages")
+}

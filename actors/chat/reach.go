@@ -47,6 +47,16 @@ func (s *Step) splitRecipients(only *wire.Recipients, users []string) (reached, 
 	return reached, unreached
 }
 
+// hasBlockingReader reports whether a message is private, and its author or a recipient has blocked the caller.
+func (s *Step) hasBlockingReader(e *schema.Entry) bool {
+	if !e.IsPrivate() || s.Env.Level < release.V05 {
+		return false
+	}
+	only := e.Message.Only
+	_, unreached := s.splitRecipients(only, append(slices.Clone(only.Users), e.Message.From))
+	return len(unreached) > 0
+}
+
 // withholdFromBlockers takes a private message from the recipients who have blocked the caller, before it gets new
 // content. It reports whether there were any. A leader of release 0.4 would neither show nor erase Entry.Unreached.
 func (s *Step) withholdFromBlockers(e *schema.Entry) bool {

@@ -123,6 +123,7 @@ func (s *Step) storeReaction(
 ) {
 	number, batch := s.memberNumber(s.In.User), &s.head.Reacted
 	blocked, _ := s.isBlocked(me)
+	blocked = blocked || s.hasBlockingReader(target)
 	keysRow, shared := schema.ReactionsRow(m.Offset, number), !blocked && target.OnlyFor == ""
 	if !shared || target.PrivateReactions(number) != nil {
 		target.EnsureView(number).Reactions = &schema.PrivateReactions{Counts: counts, Keys: keys}
@@ -132,13 +133,16 @@ func (s *Step) storeReaction(
 			counts, keys = countReaction(target.Message.Reactions, m), toggleKey(keys, m)
 		}
 	}
-	if shared {
+	switch {
+	case shared:
 		s.storeSharedReaction(target, m, counts, keys)
-	} else {
+	case s.room.isDirect():
 		batch = &s.privateLog(s.In.User).Reacted
+	default: // only direct rooms have private logs, so the push to the caller's devices must do
+		batch = nil
 	}
 	s.Write(schema.EntryRow(m.Offset), target)
-	if !slices.Contains(*batch, m.Offset) {
+	if batch != nil && !slices.Contains(*batch, m.Offset) {
 		*batch = append(*batch, m.Offset)
 		s.WriteHead()
 	}

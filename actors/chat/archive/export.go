@@ -316,7 +316,7 @@ func (x *exporter) addUserReactions(from uint64) (next string) {
 func (x *exporter) reactedFrom(from uint64) iter.Seq[uint64] {
 	return func(yield func(uint64) bool) {
 		for offset := from; offset <= x.head.Offset; offset++ {
-			if len(x.head.Private) == 0 { // otherwise there may be private reactions, which have no rows
+			if len(x.head.Private) == 0 && x.head.Addressed == 0 { // otherwise some reactions may have no rows
 				first, last := schema.ReactionsRow(offset, 0), schema.ReactionsRow(x.head.Offset, math.MaxUint32)
 				offset = 0
 				x.rows.Each(first, last, func(at core.Row, _ func(proto.Message)) bool {
