@@ -73,7 +73,8 @@ func dispute(r *run) {
 		}))
 	}
 	list := r.must(r.client(ann, "lobby.turns", object{"finished": true}))
-	r.expect(list, len(list.reply.objects("games")) == 1, "the disputed game is not listed")
+	games := list.reply.objects("games")
+	r.expect(list, len(games) == 1 && games[0]["cause"] == "disputed", "the disputed game is not listed")
 	r.erase(bob, true)
 	r.addUser("new")
 	r.must(r.client(ann, "lobby.turns", object{"finished": true}))
