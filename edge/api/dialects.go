@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
 	"slices"
 	"strings"
@@ -9,8 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/go-faster/jx"
 
+	"muster/clients/wire"
 	"muster/clients/wire/rawjson"
-	"muster/internal/release"
 )
 
 // userFields are the fields of requests that hold a user ID, or a list of them, if their schema has strings.
@@ -23,15 +24,15 @@ var userFields = []string{
 // with integers as user IDs.
 func (a *API) normalizeJSON(ctx huma.Context, next func(huma.Context)) {
 	if body := ctx.Operation().RequestBody; body != nil && body.Content["application/json"] != nil {
-		ctx = normalizedBody{ctx, a, body.Content["application/json"].Schema}
+		ctx = normalizedBody{ctx, a.huma.OpenAPI().Components.Schemas, body.Content["application/json"].Schema}
 	}
 	next(ctx)
 }
 
 type normalizedBody struct {
 	humaContext
-	api    *API
-	schema *huma.Schema
+	schemas huma.Registry
+	schema  *huma.Schema
 }
 
 // Unwrap returns the context for huma's adapters.
@@ -47,71 +48,80 @@ func (c normalizedBody) BodyReader() io.Reader {
 	if len(data) > maxBody {
 		return io.MultiReader(bytes.NewReader(data), body)
 	}
-	data = c.api.unescape(toUTF8(data, ""))
-	quoted := idQuoter{schemas: c.api.huma.OpenAPI().Components.Schemas}
-	if jx.Valid(data) && quoted.copyValue(jx.DecodeBytes(data), c.schema, false) == nil && quoted.changed {
-		data = quoted.Bytes()
+	data = toUTF8(data, "")
+	normal := normalizer{schemas: c.schemas}
+	if jx.Valid(data) && normal.copyValue(jx.DecodeBytes(data), c.schema, "") == nil && normal.changed {
+		data = normal.Bytes()
 	}
 	return bytes.NewReader(data)
 }
 
-// unescape removes needless escapes, so that limits count the text itself. Release 0.4 keeps them, and a retry through
-// one of its nodes would no longer match the first attempt.
-func (a *API) unescape(body []byte) []byte {
-	if a.cfg.Level != nil && a.cfg.Level() < release.V05 {
-		return body
-	}
-	return rawjson.Unescape(body)
-}
-
-// idQuoter copies a body, and turns the integers in userFields into strings. It follows the schema, so it never changes
-// an application's own JSON.
-type idQuoter struct {
+// normalizer copies a body. It follows the schema, so that it can tell Muster's fields from an application's own JSON.
+type normalizer struct {
 	jx.Encoder
 	schemas huma.Registry
 	changed bool
 }
 
-func (q *idQuoter) copyValue(from *jx.Decoder, schema *huma.Schema, holdsUsers bool) error {
-	schema = q.resolve(schema)
+// copyValue copies the value of a field, or an item of it.
+func (n *normalizer) copyValue(from *jx.Decoder, schema *huma.Schema, field string) error {
+	schema = n.resolve(schema)
 	switch kind := from.Next(); {
 	case kind == jx.Array && schema.Items != nil:
-		q.ArrStart()
-		defer q.ArrEnd()
-		return from.Arr(func(from *jx.Decoder) error { return q.copyValue(from, schema.Items, holdsUsers) })
+		n.ArrStart()
+		defer n.ArrEnd()
+		return from.Arr(func(from *jx.Decoder) error { return n.copyValue(from, schema.Items, field) })
 	case kind == jx.Object && len(schema.Properties) > 0:
-		q.ObjStart()
-		defer q.ObjEnd()
+		n.ObjStart()
+		defer n.ObjEnd()
 		return from.Obj(func(from *jx.Decoder, name string) error {
-			q.FieldStart(name)
+			n.FieldStart(name)
 			name = strings.ToLower(name)
-			return q.copyValue(from, schema.Properties[name], slices.Contains(userFields, name))
+			return n.copyValue(from, schema.Properties[name], name)
 		})
 	}
 	value, err := from.Raw()
 	if err != nil {
 		return err
 	}
-	digits := bytes.TrimSpace(value)
-	isInteger := len(bytes.TrimLeft(digits, "-0123456789")) == 0
-	if holdsUsers && schema.Type == huma.TypeString && isInteger {
-		q.ByteStr(digits)
-		q.changed = true
-		return nil
+	value = bytes.TrimSpace(value)
+	isInteger := len(bytes.TrimLeft(value, "-0123456789")) == 0
+	switch {
+	case isInteger && schema.Type == huma.TypeString && slices.Contains(userFields, field):
+		n.ByteStr(value)
+		n.changed = true
+	case schema.Type == "" && exceedsLimit(field, value):
+		n.Raw(rawjson.Unescape(value))
+		n.changed = true
+	default:
+		n.Raw(value)
 	}
-	q.Raw(value)
 	return nil
 }
 
+// exceedsLimit reports whether an application's JSON may be too large for its field. Only then does it lose its
+// needless escapes, because clients otherwise receive it as it was written.
+func exceedsLimit(field string, value []byte) bool {
+	limit := min(wire.MaxProfileData, wire.MaxResultData)
+	switch field {
+	case "body":
+		limit = wire.MaxBody
+	case "activity":
+		limit = wire.MaxActivity
+	}
+	var compact bytes.Buffer
+	return len(value) > limit && json.Compact(&compact, value) == nil && compact.Len() > limit
+}
+
 // resolve returns the schema that describes a valid value, which is empty for an unknown field.
-func (q *idQuoter) resolve(schema *huma.Schema) *huma.Schema {
+func (n *normalizer) resolve(schema *huma.Schema) *huma.Schema {
 	switch {
 	case schema == nil:
 		return &huma.Schema{}
 	case schema.Ref != "":
-		return q.resolve(q.schemas.SchemaFromRef(schema.Ref))
+		return n.resolve(n.schemas.SchemaFromRef(schema.Ref))
 	case len(schema.AnyOf) > 0: // an Item
-		return q.resolve(schema.AnyOf[0])
+		return n.resolve(schema.AnyOf[0])
 	}
 	return schema
 }

@@ -4,8 +4,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-
-	"muster/internal/release"
 )
 
 func mustContain(t *testing.T, a *API, method, path, body string, want ...string) {
@@ -25,12 +23,13 @@ func TestLimitsCountTextAndNotItsEscapes(t *testing.T) {
 	mustContain(t, a, "POST", "/v1/rooms/team:a/messages", `{`+body+`}`, `"offset"`)
 	mustContain(t, a, "POST", "/v1/rooms/team:a/messages", `{`+body+`,"mentions":["ann"]}`, `"offset"`)
 	mustContain(t, a, "POST", "/v1/publish", `{"users":["ann"],"client_id":"`+newID("")+`",`+body+`}`, `"offset"`)
+	claim := `{"id": "c", "state": "online", "activity": "` + strings.Repeat(`\u044f`, 500) + `"}`
+	mustContain(t, a, "POST", "/v1/users/ann/claims", claim, "{")
 	mustContain(t, a, "GET", "/v1/rooms/team:a/messages", "", strings.Repeat("я", 3000))
 }
 
-func TestEscapesStayBesideRelease04(t *testing.T) {
+func TestBodyThatFitsKeepsItsEscapes(t *testing.T) {
 	a := newAPI(t, newFake(t))
-	a.cfg.Level = func() release.Level { return release.V04 }
 	do(a, newRequest("POST", "/v1/rooms", `{"room":"team:a"}`))
 	do(a, newRequest("POST", "/v1/rooms/team:a/messages", `{"body":"\u044f"}`))
 	mustContain(t, a, "GET", "/v1/rooms/team:a/messages", "", `"\u044f"`)

@@ -41,7 +41,7 @@ func servePlainSend(a *API, w http.ResponseWriter, r *http.Request) bool {
 		r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(data[:n]), failedReader{err}))
 		return false
 	}
-	if !isPlainSend(data) || wire.Decode(a.unescape(data), m) != nil || m.Body == "" {
+	if !isPlainSend(data) || wire.Decode(data, m) != nil || m.Body == "" || len(m.Body) > wire.MaxBody {
 		r.Body = io.NopCloser(bytes.NewReader(data))
 		return false
 	}
