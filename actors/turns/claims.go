@@ -61,13 +61,15 @@ func (s *Step) trackClaims(moves []*wire.GameMove) {
 		}
 	}
 	for _, m := range moves {
-		if !s.Legacy && s.isClaim(m) && s.claimOf(m.Seat) == nil {
-			s.addClaim(m)
-		}
+		s.registerClaim(m)
 	}
 }
 
-func (s *Step) addClaim(m *wire.GameMove) {
+// registerClaim records the claim of a move, if it has one and its player has none yet.
+func (s *Step) registerClaim(m *wire.GameMove) {
+	if s.Legacy || !s.isClaim(m) || s.claimOf(m.Seat) != nil {
+		return
+	}
 	status := s.head.Status
 	i := slices.IndexFunc(status.Claims, func(c *wire.GameClaim) bool { return sameResult(c.Result, m.Result) })
 	switch {

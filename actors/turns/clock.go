@@ -114,8 +114,10 @@ func (s *Step) timeOut(i int) {
 	case s.verdict != "":
 	case asked && status.ProposalKind != offer && !s.Settings.GetStrictResults():
 		status.Agreed = append(status.Agreed, seat)
-	case flagged || s.Settings.OnTimeout != "skip" || ignoresClaim:
+	case flagged || s.Settings.OnTimeout != "skip":
 		s.putOut(i, timeout)
+	case ignoresClaim: // without the claim, they would not forfeit
+		s.verdict = disputed
 	}
 	if asked && len(status.Claims) == 0 && !slices.Contains(status.Agreed, seat) { // that declines an offer
 		s.propose(nil, "")

@@ -17,6 +17,8 @@ const (
 	bobWins = `"result":{"winners":[2]}`
 	skip    = `,"on_timeout":"skip"`
 	strict  = `,"strict_results":true`
+
+	together = `,"turn_order":"together"`
 )
 
 // outcomes records what the backend and the shard's index learn about a match's results.
@@ -68,7 +70,11 @@ func TestEndings(t *testing.T) {
 		{"the loser leaves", "", []step{claim, {"bob", leaves}}, "forfeit [1]"},
 		{"the loser is silent", strict, []step{claim, timeout}, "forfeit [1]"},
 		{"a false claim outlasts one absence", strict + skip, []step{claim, timeout, claim, {"bob", ""}}, "turn 5 [1]"},
-		{"ignoring a claim", strict + skip, []step{claim, timeout, claim, timeout, claim, timeout}, "forfeit [1]"},
+		{"ignoring a claim", strict + skip, []step{claim, timeout, claim, timeout, claim, timeout}, "disputed []"},
+		{"a claim, and then silence", strict + skip, []step{claim, timeout, timeout, timeout, timeout, timeout},
+			"disputed []"},
+		{"the author of a sealed claim leaves", together, []step{claim, {"ann", leaves}}, "disputed []"},
+		{"the author of a sealed claim resigns", together, []step{claim, {"ann", `"resign":true`}}, "forfeit [2]"},
 		{"an accepted offer", "", []step{offerDraw, {"bob", `"result":{}`}}, "agreed []"},
 		{"declined offers", "", []step{offerDraw, {"bob", ""}, offerDraw, {"bob", ""}, timeout}, "forfeit [2]"},
 		{"an offer does not save from a timeout", "", []step{offerDraw, timeout}, "forfeit [1]"},

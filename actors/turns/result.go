@@ -57,14 +57,16 @@ func (s *Step) forfeitAll(reason string, selects func(user string, seat uint64) 
 	}
 }
 
-// miss records that a player has no move in this turn. That discards a sealed move unseen.
+// miss records that a player has no move in this turn. That discards a sealed move unseen, except for its claim.
 func (s *Step) miss(i int, reason string) {
 	status := s.head.Status
 	seat := status.Players[i].Seat
 	if slices.Contains(status.Waiting, seat) {
 		s.stopWaiting(i)
 	}
-	s.takeSubmitted(seat)
+	if sealed := s.takeSubmitted(seat); sealed != nil {
+		s.registerClaim(sealed)
+	}
 	switch {
 	case s.head.Players[i].MayAbort:
 		s.verdict = aborted

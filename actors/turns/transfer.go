@@ -83,6 +83,27 @@ func (s *Step) moveItems(i int, m *wire.GameMove) (anonymous []transfer) {
 	return anonymous
 }
 
+// openersLast orders the moves of a sealed turn so that a closed zone is opened only after the others have added to
+// it. A player could otherwise see the votes of the seats before theirs alone.
+func (s *Step) openersLast(moves []*wire.GameMove) []*wire.GameMove {
+	if len(moves) < 2 {
+		return moves
+	}
+	opensZone := func(t *wire.ItemTransfer) bool {
+		z, _ := s.findZone(t.From, 0)
+		return z.kind == inShared && !s.isOpen(z)
+	}
+	var others, openers []*wire.GameMove
+	for _, m := range moves {
+		if slices.ContainsFunc(m.Transfer, opensZone) {
+			openers = append(openers, m)
+		} else {
+			others = append(others, m)
+		}
+	}
+	return append(others, openers...)
+}
+
 // playAnonymous applies the anonymous transfers of a turn's players. Their order is random, so it names nobody.
 func (s *Step) playAnonymous(byPlayer [][]transfer) {
 	shuffle(s, byPlayer)

@@ -194,7 +194,7 @@ func (s *Step) advance() {
 			moves = append(moves, m)
 		}
 	}
-	s.play(moves...)
+	s.play(s.openersLast(moves)...)
 	s.trackClaims(moves)
 	s.countVotes(moves)
 	if s.endIfDecided() {

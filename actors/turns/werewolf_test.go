@@ -180,3 +180,22 @@ func (v *village) end() {
 		v.equal("the revealed role", names(game.Players[seat-1].Revealed), "["+roles[seat]+"]")
 	}
 }
+
+func TestOpeningTheUrnEarlyExposesNoSingleVote(t *testing.T) {
+	v := newVillage(t, 1)
+	turn := v.stored("").Turn
+	for _, seat := range v.alive {
+		move := &wire.LobbyMove{Transfer: []*wire.ItemTransfer{
+			{From: "ballot", To: "urn", Items: itemsOf("ballot", fmt.Sprint(seat))},
+		}}
+		if seat == 2 {
+			move.Transfer = slices.Insert(move.Transfer, 0, &wire.ItemTransfer{From: "urn", To: "table", Count: 7})
+		}
+		v.play(seat, move)
+	}
+	for _, move := range v.movesOf(turn) {
+		if move.Seat == 2 {
+			v.equal("the votes that it reveals", len(move.Transfer[0].Items), "6")
+		}
+	}
+}
