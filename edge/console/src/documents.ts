@@ -194,6 +194,7 @@ export interface Message {
   from_erased?: boolean;
   body?: unknown;
   text?: string;
+  move?: unknown;
   preview?: string;
   files?: Attachment[];
   reactions?: { key: string; count: number }[];
