@@ -137,8 +137,9 @@ func (o *ownership) findRival(ctx context.Context) (string, error) {
 // startOwnership starts whatever acts outside the cluster, now or when the isolation ends.
 func (n *Node) startOwnership(ctx context.Context) {
 	n.adoptStanding()
-	if n.gate.Standing() == owner.Copy {
-		n.log.Warn(owner.ErrCopy.Error())
+	if n.gate.Standing() == owner.Copy { // so is a node that has joined, until the restored one has decided
+		n.log.Warn("this cluster is a copy, and changes nothing outside itself until it takes over from a silent " +
+			"original or you run `muster promote`")
 	}
 	if n.gate.Standing().Isolated() {
 		n.serving.Go(func() { n.followStanding(ctx) })
