@@ -33,6 +33,7 @@ type PurgeDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
 	Nodes []string `json:"nodes" doc:"The core nodes whose disks were purged." nullable:"false"`
+	Lost  []string `json:"lost,omitempty" doc:"The lost core nodes, whose disks were not purged." nullable:"false"`
 }
 
 func addPurgeRoute(a *api.API, n *Node) {
@@ -63,7 +64,7 @@ func purge(ctx context.Context, n *Node, noFiles bool) (doc PurgeDoc, err error)
 	case n.members == nil:
 		doc.Nodes, err = []string{n.cfg.NodeName}, n.durable.Store.Purge(ctx)
 	default:
-		doc.Nodes, err = n.members.Purge(ctx)
+		doc.Nodes, doc.Lost, err = n.members.Purge(ctx)
 	}
 	if err == nil && !noFiles {
 		err = n.purgeFiles(ctx)

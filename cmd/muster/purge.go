@@ -40,7 +40,11 @@ It also deletes the attachments of deleted messages and erased users, and fails 
 			if err := json.Unmarshal(body.Bytes(), &doc); err != nil {
 				return faultf("the server's response is not JSON: %w", err)
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), "purged", strings.Join(doc.Nodes, ", "))
+			text := "purged " + strings.Join(doc.Nodes, ", ")
+			for _, name := range doc.Lost {
+				text += "\n" + name + " is lost, so wipe its disk, or purge again if it returns"
+			}
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), text)
 			return fault(err)
 		},
 	}

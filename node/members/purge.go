@@ -16,25 +16,30 @@ import (
 // purgeMethod has a core node purge its store. The request maps each group to the index that it must apply first.
 const purgeMethod = "purge"
 
-// Purge removes deleted data from the disks of all core nodes that have not left the cluster, and returns their names.
-// If some fail, the others still finish.
-func (n *Node) Purge(ctx context.Context) (names []string, err error) {
+// Purge removes deleted data from the disks of all core nodes that belong to the cluster, and returns their names.
+// If some fail, the others still finish. It also names the lost nodes, which it skips because they may never return.
+func (n *Node) Purge(ctx context.Context) (names, lost []string, err error) {
 	viewCtx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	view, err := n.View(viewCtx)
 	if err != nil {
-		return nil, fmt.Errorf("the meta group did not respond: %w", err)
+		return nil, nil, fmt.Errorf("the meta group did not respond: %w", err)
 	}
 	var ids []uint64
 	for _, node := range view.Nodes {
-		if node.State != meta.Left {
-			ids, names = append(ids, node.ID), append(names, node.Name)
+		switch {
+		case node.State == meta.Left || node.Superseded:
+		case node.State == meta.Lost:
+			lost = append(lost, node.Name)
+		default:
+			ids = append(ids, node.ID)
+			names = append(names, node.Name)
 		}
 	}
 	commits, _ := n.fetchCommits(ctx, ids) // a node that does not respond fails below
 	request, err := json.Marshal(commits)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	failures := make([]string, len(ids))
 	var calls sync.WaitGroup
@@ -47,9 +52,9 @@ func (n *Node) Purge(ctx context.Context) (names []string, err error) {
 	}
 	calls.Wait()
 	if failures = slices.DeleteFunc(failures, func(text string) bool { return text == "" }); len(failures) > 0 {
-		return nil, errors.New(strings.Join(failures, "; "))
+		return nil, nil, errors.New(strings.Join(failures, "; "))
 	}
-	return names, nil
+	return names, lost, nil
 }
 
 // purgeStore answers purgeMethod.

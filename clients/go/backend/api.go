@@ -3750,6 +3750,8 @@ type Published struct {
 }
 
 type PurgeDoc struct {
+	// The lost core nodes, whose disks were not purged.
+	Lost []string `json:"lost,omitzero"`
 	// The core nodes whose disks were purged.
 	Nodes []string `json:"nodes"`
 }

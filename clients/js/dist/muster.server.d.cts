@@ -3203,6 +3203,8 @@ interface Published {
   user: string;
 }
 interface PurgeDoc {
+  /** The lost core nodes, whose disks were not purged. */
+  lost?: string[];
   /** The core nodes whose disks were purged. */
   nodes: string[];
 }

@@ -2734,6 +2734,10 @@ class Published(TypedDict):
 
 
 class PurgeDoc(TypedDict):
+    lost: NotRequired[list[str]]
+    """
+    The lost core nodes, whose disks were not purged.
+    """
     nodes: list[str]
     """
     The core nodes whose disks were purged.

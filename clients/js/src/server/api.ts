@@ -3716,6 +3716,8 @@ export interface Published {
 }
 
 export interface PurgeDoc {
+  /** The lost core nodes, whose disks were not purged. */
+  lost?: string[];
   /** The core nodes whose disks were purged. */
   nodes: string[];
 }
