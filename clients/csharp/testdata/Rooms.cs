@@ -44,6 +44,18 @@ static class Rooms {
 		Want.True(sim.Client.PresenceOf("bob") == null, "no contact any more");
 	}
 
+	public static void AnOutdatedRefusalDoesNotUndoALaterEnter() {
+		var sim = new Sim().Connected();
+		var room = sim.Client.Enter("page");
+		sim.Answer("room.enter", "{'room':'page'}");
+		sim.Push("'expelled':['page']");
+		sim.Push("'expelled':['page']");
+		sim.Refuse("room.enter", 104);
+		sim.Answer("room.enter", "{'room':'page'}");
+		Want.Equal(sim.All("room.leave").Count(), 0);
+		Want.True(room.Error == null, "the room is entered");
+	}
+
 	public static void ManyAreWatchedInPortions() {
 		var sim = new Sim();
 		sim.Client.Watch(Enumerable.Range(0, 2500).Select(n => "u" + n).ToArray());

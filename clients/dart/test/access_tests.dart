@@ -11,6 +11,20 @@ void main() {
 }
 
 void _refusals() {
+  simTest('an outdated refusal does not undo a later enter', (sim) async {
+    final client = await sim.connected();
+    final room = client.chat.enter('team:a');
+    await sim.elapse();
+    sim.sent('room.enter').single.reply(const RoomEnterReply(room: 'team:a'));
+    sim.socket.push(const Push(expelled: ['team:a']));
+    sim.socket.push(const Push(expelled: ['team:a']));
+    await sim.elapse();
+    sim.sent('room.enter')[1].reject(104, 'UNKNOWN_TARGET');
+    sim.sent('room.enter')[2].reply(const RoomEnterReply(room: 'team:a'));
+    await sim.elapse();
+    expect([sim.sent('room.leave').length, room.error.value], [0, null]);
+  });
+
   for (final (code, keepsQueue, keepsData) in [(4505, false, false), (4506, false, true), (4510, true, true)]) {
     simTest('close code $code: keeps the write: $keepsQueue, keeps the data: $keepsData', (sim) async {
       final store = MemoryQueueStore();

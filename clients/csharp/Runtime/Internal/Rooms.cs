@@ -220,6 +220,8 @@ namespace Muster.Internal {
 				return;
 			}
 			Action<RoomEnterReply> answered = reply => {
+				// A refusal sends a leave, which would undo a later enter. That one's reply decides instead.
+				if (reply.Error != null && entering.Find(room.Id) != attempt) return;
 				Entered(link, how, reply);
 				sendNewer();
 			};

@@ -190,6 +190,8 @@ final class Rooms {
       return _requestInfo(link, request, infoMs * _entering.length, sendNewer); // all rooms share the rate
     }
     void answered(RoomEnterReply reply) {
+      // A refusal sends a leave, which would undo a later enter. That one's reply decides instead.
+      if (reply.error != null && _entering[room.id] != attempt) return;
       _entered(link, request, reply);
       sendNewer();
     }
