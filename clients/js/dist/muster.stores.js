@@ -525,6 +525,7 @@ const HUB = Symbol.for("muster.hub");
 const userKey = (user) => `user ${user}`;
 var Hub = class Hub {
 	#topics = /* @__PURE__ */ new Map();
+	#released = /* @__PURE__ */ new Set();
 	muster;
 	static of(muster) {
 		return muster[HUB] ??= new Hub(muster);
@@ -553,17 +554,28 @@ var Hub = class Hub {
 			changed
 		};
 		topic.holders.add(holder);
-		this.#settle(key);
+		this.#sendWishes(key);
 		return () => {
 			topic.holders.delete(holder);
-			queueMicrotask(() => this.#settle(key));
+			this.#released.add(key);
+			queueMicrotask(() => this.#settleReleased());
 		};
 	}
-	#settle(key) {
+	#settleReleased() {
+		const remaining = /* @__PURE__ */ new Set();
+		for (const key of this.#released) {
+			this.#released.delete(key);
+			remaining.add(key);
+			const topic = this.#topics.get(key);
+			if (topic?.holders.size) continue;
+			this.#topics.delete(key);
+			topic?.begun?.end();
+		}
+		for (const key of remaining) this.#sendWishes(key);
+	}
+	#sendWishes(key) {
 		const topic = this.#topics.get(key);
-		if (topic?.holders.size) return topic.begun?.want?.([...topic.holders].map((holder) => holder.wish));
-		this.#topics.delete(key);
-		topic?.begun?.end();
+		if (topic?.holders.size) topic.begun?.want?.([...topic.holders].map((holder) => holder.wish));
 	}
 	#show(key, value) {
 		const topic = this.#topics.get(key);

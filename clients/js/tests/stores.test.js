@@ -46,6 +46,22 @@ test("stores share one subscription, which ends with the last of them", async ()
   assert.equal(socket.of("room.leave").length, 1);
 });
 
+test("closing all stores of a room leaves it without loading it again", async (t) => {
+  const timeline = (muster) => stores.timelineStore(muster, ROOM, { top_level: true });
+  const { muster, socket, unsubscribe, answer } = await subscribe(timeline);
+  const unsubscribeState = stores.permissionsStore(muster, ROOM).subscribe(() => {});
+  await answer("room.enter", { room: ROOM });
+  await answer("history", { room: ROOM, epoch: "e", from: 1, to: 1, head: 1, messages: [{ offset: 1, body: "hi" }] });
+  const enter = t.mock.method(muster, "enter");
+  unsubscribe();
+  unsubscribeState();
+  await turn();
+  assert.equal(enter.mock.callCount(), 0);
+  assert.equal(socket.of("history").length, 1);
+  assert.equal(socket.of("histories").length, 0);
+  assert.equal(socket.of("room.leave").length, 1);
+});
+
 test("members load page by page", async () => {
   const { store, socket, answer } = await subscribe(stores.membersStore);
   await answer("room.members", { members: [{ user: "ann" }], next: "ann" });

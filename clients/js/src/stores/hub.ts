@@ -32,6 +32,7 @@ export const userKey = (user: string): string => `user ${user}`;
  */
 export class Hub {
   #topics = new Map<unknown, Topic>();
+  #released = new Set<unknown>(); // the keys of topics that have lost a holder
   readonly muster: Muster;
 
   static of(muster: Muster): Hub {
@@ -54,20 +55,35 @@ export class Hub {
     topic.begun ??= source.begin(this, (value) => this.#topics.get(key) === topic && this.#show(key, value));
     const holder = { wish, changed };
     topic.holders.add(holder);
-    this.#settle(key);
+    this.#sendWishes(key);
     return () => {
       topic.holders.delete(holder);
+      this.#released.add(key);
       // React cleans up and reruns effects synchronously, and strict mode does so for all of them. Waiting for a
       // microtask avoids unsubscribing and resubscribing on the server.
-      queueMicrotask(() => this.#settle(key));
+      queueMicrotask(() => this.#settleReleased());
     };
   }
 
-  #settle(key: unknown): void {
+  /**
+   * Ends the topics that have no holders. That can release others, so the remaining wishes are sent only afterward.
+   * Otherwise a room that is about to be left would first be loaded again with fewer options.
+   */
+  #settleReleased(): void {
+    const remaining = new Set<unknown>();
+    for (const key of this.#released) {
+      this.#released.delete(key);
+      remaining.add(key);
+      const topic = this.#topics.get(key);
+      if (topic?.holders.size) continue;
+      this.#topics.delete(key);
+      topic?.begun?.end();
+    }
+    for (const key of remaining) this.#sendWishes(key);
+  }
+  #sendWishes(key: unknown): void {
     const topic = this.#topics.get(key);
-    if (topic?.holders.size) return topic.begun?.want?.([...topic.holders].map((holder) => holder.wish));
-    this.#topics.delete(key);
-    topic?.begun?.end();
+    if (topic?.holders.size) topic.begun?.want?.([...topic.holders].map((holder) => holder.wish));
   }
   #show(key: unknown, value: unknown): void {
     const topic = this.#topics.get(key);
