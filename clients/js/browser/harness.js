@@ -56,6 +56,14 @@ export class Site {
   /** The pages that are not built, by path. */
   pages = new Map();
   #ports = { client: process.env.TEST_MUSTER_PORT ?? 0, api: 0 };
+  #fixtures;
+  #flags;
+
+  /** `fixtures` names a .jsx file in this directory, which becomes /fixtures.html. `flags` are for the server. */
+  constructor({ fixtures = "fixtures.jsx", flags = [] } = {}) {
+    this.#fixtures = fixtures;
+    this.#flags = [...FLAGS, ...flags];
+  }
 
   async start() {
     const programs = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"];
@@ -77,8 +85,8 @@ export class Site {
   /** Starts the server. After a stop, it has the same data and client port. */
   async startMuster() {
     const listen = [`--listen=127.0.0.1:${this.#ports.client}`, "--api-listen=127.0.0.1:0"];
-    const args = ["--data", join(this.folder, "data"), ...listen];
-    this.process = spawn(process.env.TEST_MUSTER_BINARY, ["serve", "--dev", "--drain-window=0s", ...args, ...FLAGS]);
+    const args = ["--data", join(this.folder, "data"), ...listen, ...this.#flags];
+    this.process = spawn(process.env.TEST_MUSTER_BINARY, ["serve", "--dev", "--drain-window=0s", ...args]);
     let log = "";
     for (const stream of [this.process.stdout, this.process.stderr]) stream.on("data", (text) => (log += text));
     const ready = await until(() => (assert.equal(this.process.exitCode, null, log), /^ready .*\n/m.exec(log)));
@@ -106,7 +114,7 @@ export class Site {
     return this.api(`rooms/${room}/messages${user ? `?user=${user}` : ""}`, message);
   }
 
-  /** Builds the first example of the reference as index.html, and fixtures.jsx as fixtures.html. */
+  /** Builds the first example of the reference as index.html, and the fixtures as fixtures.html. */
   async #buildApp() {
     const { folder } = this;
     const npm = (...args) =>
@@ -118,7 +126,7 @@ export class Site {
       cpSync(join(here, "node_modules", name), join(folder, "node_modules", name), { recursive: true });
     [this.example] = /(?<=```tsx\n).*?(?=```)/s.exec(reference);
     writeFileSync(join(folder, "index.tsx"), this.example.replace("127.0.0.1:8000", this.address));
-    cpSync(join(here, "browser/fixtures.jsx"), join(folder, "fixtures.jsx"));
+    cpSync(join(here, "browser", this.#fixtures), join(folder, "fixtures.jsx"));
     const input = ["index.tsx", "fixtures.jsx"].map((script) => {
       const page = join(folder, script.replace(/\w+$/, "html"));
       const head = `<script type="module" src="/${script}"></script>`;

@@ -7,34 +7,14 @@ import { renderToString } from "react-dom/server";
 import { Muster } from "../dist/muster.js";
 import { Chat, ChatProvider } from "../dist/muster.ui.js";
 import { Site, assertAccessible, here, reference, until } from "./harness.js";
+import { PHONE, act, button, choose, confirm, field, gone, row, say, see } from "./steps.js";
 
-const PHONE = { viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true };
 const site = new Site();
 before(() => site.start());
 after(() => site.stop());
 
-const see = (locator) => locator.waitFor();
-const gone = (locator) => locator.waitFor({ state: "hidden" });
-const button = (within, name) => within.getByRole("button", { name, exact: true });
-const field = (page, name = "Message") => page.getByRole("textbox", { name, exact: true });
-const row = (page, text) =>
-  page.locator(".mu-main article").filter({ has: page.locator(".mu-markdown", { hasText: text }) });
 const screen = (t, name, user, room = "", options) =>
   site.open(t, `/fixtures.html?screen=${name}&as=${user}&room=${room}`, options);
-
-async function say(page, text, name) {
-  await field(page, name).fill(text);
-  await field(page, name).press("Enter");
-}
-async function act(message, name) {
-  await message.focus();
-  await button(message, name).click();
-}
-async function choose(message, item) {
-  await act(message, "Message actions");
-  await message.page().getByRole("menuitem", { name: item }).click();
-}
-const confirm = (page, name) => button(page.getByRole("dialog"), name).click();
 
 test("the reference's example is a whole messenger", async (t) => {
   assert.ok(site.example.trim().split("\n").length <= 15);

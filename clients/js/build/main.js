@@ -5,7 +5,8 @@ import { bundleDeclarations } from "./declarations.js";
 import { emojiModule } from "./emoji.js";
 import { ENTRIES, pathOf, readText } from "./project.js";
 
-const css = ["base", "layout", "messages"].map((name) => readText(`src/ui/styles/${name}.css`)).join("\n");
+const STYLES = ["base", "layout", "messages", "composer"];
+const css = STYLES.map((name) => readText(`src/ui/styles/${name}.css`)).join("\n");
 
 const built = await bundleDeclarations();
 for (const entry of ENTRIES) {

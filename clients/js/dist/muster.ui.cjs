@@ -5404,59 +5404,34 @@ const SupportChat = /* @__PURE__ */ replaceable("SupportChat", ({ kind, lobby: g
 		})
 	});
 });
-// src/ui/strings.ts
+// src/ui/strings/composer.ts
+const composer = {
+	message: "Message",
+	send: "Send",
+	save: "Save",
+	attach: "Attach files",
+	dropFiles: "Drop files to attach them",
+	removeNamed: (name) => `Remove ${name}`,
+	replyingTo: (name) => `Reply to ${name}`,
+	editing: "Edit message",
+	people: "People",
+	emoji: "Emoji",
+	searchEmoji: "Search emoji",
+	skinTone: "Change skin tone",
+	everyone: "Notify everyone here",
+	cannotSend: {
+		closed: "This chat is closed.",
+		muted: "You are muted here.",
+		restricted: "You can’t write here.",
+		unavailable: "This chat is not available.",
+		erased: "This user’s account was deleted.",
+		blocked: "You have blocked this user."
+	}
+};
+// src/ui/strings/plural.ts
 const plural = (n, one, many = `${one}s`) => `${n} ${n === 1 ? one : many}`;
-const ERRORS = {
-	UNKNOWN_TARGET: "It doesn’t exist, or you don’t have access.",
-	EXPIRED: "That has ended.",
-	RATE_LIMITED: "Too fast. Wait a moment and try again.",
-	TOO_LARGE: "That is too large.",
-	NOT_AVAILABLE: "That is not available here.",
-	BLOCKED: "You have blocked this user.",
-	BANNED: "You are banned.",
-	FULL: "It is full.",
-	LOCKED: "It is not open to new players.",
-	ELSEWHERE: "You already have a seat somewhere else.",
-	CLOSED: "You are disconnected.",
-	REFUSED: "You are disconnected.",
-	NOT_CONNECTED: "You are disconnected.",
-	UPLOAD_FAILED: "The upload failed.",
-	UNREADABLE_PICTURE: "This browser cannot read that picture.",
-	EMPTY_FILE: "The file is empty.",
-	TOO_MANY_FILES: "A message can have at most 10 files.",
-	TOO_LONG: "The message is too long."
-};
-const PREFIXES = {
-	PERMISSION_DENIED: "Not allowed: ",
-	LIMIT_EXCEEDED: "Limit reached: "
-};
-const english = {
-	back: "Back",
-	cancel: "Cancel",
-	close: "Close",
-	loading: "Loading…",
-	showMore: "Show more",
-	retry: "Retry",
-	you: "You",
-	app: "App",
-	erasedUser: "Deleted user",
-	connecting: "Connecting…",
-	disconnected: "You are disconnected.",
-	signedOut: "You are signed out.",
-	error: (name, message) => ERRORS[name] ?? (PREFIXES[name] ?? "") + message,
-	online: "Online",
-	away: "Away",
-	dnd: "Busy",
-	offline: "Offline",
-	lastSeen: (when) => `Last seen ${when}`,
-	lastSeenRoughly: (bucket) => `Last seen ${{
-		recently: "recently",
-		week: "this week",
-		month: "this month",
-		long_ago: "long ago"
-	}[bucket]}`,
-	typing: (names, count) => count > 3 ? "Several people are typing" : `${names} ${count === 1 ? "is" : "are"} typing`,
-	here: (count) => `${count} here`,
+// src/ui/strings/conversations.ts
+const conversations = {
 	chats: "Chats",
 	noChats: "No chats yet",
 	chooseChat: "Choose a chat to start messaging",
@@ -5482,6 +5457,109 @@ const english = {
 	groupName: "Group name",
 	startChat: "Start chat",
 	createGroup: "Create group",
+	thread: "Thread",
+	follow: "Follow",
+	unfollow: "Unfollow",
+	search: "Search",
+	searchChat: "Search this chat",
+	noResults: "No results",
+	results: (count, more) => more ? `${count}+ results` : plural(count, "result"),
+	members: "Members",
+	memberCount: (count) => plural(count, "member"),
+	memberOptions: (name) => `Options for ${name}`,
+	addMembers: "Add members",
+	owner: "Owner",
+	moderator: "Moderator",
+	promote: "Make moderator",
+	demote: "Remove as moderator",
+	remove: "Remove",
+	confirmRemove: (name) => `Remove ${name}?`
+};
+// src/ui/strings/general.ts
+const ERRORS = {
+	UNKNOWN_TARGET: "It doesn’t exist, or you don’t have access.",
+	EXPIRED: "That has ended.",
+	RATE_LIMITED: "Too fast. Wait a moment and try again.",
+	TOO_LARGE: "That is too large.",
+	NOT_AVAILABLE: "That is not available here.",
+	BLOCKED: "You have blocked this user.",
+	BANNED: "You are banned.",
+	FULL: "It is full.",
+	LOCKED: "It is not open to new players.",
+	ELSEWHERE: "You already have a seat somewhere else.",
+	CLOSED: "You are disconnected.",
+	REFUSED: "You are disconnected.",
+	NOT_CONNECTED: "You are disconnected.",
+	UPLOAD_FAILED: "The upload failed.",
+	UNREADABLE_PICTURE: "This browser cannot read that picture.",
+	EMPTY_FILE: "The file is empty.",
+	TOO_MANY_FILES: "A message can have at most 10 files.",
+	TOO_LONG: "The message is too long."
+};
+const PREFIXES = {
+	PERMISSION_DENIED: "Not allowed: ",
+	LIMIT_EXCEEDED: "Limit reached: "
+};
+const general = {
+	back: "Back",
+	cancel: "Cancel",
+	close: "Close",
+	loading: "Loading…",
+	showMore: "Show more",
+	retry: "Retry",
+	you: "You",
+	app: "App",
+	erasedUser: "Deleted user",
+	connecting: "Connecting…",
+	disconnected: "You are disconnected.",
+	signedOut: "You are signed out.",
+	error: (name, message) => ERRORS[name] ?? (PREFIXES[name] ?? "") + message,
+	online: "Online",
+	away: "Away",
+	dnd: "Busy",
+	offline: "Offline",
+	lastSeen: (when) => `Last seen ${when}`,
+	lastSeenRoughly: (bucket) => `Last seen ${{
+		recently: "recently",
+		week: "this week",
+		month: "this month",
+		long_ago: "long ago"
+	}[bucket]}`,
+	typing: (names, count) => count > 3 ? "Several people are typing" : `${names} ${count === 1 ? "is" : "are"} typing`,
+	here: (count) => `${count} here`
+};
+// src/ui/strings/lobbies.ts
+const lobbies = {
+	lobby: "Lobby",
+	joinCode: "Join code",
+	copyCode: "Copy the join code",
+	team: (type) => type === "spectator" ? "Spectators" : type || "Players",
+	joinTeam: (team) => `Join ${team}`,
+	freeSeats: (count) => plural(count, "free seat"),
+	ready: "Ready",
+	notReady: "Not ready",
+	seatDisconnected: "Disconnected",
+	seatReserved: "Reserved",
+	imReady: "I’m ready",
+	start: "Start",
+	waitingForPlayers: (missing) => `Waiting for ${plural(missing, "more player")}`,
+	waitingToStart: "Waiting to start",
+	readyCheck: "Ready check",
+	starting: "Starting",
+	inGame: "Game in progress",
+	waitlisted: (place) => place ? `You are number ${place} on the waitlist` : "Waiting for the host",
+	leftLobby: "You are no longer in this lobby.",
+	support: "Support",
+	supportPrompt: "How can we help?",
+	waitingForAgent: "Waiting for an agent…",
+	noCase: "No open conversation",
+	caseClosed: "This conversation has ended.",
+	endChat: "End chat"
+};
+// src/ui/strings/media.ts
+const media = {};
+// src/ui/strings/messages.ts
+const messages = {
 	messages: "Messages",
 	noMessages: "No messages yet",
 	newMessages: "New messages",
@@ -5530,70 +5608,16 @@ const english = {
 	reported: "Thank you. Your report was sent.",
 	block: (name) => `Block ${name}`,
 	unblock: (name) => `Unblock ${name}`,
-	confirmBlock: (name) => `Block ${name}? They will not be told.`,
-	message: "Message",
-	send: "Send",
-	save: "Save",
-	attach: "Attach files",
-	dropFiles: "Drop files to attach them",
-	removeNamed: (name) => `Remove ${name}`,
-	replyingTo: (name) => `Reply to ${name}`,
-	editing: "Edit message",
-	people: "People",
-	emoji: "Emoji",
-	searchEmoji: "Search emoji",
-	skinTone: "Change skin tone",
-	everyone: "Notify everyone here",
-	cannotSend: {
-		closed: "This chat is closed.",
-		muted: "You are muted here.",
-		restricted: "You can’t write here.",
-		unavailable: "This chat is not available.",
-		erased: "This user’s account was deleted.",
-		blocked: "You have blocked this user."
-	},
-	thread: "Thread",
-	follow: "Follow",
-	unfollow: "Unfollow",
-	search: "Search",
-	searchChat: "Search this chat",
-	noResults: "No results",
-	results: (count, more) => more ? `${count}+ results` : plural(count, "result"),
-	members: "Members",
-	memberCount: (count) => plural(count, "member"),
-	memberOptions: (name) => `Options for ${name}`,
-	addMembers: "Add members",
-	owner: "Owner",
-	moderator: "Moderator",
-	promote: "Make moderator",
-	demote: "Remove as moderator",
-	remove: "Remove",
-	confirmRemove: (name) => `Remove ${name}?`,
-	lobby: "Lobby",
-	joinCode: "Join code",
-	copyCode: "Copy the join code",
-	team: (type) => type === "spectator" ? "Spectators" : type || "Players",
-	joinTeam: (team) => `Join ${team}`,
-	freeSeats: (count) => plural(count, "free seat"),
-	ready: "Ready",
-	notReady: "Not ready",
-	seatDisconnected: "Disconnected",
-	seatReserved: "Reserved",
-	imReady: "I’m ready",
-	start: "Start",
-	waitingForPlayers: (missing) => `Waiting for ${plural(missing, "more player")}`,
-	waitingToStart: "Waiting to start",
-	readyCheck: "Ready check",
-	starting: "Starting",
-	inGame: "Game in progress",
-	waitlisted: (place) => place ? `You are number ${place} on the waitlist` : "Waiting for the host",
-	leftLobby: "You are no longer in this lobby.",
-	support: "Support",
-	supportPrompt: "How can we help?",
-	waitingForAgent: "Waiting for an agent…",
-	noCase: "No open conversation",
-	caseClosed: "This conversation has ended.",
-	endChat: "End chat"
+	confirmBlock: (name) => `Block ${name}? They will not be told.`
+};
+// src/ui/strings.ts
+const english = {
+	...general,
+	...conversations,
+	...messages,
+	...media,
+	...composer,
+	...lobbies
 };
 // src/ui/provider.tsx
 const NOTICE_MS = 5e3;

@@ -1,0 +1,23 @@
+export const composer = {
+  message: "Message",
+  send: "Send",
+  save: "Save",
+  attach: "Attach files",
+  dropFiles: "Drop files to attach them",
+  removeNamed: (name: string): string => `Remove ${name}`,
+  replyingTo: (name: string): string => `Reply to ${name}`,
+  editing: "Edit message",
+  people: "People",
+  emoji: "Emoji",
+  searchEmoji: "Search emoji",
+  skinTone: "Change skin tone",
+  everyone: "Notify everyone here",
+  cannotSend: {
+    closed: "This chat is closed.",
+    muted: "You are muted here.",
+    restricted: "You can’t write here.",
+    unavailable: "This chat is not available.",
+    erased: "This user’s account was deleted.",
+    blocked: "You have blocked this user.",
+  },
+};

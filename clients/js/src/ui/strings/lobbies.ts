@@ -1,0 +1,30 @@
+import { plural } from "./plural.js";
+
+export const lobbies = {
+  lobby: "Lobby",
+  joinCode: "Join code",
+  copyCode: "Copy the join code",
+  /** `type` is a seat type, and is empty in a lobby without types. */
+  team: (type: string): string => (type === "spectator" ? "Spectators" : type || "Players"),
+  joinTeam: (team: string): string => `Join ${team}`,
+  freeSeats: (count: number): string => plural(count, "free seat"),
+  ready: "Ready",
+  notReady: "Not ready",
+  seatDisconnected: "Disconnected",
+  seatReserved: "Reserved",
+  imReady: "I’m ready",
+  start: "Start",
+  waitingForPlayers: (missing: number): string => `Waiting for ${plural(missing, "more player")}`,
+  waitingToStart: "Waiting to start",
+  readyCheck: "Ready check",
+  starting: "Starting",
+  inGame: "Game in progress",
+  waitlisted: (place: number): string => (place ? `You are number ${place} on the waitlist` : "Waiting for the host"),
+  leftLobby: "You are no longer in this lobby.",
+  support: "Support",
+  supportPrompt: "How can we help?",
+  waitingForAgent: "Waiting for an agent…",
+  noCase: "No open conversation",
+  caseClosed: "This conversation has ended.",
+  endChat: "End chat",
+};

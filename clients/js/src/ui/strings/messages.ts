@@ -1,0 +1,55 @@
+import { plural } from "./plural.js";
+
+export const messages = {
+  // Messages.
+  messages: "Messages",
+  noMessages: "No messages yet",
+  newMessages: "New messages",
+  toLatest: "Go to the latest message",
+  earlierMessage: "An earlier message",
+  deleted: "This message was deleted",
+  unsupported: "This message cannot be shown",
+  edited: "edited",
+  sending: "Sending",
+  sent: "Sent",
+  delivered: "Delivered",
+  read: "Read",
+  notSent: "Not sent.",
+  discard: "Discard",
+  messageActions: "Message actions",
+  react: "Add reaction",
+  reaction: (emoji: string, count: number): string => `${emoji} ${plural(count, "reaction")}`,
+  reply: "Reply",
+  replyInThread: "Reply in thread",
+  unreadReplies: (count: number): string => plural(count, "unread reply", "unread replies"),
+  replies: (count: number): string => plural(count, "reply", "replies"),
+  copy: "Copy text",
+  copied: "Copied",
+  edit: "Edit",
+  pin: "Pin",
+  unpin: "Unpin",
+  pinnedMessage: (position: number, count: number): string =>
+    count > 1 ? `Pinned message ${position} of ${count}` : "Pinned message",
+  delete: "Delete",
+  confirmDelete: "Delete this message for everyone?",
+  /** `by` is empty unless another user has made the change. */
+  joined: (names: string, by: string): string => (by ? `${by} added ${names}` : `${names} joined`),
+  left: (names: string, by: string): string => (by ? `${by} removed ${names}` : `${names} left`),
+  others: (count: number): string => plural(count, "other"),
+  renamed: (title: string): string => `The group is now called “${title}”`,
+  answering: (names: string, count: number): string => `${names} ${count === 1 ? "is" : "are"} answering`,
+  stop: "Stop",
+  answerStopped: "Stopped",
+  answerIncomplete: "This answer is incomplete",
+
+  // Reports and blocks.
+  report: "Report",
+  reportReason: "Reason",
+  /** The key is the report's `reason`. */
+  reportReasons: { spam: "Spam", abuse: "Harassment or abuse", other: "Something else" } as Record<string, string>,
+  reportComment: "Comment (optional)",
+  reported: "Thank you. Your report was sent.",
+  block: (name: string): string => `Block ${name}`,
+  unblock: (name: string): string => `Unblock ${name}`,
+  confirmBlock: (name: string): string => `Block ${name}? They will not be told.`,
+};
