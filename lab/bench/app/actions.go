@@ -34,7 +34,6 @@ func (u *User) Open(id string) {
 	}
 	if previous := u.open; previous != nil {
 		previous.oldest = 0
-		u.enter(previous, true, nil) // the kit's timeline ends before its other subscriptions to the room
 		u.call(&wire.Command{Method: &wire.Command_RoomLeave{RoomLeave: &wire.RoomLeave{Room: previous.id}}}, nil)
 	}
 	u.open = r

@@ -40,6 +40,7 @@ type User struct {
 	lastID   uint64
 	calls    map[uint64]call // unanswered commands
 	timers   int
+	overload *overload // of this socket
 
 	rooms    map[string]*room
 	list     []*room // the conversations, as of the last connect
@@ -60,7 +61,7 @@ type call struct {
 func (w *World) NewUser(client Client, name, token string) *User {
 	return &User{
 		Name: name, world: w, client: client, token: token,
-		calls: map[uint64]call{}, rooms: map[string]*room{}, owedAcks: map[string]uint64{},
+		calls: map[uint64]call{}, rooms: map[string]*room{}, owedAcks: map[string]uint64{}, overload: &overload{},
 	}
 }
 
@@ -132,6 +133,7 @@ func (u *User) connected(reply *wire.Reply) {
 func (u *User) Closed() {
 	u.socket = nil
 	u.online = false
+	u.overload = &overload{}
 	if u.left {
 		return
 	}
@@ -181,10 +183,17 @@ func (u *User) Receive(line []byte) {
 
 func (u *User) answer(c call, reply *wire.Reply) {
 	failure := reply.GetError()
+	retryAfter := time.Duration(failure.GetRetryAfterMs()) * time.Millisecond
+	if failure.GetName() == "BUSY" {
+		u.world.Stats.Retries++
+		u.backOff(c.command, retryAfter)
+		return
+	}
+	u.resume()
 	if failure.GetRetryable() {
 		u.world.Stats.Retries++
 		socket := u.socket
-		u.after(time.Duration(failure.RetryAfterMs)*time.Millisecond+backoff(0), func() {
+		u.after(retryAfter+backoff(0), func() {
 			if u.socket == socket {
 				u.transmit(c.command)
 			}
@@ -220,8 +229,6 @@ func (u *User) notify(command *wire.Command) {
 		u.transmit(command)
 	}
 }
-
-func (u *User) transmit(command *wire.Command) { u.socket.Send(command.AppendJSON(nil)) }
 
 // after calls a function later, unless the user has left by then.
 func (u *User) after(d time.Duration, run func()) {
