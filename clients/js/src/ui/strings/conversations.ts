@@ -28,8 +28,39 @@ export const conversations = {
   startChat: "Start chat",
   createGroup: "Create group",
 
+  // Settings.
+  settings: "Settings",
+  chatSettings: "Chat settings",
+  saveSettings: "Save",
+  anyoneCanJoin: "Anyone can join",
+  notificationSettings: "Notification settings",
+  notifyAbout: "Notify me about",
+  notifyDefault: "My default",
+  notifyAll: "All messages",
+  notifyMentions: "Mentions",
+  notifyMentionsAndDirect: "Mentions and direct messages",
+  notifyNone: "Nothing",
+  quietHours: "Quiet hours",
+  quietFrom: "From",
+  quietUntil: "Until",
+  /** `start` and `end` are times of day. */
+  quietPeriod: (start: string, end: string): string => `${start} to ${end}`,
+  noQuietHours: "no quiet hours",
+  /** Each is followed by a colon and that day's own quiet hours. */
+  weekdays: {
+    monday: "Mondays",
+    tuesday: "Tuesdays",
+    wednesday: "Wednesdays",
+    thursday: "Thursdays",
+    friday: "Fridays",
+    saturday: "Saturdays",
+    sunday: "Sundays",
+  },
+
   // Panels.
   thread: "Thread",
+  threads: "Threads",
+  noThreads: "No threads yet. Reply to a message to start one.",
   follow: "Follow",
   unfollow: "Unfollow",
   search: "Search",

@@ -23,6 +23,15 @@ export const messages = {
   replyInThread: "Reply in thread",
   unreadReplies: (count: number): string => plural(count, "unread reply", "unread replies"),
   replies: (count: number): string => plural(count, "reply", "replies"),
+  threadMentions: (count: number): string => plural(count, "mention in a thread", "mentions in threads"),
+  whoReacted: "See who reacted",
+  reactions: "Reactions",
+  markUnread: "Mark as unread",
+  forward: "Forward",
+  forwardTo: "Forward to",
+  findChat: "Find a chat",
+  /** The label on a forwarded message, and the notice after forwarding. */
+  forwarded: "Forwarded",
   copy: "Copy text",
   copied: "Copied",
   edit: "Edit",
@@ -44,6 +53,7 @@ export const messages = {
 
   // Reports and blocks.
   report: "Report",
+  reportReaction: (emoji: string): string => `Report ${emoji}`,
   reportReason: "Reason",
   /** The key is the report's `reason`. */
   reportReasons: { spam: "Spam", abuse: "Harassment or abuse", other: "Something else" } as Record<string, string>,
