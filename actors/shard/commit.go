@@ -61,7 +61,6 @@ func (st *Storage) SendAfterCommit(to core.Edge, d *link.Down) {
 // applyCommit releases what waited for the committed proposals: first steps and reads, then transfers, then events.
 func (st *Storage) applyCommit(m commit, now time.Time) {
 	s := st.shard
-	s.node.eventTails[s.ID].reset()
 	var queues []Queue
 	var transfers [][]*Transfer // of each proposal that has any
 	events, through := s.events.committed, st.durable
@@ -76,6 +75,7 @@ func (st *Storage) applyCommit(m commit, now time.Time) {
 			s.Config.OnCommit(time.Duration(took) * time.Millisecond)
 		}
 		st.cache.Committed(p.seq, p.Writes)
+		s.node.eventTails[s.ID].committed(p.Writes)
 		p.Writes = nil
 		for _, key := range p.uncommitted {
 			if st.uncommitted[key].seq == p.seq {

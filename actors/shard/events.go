@@ -64,15 +64,24 @@ func (n *Node) eventsAfter(shard uint32, after uint64, limit int) (events []*lin
 func (n *Node) readStored(shard uint32, span row.Range, limit int) (events []*link.Event, err error) {
 	fault := n.cfg.Store.Scan(shard, span.From, span.To, func(key, v []byte) bool {
 		seq, badKey := row.ParseSeq(key)
-		e, badValue := row.DecodeEvent(v)
+		e, badValue := decodeEvent(seq, v)
 		if err = cmp.Or(badKey, badValue); err != nil {
 			return false
 		}
-		events = append(events, &link.Event{
-			Seq: seq, App: e.App, User: e.User, Type: e.Type, At: e.At, Json: e.Json, Generation: e.Generation})
+		events = append(events, e)
 		return len(events) < limit
 	})
 	return events, cmp.Or(err, fault)
+}
+
+func decodeEvent(seq uint64, value []byte) (*link.Event, error) {
+	e, err := row.DecodeEvent(value)
+	if err != nil {
+		return nil, err
+	}
+	return &link.Event{
+		Seq: seq, App: e.App, User: e.User, Type: e.Type, At: e.At, Json: e.Json, Generation: e.Generation,
+	}, nil
 }
 
 func pageLimit(limit int) int { return min(max(limit, 1), maxEvents) }

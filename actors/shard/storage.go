@@ -100,19 +100,20 @@ func (st *Storage) reset(s *Shard) {
 	st.Outcomes.shard = s
 	st.cache = rowcache.New(st)
 	st.addBytes(0)
+	s.node.eventTails[s.ID].reset(false, 0)
 }
 
 func (st *Storage) open(s *Shard) {
 	st.reset(s)
 	st.fresh.open(st, s.Now())
 	st.taken.load(st)
-	s.node.eventTails[s.ID].reset()
 	v, ok, err := st.GetCommitted(row.CountersKey())
 	s.Must(err)
 	if ok {
 		st.counters, err = row.DecodeCounters(v)
 		s.Must(err)
 	}
+	s.node.eventTails[s.ID].reset(true, st.counters.Events)
 }
 
 // Get reads a row. For the keys that row.ReadUncommitted selects, it includes proposed changes.
