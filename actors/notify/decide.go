@@ -83,12 +83,18 @@ func (r *Reach) decide(now int64, about string, settings *wire.ConversationSetti
 		return verdict{what: dropped, why: "dnd"}
 	case now < r.ActiveUntil && !rings:
 		return verdict{held, "active", r.ActiveUntil}
-	case (settings == nil || followed) && r.Reading && now < n.Since+grace && !rings: // rooms delay the rest
+	case hasReadGrace(about, settings) && r.Reading && now < n.Since+grace && !rings:
 		return verdict{held, "connected", n.Since + grace}
 	case now < n.PushedAt+interval:
 		return verdict{held, "recent", n.PushedAt + interval}
 	}
 	return verdict{what: pushed, why: "away"}
+}
+
+// hasReadGrace reports whether the notifier gives a connected device time to read a message. Rooms do that themselves
+// for all but the replies in threads.
+func hasReadGrace(about string, settings *wire.ConversationSettings) bool {
+	return settings == nil || isThreads(about)
 }
 
 // delays returns how long a connected device has to acknowledge an outbox entry, and the minimum time since the

@@ -213,7 +213,9 @@ func (s *step) retractShown(n *Note, e *wire.PushEvent) {
 
 // applyRule decides on a message, carries out the decision and returns the outcome.
 func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *Note, t *Teaser) string {
-	n.Since = cmp.Or(n.Since, s.now)
+	if hasReadGrace(about, settings) {
+		n.Since = cmp.Or(n.Since, s.now)
+	}
 	s.reach.hideBlockedOpponent(t)
 	v := s.reach.decide(s.now, about, settings, n, t)
 	if next := s.head.RangAt + inviteEvery; v.what == pushed && t.isCall() && s.now < next {
