@@ -126,15 +126,28 @@ func (s *scan) selects(app string) bool { return s.query.App == "" || s.query.Ap
 
 // skipScan visits the first row of a range, and then the first row after each range that visit returns.
 func (s *scan) skipScan(all row.Range, visit func(key, value []byte) (skip row.Range, err error)) error {
-	var failure error
-	err := s.store.SkipScan(s.shard, all.From, all.To, func(key, value []byte) []byte {
-		skip, err := visit(key, value)
-		if failure = errors.Join(err, s.interrupted()); failure != nil {
-			return nil
+	for from := all.From; from != nil; {
+		var failure error
+		var resumeAt []byte
+		err := s.store.SkipScan(s.shard, from, all.To, func(key, value []byte) []byte {
+			skip, err := visit(key, value)
+			if failure = errors.Join(err, s.interrupted()); failure != nil {
+				return nil
+			}
+			if s.query.pace.countRow() {
+				resumeAt = skip.To // an open iterator would keep obsolete files during the pause
+				return nil
+			}
+			return skip.To
+		})
+		if err := errors.Join(err, failure); err != nil {
+			return err
 		}
-		return skip.To
-	})
-	return errors.Join(err, failure)
+		if from = resumeAt; from != nil {
+			s.query.pace.pause(s.ctx)
+		}
+	}
+	return nil
 }
 
 // countRooms reads the head of each room, which is its first row, and its messages that have files.

@@ -15,7 +15,7 @@ const (
 	maxAppLabels = 20       // apps that get a series of their own
 	otherApps    = "$other" // the label of all other apps, which is not a valid app name
 
-	// After a measurement, the collector pauses for minPause or for pauseFactor times as long as the measurement took,
+	// After a measurement, the collector pauses for minPause or for pauseFactor times as long as the measurement worked,
 	// whichever is longer. That limits it to 1% of one CPU core.
 	minPause    = time.Minute
 	pauseFactor = 100
@@ -79,21 +79,22 @@ func (c *Collector) Run(ctx context.Context, log *slog.Logger) {
 			return
 		}
 		start := time.Now()
-		metrics, err := c.measure(ctx)
+		var paced pace
+		metrics, err := c.measure(ctx, &paced)
 		if err == nil {
 			c.latest.Store(&metrics)
 		} else if ctx.Err() == nil {
 			log.Warn("cannot measure disk usage for the metrics", "error", err)
 		}
 		select {
-		case <-time.After(max(minPause, pauseFactor*time.Since(start))):
+		case <-time.After(max(minPause, pauseFactor*(time.Since(start)-paced.paused))):
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-func (c *Collector) measure(ctx context.Context) (metrics []prometheus.Metric, err error) {
+func (c *Collector) measure(ctx context.Context, paced *pace) (metrics []prometheus.Metric, err error) {
 	gauge := func(desc *prometheus.Desc, value uint64, labels ...string) {
 		metrics = append(metrics, prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(value), labels...))
 	}
@@ -103,7 +104,7 @@ func (c *Collector) measure(ctx context.Context) (metrics []prometheus.Metric, e
 	}
 	apps, largest := appTotals{}, uint64(0)
 	for shard := range inv.Applied {
-		found, err := c.meter.measure(ctx, shard, Query{skipFiles: true, Limit: 1})
+		found, err := c.meter.measure(ctx, shard, Query{skipFiles: true, pace: paced, Limit: 1})
 		if errors.Is(err, errNoVoter) {
 			continue
 		}

@@ -14,6 +14,7 @@ type Query struct {
 	Limit int    `json:"limit" query:"limit" minimum:"1" maximum:"1000" default:"20" doc:"The maximum number of apps and of rooms to list."`
 
 	skipFiles bool // set for the metrics, which have no figures for files
+	pace      *pace
 }
 
 // DiskUsage is the report for a cluster. Its lists are sorted by size, largest first.

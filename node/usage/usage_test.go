@@ -289,3 +289,25 @@ func TestMetricsAreBoundedAndCached(t *testing.T) {
 		}
 	})
 }
+
+func TestMetricsAreMeasuredWithPauses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const pauses = 3
+		n := newNode(t, "a", 0, 1)
+		for i := range uint32(pauses * rowsPerPause) {
+			n.putRoom(i%2, "app", fmt.Sprint("team:", i), sized(1))
+		}
+		collector, registry := NewCollector(n.meter), prometheus.NewPedanticRegistry()
+		registry.MustRegister(collector)
+		go collector.Run(t.Context(), slog.New(slog.DiscardHandler))
+		scrape(t, registry, "")
+		time.Sleep(pauses*scanPause - time.Millisecond)
+		if collector.latest.Load() != nil {
+			t.Error("the measurement did not pause")
+		}
+		time.Sleep(2 * time.Millisecond)
+		if got := scrape(t, registry, "app_history_bytes")["app"]; got != pauses*rowsPerPause {
+			t.Errorf("it counted %v of %d rooms", got, pauses*rowsPerPause)
+		}
+	})
+}

@@ -1,0 +1,35 @@
+package usage
+
+import (
+	"context"
+	"time"
+)
+
+const (
+	rowsPerPause = 100 // a few milliseconds of work
+	scanPause    = 50 * time.Millisecond
+)
+
+// pace slows down a measurement that nobody waits for. At full speed, it would compete with messages for seconds, and
+// on all nodes at once, because they are scraped together. A nil pace never pauses.
+type pace struct {
+	rows   int
+	paused time.Duration // in total
+}
+
+// countRow reports whether a pause is due after one more row.
+func (p *pace) countRow() bool {
+	if p == nil {
+		return false
+	}
+	p.rows++
+	return p.rows%rowsPerPause == 0
+}
+
+func (p *pace) pause(ctx context.Context) {
+	select {
+	case <-time.After(scanPause):
+		p.paused += scanPause
+	case <-ctx.Done():
+	}
+}
