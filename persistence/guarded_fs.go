@@ -57,8 +57,8 @@ func (w guardedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File
 		// the new one. A power loss in between could keep the marker and lose the manifest.
 		err = syncDir(w.FS, w.PathDir(name))
 	}
-	if err == nil && category == compactionWrites {
-		f = &compactionFile{File: f, pacer: &w.s.pacer, resumed: time.Now()}
+	if err == nil && (category == compactionWrites || category == flushWrites) {
+		f = &compactionFile{File: f, pacer: &w.s.pacer, flush: category == flushWrites, resumed: time.Now()}
 	}
 	return w.file(f, err, "creating a file")
 }

@@ -92,6 +92,7 @@ func (s *Store) openPebble(create bool) error {
 	}
 	s.limits = deriveLimits(s.o, runtime.GOMAXPROCS(0), int64(s.UsedSpace()))
 	s.pacer.maxShare = float64(s.limits.compactions)
+	s.pacer.memtable = uint64(s.o.Memtable)
 	if s.readOnly {
 		return s.openReadOnly()
 	}

@@ -15,12 +15,16 @@ import (
 // Compactions work for a share of the time and pause for the rest. The pacer looks for the lowest share at which they
 // keep up: the share grows while level 0 is deep, and shrinks while there is nothing to compact. The pauses stop
 // altogether before the store counts as behind.
+//
+// Flushes pause in the same way, but only while writes are so slow that the next memtable cannot fill meanwhile.
 type compactionPacer struct {
 	pause  atomic.Int64 // for each millisecond of work, in ns
 	urgent atomic.Int64 // callers who are waiting for a compaction
+	slow   atomic.Bool  // a memtable takes longer than slowFill to fill
 
 	share    float64 // of one CPU core, for all compactions together
 	maxShare float64 // the number of compactions that may run at once
+	memtable uint64  // its size
 	written  uint64  // bytes written to the log at the last adjustment
 	adjusted time.Time
 }
@@ -36,7 +40,10 @@ const (
 	minWork = time.Millisecond     // the minimum work between two pauses
 	maxWork = 5 * time.Millisecond // the most work that counts toward a pause; the rest was probably waiting
 
+	slowFill = 15 * time.Second
+
 	compactionWrites vfs.DiskWriteCategory = "pebble-compaction"
+	flushWrites      vfs.DiskWriteCategory = "pebble-memtable-flush"
 )
 
 // adjust sets the pace from the store's current metrics. One goroutine at a time may call it.
@@ -58,6 +65,7 @@ func (p *compactionPacer) adjust(m *pebble.Metrics, now time.Time) {
 		pause = 0
 	}
 	p.pause.Store(int64(pause * float64(time.Millisecond)))
+	p.slow.Store(float64(m.WAL.BytesIn-p.written)*float64(slowFill) < float64(p.memtable)*elapsed)
 	p.written, p.adjusted = m.WAL.BytesIn, now
 }
 
@@ -75,16 +83,19 @@ func (p *compactionPacer) pauseAfter(work time.Duration) time.Duration {
 	return time.Duration(p.pause.Load()) * min(work, maxWork) / time.Millisecond
 }
 
-// compactionFile is a table that a compaction writes.
+// compactionFile is a table that a compaction or a flush writes.
 type compactionFile struct {
 	vfs.File
 	pacer   *compactionPacer
+	flush   bool
 	resumed time.Time
 }
 
 func (f *compactionFile) Write(b []byte) (int, error) {
 	if work := time.Since(f.resumed); work >= minWork {
-		time.Sleep(f.pacer.pauseAfter(work))
+		if !f.flush || f.pacer.slow.Load() {
+			time.Sleep(f.pacer.pauseAfter(work))
+		}
 		f.resumed = time.Now()
 	}
 	return f.File.Write(b)

@@ -107,3 +107,47 @@ func TestPacedCompactionsKeepUp(t *testing.T) {
 		}
 	}
 }
+
+func TestFlushesPauseOnlyWhileWritesAreSlow(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // see maintained
+	for name, c := range map[string]struct {
+		bytes  int // written within a second
+		waited bool
+		paced  bool
+	}{
+		"slow writes": {100, false, true},
+		"fast writes": {10_000, false, false},
+		"a waiter":    {100, true, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			must := func(err error) {
+				if err != nil {
+					t.Fatal(err)
+				}
+			}
+			fs, rng := &slowTables{FS: vfs.NewMem()}, rand.New(rand.NewPCG(1, 2))
+			s, err := Open("data", small(fs))
+			must(err)
+			defer func() { must(s.Close()) }()
+			s.pacer.memtable = 100_000
+			for i := range 50 {
+				must(s.db.Set(fmt.Appendf(nil, "\x08%03d", i), []byte(noise(rng, 1000)), nil))
+			}
+			s.Behind()
+			time.Sleep(time.Second)
+			must(s.db.Set([]byte("\x08last"), make([]byte, c.bytes), nil))
+			s.Behind()
+
+			begun, writes := time.Now(), fs.writes.Load()
+			if c.waited {
+				must(s.flush(background))
+			} else {
+				must(s.db.Flush())
+			}
+			work := time.Duration(fs.writes.Load()-writes) * minWork
+			if took := time.Since(begun); work == 0 || (took > 2*work) != c.paced {
+				t.Errorf("%s: a flush took %v for %v of work", name, took, work)
+			}
+		})
+	}
+}

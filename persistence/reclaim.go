@@ -19,7 +19,8 @@ const (
 
 	maxReclaimCost    = 8 // garbage stays below about an eighth of the tables
 	maxReclaimCostLow = 64
-	reclaimRest       = 4 // after an unpaced compaction that freed little, pause for this multiple of its duration
+	measureRest       = 1000 // after a measurement, pause for this multiple of its duration, up to reclaimEvery
+	reclaimRest       = 4    // after an unpaced compaction that freed little, pause for this multiple of its duration
 )
 
 // reclaimer returns the space of deleted data to the file system. Pebble compacts only when new writes fill its
@@ -73,10 +74,12 @@ func sleep(ctx context.Context, d time.Duration) bool {
 }
 
 func (r *reclaimer) measureLoop(ctx context.Context) error {
-	for r.written.wait(ctx) && sleep(ctx, measureEvery) {
+	for pause := measureEvery; r.written.wait(ctx) && sleep(ctx, pause); {
+		begun := time.Now()
 		if err := r.measure(); err != nil {
 			return err
 		}
+		pause = min(max(measureRest*time.Since(begun), measureEvery), reclaimEvery)
 	}
 	return nil
 }
@@ -242,6 +245,7 @@ func (s *Store) replaceLogs(ctx context.Context) error {
 }
 
 func (s *Store) flush(ctx context.Context) error {
+	defer s.pacer.hurry()()
 	flushed, err := s.db.AsyncFlush()
 	if err != nil {
 		return err

@@ -261,6 +261,7 @@ func (s *Store) excise(t *Staged) (err error) {
 		}
 	}()
 	defer s.chunks.beginReplace(t.Group)()
+	defer s.pacer.hurry()() // it may have to wait for a flush
 	s.pressure.ingested.Store(true)
 	from, to := groupSpan(t.Group)
 	if _, err := s.db.IngestAndExcise(context.Background(), t.paths, nil, nil, pebble.KeyRange{Start: from, End: to}); err != nil {
