@@ -141,9 +141,9 @@ func (d *Dispatcher) Claim(r *Request) (leases []*wire.BotLease, err error) {
 
 // claimInShards divides a request's limit among some shards, and claims their rooms in parallel.
 func (d *Dispatcher) claimInShards(r *Request, turns []turn) (leases []*wire.BotLease, failure error) {
-	var all sync.WaitGroup
 	var mu sync.Mutex
-	for i, t := range turns {
+	inParallel(len(turns), func(i int) {
+		t := turns[i]
 		collect := func(got []*wire.BotLease, err error) {
 			if err != nil {
 				d.markReady(botKey{r.App, r.Bot}, t.shard, t.asker)
@@ -152,16 +152,23 @@ func (d *Dispatcher) claimInShards(r *Request, turns []turn) (leases []*wire.Bot
 			defer mu.Unlock()
 			leases, failure = append(leases, got...), cmp.Or(failure, err)
 		}
-		all.Go(func() {
-			rooms, err := d.listRooms(r, t, (r.Limit+i)/len(turns))
-			collect(nil, err)
-			for _, room := range rooms {
-				all.Go(func() { collect(r.Claim(room)) })
-			}
-		})
-	}
-	all.Wait()
+		rooms, err := d.listRooms(r, t, (r.Limit+i)/len(turns))
+		collect(nil, err)
+		inParallel(len(rooms), func(i int) { collect(r.Claim(rooms[i])) })
+	})
 	return leases, failure
+}
+
+// inParallel calls run for each index below n. A single call, the usual case, saves the latency of a new goroutine.
+func inParallel(n int, run func(i int)) {
+	var others sync.WaitGroup
+	for i := 1; i < n; i++ {
+		others.Go(func() { run(i) })
+	}
+	if n > 0 {
+		run(0)
+	}
+	others.Wait()
 }
 
 // listRooms asks a shard for rooms with work.
