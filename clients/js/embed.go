@@ -34,7 +34,17 @@ import _ "embed"
 //go:embed dist/muster.js
 var Source []byte
 
-// Chat is the text of muster.chat.js, which defines the element <muster-chat>. It imports Source and Emoji.
+// Minified is the text of muster.min.js: Source without its comments and local names.
+//
+//go:embed dist/muster.min.js
+var Minified []byte
+
+// Picker is the text of muster.picker.js, the library of the emoji picker.
+//
+//go:embed dist/muster.picker.js
+var Picker []byte
+
+// Chat is the text of muster.chat.js, which defines the element <muster-chat>. It imports Minified, Picker and Emoji.
 //
 //go:embed dist/muster.chat.js
 var Chat []byte

@@ -24,10 +24,14 @@ func Handler() http.Handler {
 	mux.Handle(Path+"chat.js", chat)
 	mux.Handle(Path+"muster.js", client)
 	mux.Handle(Path+"muster.emoji.js", emoji)
+	mux.Handle(Path+"muster.picker.js", picker)
 	return mux
 }
 
-var chat, client, emoji = scriptHandler(js.Chat), scriptHandler(js.Source), scriptHandler(js.Emoji)
+var (
+	chat, client  = scriptHandler(js.Chat), scriptHandler(js.Minified)
+	emoji, picker = scriptHandler(js.Emoji), scriptHandler(js.Picker)
+)
 
 // scriptHandler serves one script, which it compresses on first use. Browsers revalidate it on each use, so that the
 // scripts change together after an upgrade.
@@ -35,7 +39,7 @@ func scriptHandler(text []byte) http.Handler {
 	tag := sync.OnceValue(func() string { return fmt.Sprintf(`W/"%.8x"`, sha256.Sum256(text)) })
 	compressed := sync.OnceValue(func() []byte {
 		var out bytes.Buffer
-		w := gzip.NewWriter(&out)
+		w, _ := gzip.NewWriterLevel(&out, gzip.BestCompression)
 		_, _ = w.Write(text) // a buffer does not fail
 		_ = w.Close()
 		return out.Bytes()

@@ -6,7 +6,8 @@ import { keepImports, licenseBanner, otherEntries, pathOf } from "./project.js";
 
 const SOURCE = pathOf("src");
 const EMOJI = { "ui/emojidata": "muster.emoji.js" };
-const ELEMENT_LIBRARIES = ["frimousse", "marked", "virtua", "preact"];
+const ELEMENT_LIBRARIES = ["marked", "virtua", "preact"];
+const MINIFIED = { minify: true, comments: false };
 
 /**
  * Returns the code of an entry.
@@ -20,7 +21,7 @@ export function bundleEntry(entry, format) {
   const plugins = [keepImports(SOURCE, files, contained)];
   if (entry.name === "muster.presence") {
     plugins.unshift(replaceModule("./edition.js", "export const FULL = false;"));
-    return bundle(entry.module, { plugins }, { format, minify: true, comments: false });
+    return bundle(entry.module, { plugins }, { format, ...MINIFIED });
   }
   const banner = (entry.usesReact ? '"use client";\n' : "") + licenseBanner(contained);
   // People read muster.js, which they can copy without its declarations.
@@ -29,22 +30,62 @@ export function bundleEntry(entry, format) {
 }
 
 /**
- * Returns muster.chat.js, which contains its libraries and styles, and imports only the client and the emoji.
+ * Returns muster.chat.js, which contains its libraries and styles, and imports only the client and the emoji picker.
  * @param {string} css
  */
 export function bundleElement(css) {
   const minifiedCss = css.replaceAll(/\/\*.*?\*\//gs, "").replaceAll(/\s+/g, " ");
+  const files = { index: "muster.js", "embed/pickerlibrary": "muster.picker.js", ...EMOJI };
   const plugins = [
     replaceModule("./styles.js", `export default ${JSON.stringify(minifiedCss)};`),
-    keepImports(SOURCE, { index: "muster.js", ...EMOJI }, [...ELEMENT_LIBRARIES, "react", "react-dom"]),
+    keepImports(SOURCE, files, [...ELEMENT_LIBRARIES, "frimousse", "react", "react-dom"]),
+    dropMarkedInstance(),
   ];
-  const alias = { "react-dom/client": "preact/compat/client", "react-dom": "preact/compat", react: "preact/compat" };
+  const alias = {
+    frimousse: pathOf("src/embed/picker.tsx"),
+    "react-dom/client": "preact/compat/client",
+    "react-dom": "preact/compat",
+    react: "preact/compat",
+  };
   const define = { "process.env.NODE_ENV": '"production"' };
   return bundle(
     "embed/index",
     { plugins, resolve: { alias }, transform: { define } },
-    { postBanner: licenseBanner(ELEMENT_LIBRARIES), minify: true, comments: false },
+    { postBanner: licenseBanner(ELEMENT_LIBRARIES), ...MINIFIED },
   );
+}
+
+/** Returns muster.min.js, the client that the server serves beside the element. */
+export function bundleMinifiedClient() {
+  return bundle("index", {}, MINIFIED);
+}
+
+/** Returns muster.picker.js: the emoji picker's library, as a function that takes the element's copy of Preact. */
+export async function bundlePicker() {
+  const build = await rolldown({
+    cwd: pathOf(),
+    input: "frimousse",
+    external: /^react/,
+    transform: { define: { "process.env.NODE_ENV": '"production"' } },
+    checks: { moduleLevelDirective: false },
+  });
+  const [{ code }] = (await build.generate({ format: "cjs", ...MINIFIED })).output;
+  return `${licenseBanner(["frimousse"])}export default function(require,exports={}){${code}\nreturn exports}\n`;
+}
+
+/**
+ * Returns a plugin that removes the default instance from the end of marked. The kit needs only the lexer, and the
+ * instance would keep the HTML renderer in the bundle.
+ * @returns {Plugin}
+ */
+function dropMarkedInstance() {
+  const instance = /var \w+=new \w+;function \w+\(\w+,\w+\)\{return \w+\.parse\(.*export\{(.*?)\}/s;
+  /** @type {(all: string, exports: string) => string} */
+  const exportClasses = (_, exports) => `export{${exports.split(",").filter((one) => / as [A-Z]/.test(one))}}`;
+  return {
+    name: "drop-marked-instance",
+    transform: (code, id) => (id.endsWith("marked.esm.js") ? code.replace(instance, exportClasses) : null),
+  };
 }
 
 /**

@@ -1,6 +1,6 @@
 // Builds src into dist. With --check it writes nothing, and fails if the committed files are stale.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { bundleElement, bundleEntry } from "./bundles.js";
+import { bundleElement, bundleEntry, bundleMinifiedClient, bundlePicker } from "./bundles.js";
 import { bundleDeclarations } from "./declarations.js";
 import { emojiModule } from "./emoji.js";
 import { ENTRIES, pathOf, readText } from "./project.js";
@@ -15,6 +15,8 @@ for (const entry of ENTRIES) {
 }
 built.set("muster.ui.css", css);
 built.set("muster.emoji.js", emojiModule());
+built.set("muster.min.js", await bundleMinifiedClient());
+built.set("muster.picker.js", await bundlePicker());
 built.set("muster.chat.js", await bundleElement(css + readText("src/embed/element.css")));
 
 for (const [file, text] of built) {

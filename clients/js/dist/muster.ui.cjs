@@ -53,15 +53,43 @@ let __muster_stores_cjs = require("./muster.stores.cjs");
 let react_jsx_runtime = require("react/jsx-runtime");
 let frimousse = require("frimousse");
 let virtua = require("virtua");
+// src/ui/boundary.tsx
+var Boundary = class extends react.Component {
+	state = { failed: false };
+	static getDerivedStateFromError = () => ({ failed: true });
+	componentDidUpdate(before, { failed }) {
+		if (failed && this.state.failed && before.children !== this.props.children) this.setState({ failed: false });
+	}
+	componentDidCatch(error) {
+		console.warn("Muster: a component failed to render:", error);
+	}
+	render() {
+		return this.state.failed ? this.props.fallback : this.props.children;
+	}
+};
 // src/ui/format.ts
 const DAY_MS = 864e5;
 const DISGUISES = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 const VISIBLE = /[^\p{White_Space}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]/u;
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+const OPAQUE_IDS = [
+	/[\da-f]{8}(-[\da-f]{4}){3}/i,
+	/^\d+$/,
+	/(?=[a-z]*\d[a-z\d]*\d[a-z]+\d|\d{16})[a-z\d]{16}/i,
+	/^(?=(.*[A-Z]){5})(?=(.*[a-z]){5})[\w-]{20,}$/
+];
 function displayText(text) {
 	const cleaned = typeof text === "string" ? text.replace(/\s/g, " ").replace(DISGUISES, "") : "";
 	if (!VISIBLE.test(cleaned)) return "";
 	return RIGHT_TO_LEFT.test(cleaned) ? `\u2068${cleaned}\u2069` : cleaned;
+}
+const isReadableId = (id) => !OPAQUE_IDS.some((pattern) => pattern.test(id));
+function languageTagOf(locale) {
+	try {
+		return Intl.getCanonicalLocales(locale?.replace(/[.@].*/, "").replaceAll("_", "-"))[0];
+	} catch {
+		return;
+	}
 }
 function matches(query, ...names) {
 	const fold = (text) => ` ${text.normalize("NFD").replace(/[\p{M}\p{Cf}]/gu, "").toLowerCase()}`;
@@ -108,9 +136,325 @@ function formatsOf(locale) {
 		}
 	};
 }
+// src/ui/strings/composer.ts
+const composer = {
+	message: "Message",
+	send: "Send",
+	save: "Save",
+	attach: "Attach files",
+	dropFiles: "Drop files to attach them",
+	removeNamed: (name) => `Remove ${name}`,
+	replyingTo: (name) => `Reply to ${name}`,
+	editing: "Edit message",
+	people: "People",
+	emoji: "Emoji",
+	searchEmoji: "Search emoji",
+	skinTone: "Change skin tone",
+	everyone: "Notify everyone here",
+	cannotSend: {
+		closed: "This chat is closed.",
+		muted: "You are muted here.",
+		restricted: "You can’t write here.",
+		unavailable: "This chat is not available.",
+		erased: "This user’s account was deleted.",
+		blocked: "You have blocked this user."
+	}
+};
+// src/ui/strings/plural.ts
+const plural = (n, one, many = `${one}s`) => `${n} ${n === 1 ? one : many}`;
+// src/ui/strings/conversations.ts
+const conversations = {
+	chats: "Chats",
+	noChats: "No chats yet",
+	chooseChat: "Choose a chat to start messaging",
+	unread: (count) => `${count} unread`,
+	mentioned: "Mentions you",
+	draft: "Draft:",
+	chatOptions: "Chat options",
+	mute: "Mute",
+	unmute: "Unmute",
+	muted: "Muted",
+	pinChat: "Pin chat",
+	unpinChat: "Unpin chat",
+	pinned: "Pinned",
+	archive: "Archive",
+	unarchive: "Unarchive",
+	archived: (count) => `Archived (${count})`,
+	leave: "Leave",
+	confirmLeave: "Leave this group?",
+	join: "Join",
+	newChat: "New chat",
+	findPeople: "Name or user ID",
+	unknownId: "User ID without a profile. It may not exist.",
+	groupName: "Group name",
+	startChat: "Start chat",
+	createGroup: "Create group",
+	settings: "Settings",
+	chatSettings: "Chat settings",
+	saveSettings: "Save",
+	anyoneCanJoin: "Anyone can join",
+	notificationSettings: "Notification settings",
+	notifyAbout: "Notify me about",
+	notifyDefault: "My default",
+	notifyAll: "All messages",
+	notifyMentions: "Mentions",
+	notifyMentionsAndDirect: "Mentions and direct messages",
+	notifyNone: "Nothing",
+	quietHours: "Quiet hours",
+	quietFrom: "From",
+	quietUntil: "Until",
+	quietPeriod: (start, end) => `${start} to ${end}`,
+	noQuietHours: "no quiet hours",
+	weekdays: {
+		monday: "Mondays",
+		tuesday: "Tuesdays",
+		wednesday: "Wednesdays",
+		thursday: "Thursdays",
+		friday: "Fridays",
+		saturday: "Saturdays",
+		sunday: "Sundays"
+	},
+	thread: "Thread",
+	threads: "Threads",
+	noThreads: "No threads yet. Reply to a message to start one.",
+	follow: "Follow",
+	unfollow: "Unfollow",
+	search: "Search",
+	searchChat: "Search this chat",
+	noResults: "No results",
+	results: (count, more) => more ? `${count}+ results` : plural(count, "result"),
+	members: "Members",
+	memberCount: (count) => plural(count, "member"),
+	memberOptions: (name) => `Options for ${name}`,
+	addMembers: "Add members",
+	owner: "Owner",
+	moderator: "Moderator",
+	promote: "Make moderator",
+	demote: "Remove as moderator",
+	remove: "Remove",
+	confirmRemove: (name) => `Remove ${name}?`
+};
+// src/ui/strings/errors.ts
+const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
+const TECHNICAL = /^[A-Z_]+$|.Error$/;
+const SYNONYMS = {
+	REFUSED: "CLOSED",
+	NOT_CONNECTED: "CLOSED",
+	DISCONNECTED: "CLOSED",
+	TIMEOUT: "UNREACHABLE",
+	BAD_TOKEN: "UNAUTHORIZED",
+	TOKEN_EXPIRED: "UNAUTHORIZED"
+};
+function formatWait(ms, locale) {
+	const format = new Intl.RelativeTimeFormat(locale);
+	const minutes = Math.ceil(ms / 6e4);
+	if (minutes < 120) return format.format(minutes, "minute");
+	const hours = Math.ceil(minutes / 60);
+	return hours < 48 ? format.format(hours, "hour") : format.format(Math.ceil(hours / 24), "day");
+}
+function describeError(texts, name, message = "") {
+	const known = texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
+	if (known) return known;
+	const muted = MUTED.exec(message);
+	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
+	const reason = INTERNALS.test(message) ? "" : message;
+	const prefix = {
+		PERMISSION_DENIED: texts.notAllowed,
+		LIMIT_EXCEEDED: texts.limitReached
+	}[name];
+	if (prefix) return reason ? `${prefix}: ${reason}` : prefix;
+	return !TECHNICAL.test(name) && reason || texts.unknown;
+}
+// src/ui/strings/general.ts
+const ERROR_TEXTS = {
+	locale: "en",
+	byName: {
+		UNKNOWN_TARGET: "It doesn’t exist, or you don’t have access.",
+		EXPIRED: "That has ended.",
+		RATE_LIMITED: "Too fast. Wait a moment and try again.",
+		TOO_LARGE: "That is too large.",
+		NOT_AVAILABLE: "That is not available here.",
+		BLOCKED: "You have blocked this user.",
+		BANNED: "You are banned.",
+		FULL: "It is full.",
+		LOCKED: "It is not open to new players.",
+		ELSEWHERE: "You already have a seat somewhere else.",
+		CLOSED: "You are disconnected.",
+		UNREACHABLE: "The server cannot be reached.",
+		UNAUTHORIZED: "Signing in failed.",
+		DEVICE_LIMIT: "You are signed in on too many devices.",
+		CONFLICT: "Something has changed. Try again.",
+		WRONG_BUILD: "This needs another version of the game.",
+		UPLOAD_FAILED: "The upload failed.",
+		UNREADABLE_PICTURE: "This browser cannot read that picture.",
+		EMPTY_FILE: "The file is empty.",
+		TOO_MANY_FILES: "A message can have at most 10 files.",
+		TOO_LONG: "The message is too long."
+	},
+	unknown: "Something went wrong.",
+	notAllowed: "Not allowed",
+	limitReached: "Limit reached",
+	muted: "Not allowed: the user is muted",
+	mutedUntil: (when) => `You are muted. You can write again ${when}.`
+};
+const general = {
+	back: "Back",
+	cancel: "Cancel",
+	close: "Close",
+	loading: "Loading…",
+	showMore: "Show more",
+	retry: "Retry",
+	you: "You",
+	app: "App",
+	erasedUser: "Deleted user",
+	someone: "Someone",
+	cannotShow: "This cannot be shown",
+	connecting: "Connecting…",
+	disconnected: "You are disconnected.",
+	signedOut: "You are signed out.",
+	error: (name, message) => describeError(ERROR_TEXTS, name, message),
+	online: "Online",
+	away: "Away",
+	dnd: "Busy",
+	offline: "Offline",
+	lastSeen: (when) => `Last seen ${when}`,
+	lastSeenRoughly: (bucket) => `Last seen ${{
+		recently: "recently",
+		week: "this week",
+		month: "this month",
+		long_ago: "long ago"
+	}[bucket]}`,
+	typing: (names, count) => count > 3 ? "Several people are typing" : `${names} ${count === 1 ? "is" : "are"} typing`,
+	here: (count) => `${count} here`
+};
+// src/ui/strings/lobbies.ts
+const lobbies = {
+	lobby: "Lobby",
+	joinCode: "Join code",
+	copyCode: "Copy the join code",
+	team: (type) => type === "spectator" ? "Spectators" : type || "Players",
+	joinTeam: (team) => `Join ${team}`,
+	freeSeats: (count) => plural(count, "free seat"),
+	ready: "Ready",
+	notReady: "Not ready",
+	seatDisconnected: "Disconnected",
+	seatReserved: "Reserved",
+	imReady: "I’m ready",
+	start: "Start",
+	waitingForPlayers: (missing) => `Waiting for ${plural(missing, "more player")}`,
+	waitingToStart: "Waiting to start",
+	readyCheck: "Ready check",
+	starting: "Starting",
+	inGame: "Game in progress",
+	waitlisted: (place) => place ? `You are number ${place} on the waitlist` : "Waiting for the host",
+	leftLobby: "You are no longer in this lobby.",
+	support: "Support",
+	supportPrompt: "How can we help?",
+	waitingForAgent: "Waiting for an agent…",
+	noCase: "No open conversation",
+	caseClosed: "This conversation has ended.",
+	endChat: "End chat"
+};
+// src/ui/strings/media.ts
+const media = {};
+// src/ui/strings/messages.ts
+const messages = {
+	messages: "Messages",
+	noMessages: "No messages yet",
+	newMessages: "New messages",
+	toLatest: "Go to the latest message",
+	earlierMessage: "An earlier message",
+	deleted: "This message was deleted",
+	unsupported: "This message cannot be shown",
+	edited: "edited",
+	sending: "Sending",
+	sent: "Sent",
+	delivered: "Delivered",
+	read: "Read",
+	notSent: "Not sent.",
+	discard: "Discard",
+	messageActions: "Message actions",
+	react: "Add reaction",
+	reaction: (emoji, count) => `${emoji} ${plural(count, "reaction")}`,
+	reply: "Reply",
+	replyInThread: "Reply in thread",
+	unreadReplies: (count) => plural(count, "unread reply", "unread replies"),
+	replies: (count) => plural(count, "reply", "replies"),
+	threadMentions: (count) => plural(count, "mention in a thread", "mentions in threads"),
+	whoReacted: "See who reacted",
+	reactions: "Reactions",
+	markUnread: "Mark as unread",
+	forward: "Forward",
+	forwardTo: "Forward to",
+	findChat: "Find a chat",
+	forwarded: "Forwarded",
+	copy: "Copy text",
+	copied: "Copied",
+	edit: "Edit",
+	pin: "Pin",
+	unpin: "Unpin",
+	pinnedMessage: (position, count) => count > 1 ? `Pinned message ${position} of ${count}` : "Pinned message",
+	delete: "Delete",
+	confirmDelete: "Delete this message for everyone?",
+	joined: (names, by) => by ? `${by} added ${names}` : `${names} joined`,
+	left: (names, by) => by ? `${by} removed ${names}` : `${names} left`,
+	others: (count) => plural(count, "other"),
+	renamed: (title) => `The group is now called “${title}”`,
+	answering: (names, count) => `${names} ${count === 1 ? "is" : "are"} answering`,
+	stop: "Stop",
+	answerStopped: "Stopped",
+	answerIncomplete: "This answer is incomplete",
+	report: "Report",
+	reportReaction: (emoji) => `Report ${emoji}`,
+	reportReason: "Reason",
+	reportReasons: {
+		spam: "Spam",
+		abuse: "Harassment or abuse",
+		other: "Something else"
+	},
+	reportComment: "Comment (optional)",
+	reported: "Thank you. Your report was sent.",
+	block: (name) => `Block ${name}`,
+	unblock: (name) => `Unblock ${name}`,
+	confirmBlock: (name) => `Block ${name}? They will not be told.`
+};
+// src/ui/strings.ts
+const english = {
+	...general,
+	...conversations,
+	...messages,
+	...media,
+	...composer,
+	...lobbies
+};
+function withFallback(own, fallback) {
+	if (own === null || typeof own !== typeof fallback && !(0, react.isValidElement)(own)) return fallback;
+	if (typeof own !== "function" || typeof fallback !== "function") return own;
+	return (...args) => {
+		try {
+			return own(...args) ?? fallback(...args);
+		} catch (error) {
+			console.warn("Muster: a function in `strings` failed:", error);
+			return fallback(...args);
+		}
+	};
+}
+function completeStrings(own) {
+	const all = { ...own };
+	for (const [key, fallback] of Object.entries(english)) all[key] = withFallback(all[key], fallback);
+	return {
+		...all,
+		cannotSend: {
+			...english.cannotSend,
+			...own?.cannotSend
+		}
+	};
+}
 // src/ui/context.tsx
 const USER_EVENTS = ["state", "status"];
 const REVOKED = 4505;
+const DEVICE_LIMIT = 4506;
 const BLOCK_EVENTS = ["stale", "conversations"];
 const KitContext = /* @__PURE__ */ (0, react.createContext)(void 0);
 const Replacements = /* @__PURE__ */ (0, react.createContext)({});
@@ -130,6 +474,19 @@ function useStoreOf(create, ...args) {
 		JSON.stringify(args)
 	]));
 }
+function Failed({ part }) {
+	const { strings } = useKit();
+	const isContent = [
+		"Message",
+		"MessageContent",
+		"Markdown",
+		"Notice"
+	].includes(part);
+	return part !== "Avatar" && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("i", {
+		className: "mu-faint",
+		children: isContent ? strings.unsupported : strings.cannotShow
+	});
+}
 /* @__NO_SIDE_EFFECTS__ */
 function replaceable(name, Original) {
 	function Replaced({ all, props }) {
@@ -145,10 +502,13 @@ function replaceable(name, Original) {
 	}
 	return function Replaceable(props) {
 		const all = (0, react.useContext)(Replacements);
-		return all[name] ? /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Replaced, {
-			all,
-			props
-		}) : /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Original, { ...props });
+		return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Boundary, {
+			fallback: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Failed, { part: name }),
+			children: all[name] ? /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Replaced, {
+				all,
+				props
+			}) : /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Original, { ...props })
+		});
 	};
 }
 function useClientValue(events, read, onServer) {
@@ -176,11 +536,20 @@ function useEnding() {
 	const { strings } = useKit();
 	if (state !== "closed" || me) return void 0;
 	if (reason === "banned") return strings.error("BANNED", reason);
-	return code === REVOKED || /^(signed out|$)/.test(reason) ? strings.signedOut : `${strings.disconnected} (${reason})`;
+	if (code === DEVICE_LIMIT) return strings.error("DEVICE_LIMIT", reason);
+	return code === REVOKED || /^(signed out|$)/.test(reason) ? strings.signedOut : strings.disconnected;
 }
-const nameIn = (profile, user = "") => displayText(profile?.name) || displayText(user);
-const useName = (user) => nameIn((0, __muster_react_cjs.useProfile)(user), user);
-const useNames = (users) => (0, __muster_react_cjs.useProfiles)(users).map((profile, i) => nameIn(profile, users[i]));
+function useNaming() {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	const { you, someone } = (0, react.useContext)(KitContext)?.strings ?? english;
+	const standIn = (user) => isReadableId(user) ? displayText(user) : user === muster.user ? you : someone;
+	return (profile, user = "") => displayText(profile?.name) || standIn(user);
+}
+const useName = (user) => useNaming()((0, __muster_react_cjs.useProfile)(user), user);
+function useNames(users) {
+	const nameOf = useNaming();
+	return (0, __muster_react_cjs.useProfiles)(users).map((profile, i) => nameOf(profile, users[i]));
+}
 function useAuthor(message) {
 	const name = useName(message?.from);
 	const { strings } = useKit();
@@ -5269,6 +5638,97 @@ const JoinLobby = /* @__PURE__ */ replaceable("JoinLobby", ({ onJoin }) => {
 		})]
 	});
 });
+// src/ui/saved.ts
+function loadJson(area, key) {
+	try {
+		return JSON.parse(globalThis[area].getItem(key) ?? "null") ?? void 0;
+	} catch {
+		return;
+	}
+}
+function saveJson(area, key, value) {
+	try {
+		if (value === void 0) globalThis[area].removeItem(key);
+		else globalThis[area].setItem(key, JSON.stringify(value));
+	} catch {}
+}
+// src/ui/transcript.tsx
+function useTranscript(kind, only) {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	const me = useMe();
+	const signedOut = (0, __muster_react_cjs.useConnection)().state === "closed" && !muster.me;
+	const [transcript, setTranscript] = (0, react.useState)();
+	const key = `muster.transcript.${kind}`;
+	(0, react.useEffect)(() => {
+		if (only || !(me || signedOut)) return;
+		const saved = loadJson("sessionStorage", key);
+		if (!signedOut && saved?.user === me && Array.isArray(saved.messages)) setTranscript((current) => current?.user === me ? current : saved);
+		else saveJson("sessionStorage", key, void 0);
+	}, [
+		key,
+		only,
+		me,
+		signedOut
+	]);
+	(0, __muster_react_cjs.useEvent)(muster, "messages", ({ room, messages: entries }) => {
+		if (only ? room !== only : !room.startsWith(`${kind}:`)) return;
+		const sent = entries.filter(({ state }) => state === "sent");
+		if (!sent.length) return;
+		const messages = sent.filter(({ body, deleted }) => body !== void 0 && !deleted).slice(-200);
+		const latest = {
+			user: muster.user,
+			room,
+			messages
+		};
+		setTranscript(latest);
+		if (!only) saveJson("sessionStorage", key, latest);
+	});
+	return (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
+}
+function PastMessage({ message }) {
+	const { strings, format } = useKit();
+	const author = useAuthor(message);
+	const mine = message.from === useMe();
+	const { files = [], ...content } = message;
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("article", {
+		className: "mu-row",
+		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
+			className: "mu-message",
+			"data-mine": mine || void 0,
+			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
+				className: "mu-column",
+				children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+					className: "mu-bubble",
+					children: [
+						/* @__PURE__ */ (0, react_jsx_runtime.jsx)("b", {
+							className: mine ? "mu-hidden" : "mu-author",
+							style: hueOf(message.from),
+							children: mine ? strings.you : author
+						}),
+						files.length > 0 && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("i", {
+							className: "mu-faint",
+							children: format.list(files.map(({ name }) => displayText(name)))
+						}),
+						(!files.length || (0, __muster_stores_cjs.readBody)(message).text) && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(MessageContent, { message: content }),
+						/* @__PURE__ */ (0, react_jsx_runtime.jsx)("span", {
+							className: "mu-meta",
+							children: format.brief(message.at)
+						})
+					]
+				})
+			})
+		})
+	});
+}
+function PastMessages({ messages }) {
+	const { strings } = useKit();
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("section", {
+		className: "mu-transcript",
+		"aria-label": strings.messages,
+		tabIndex: 0,
+		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", { children: messages.map((message) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PastMessage, { message }, message.offset)) })
+	});
+}
 // src/ui/support.tsx
 const RETRY_MS = 1e3;
 function NewCase({ kind, ended, onOpen }) {
@@ -5300,7 +5760,7 @@ function NewCase({ kind, ended, onOpen }) {
 			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("label", { children: [strings.supportPrompt, /* @__PURE__ */ (0, react_jsx_runtime.jsx)("textarea", {
 				className: "mu-input",
 				name: "text",
-				rows: 4,
+				rows: ended ? 2 : 4,
 				dir: "auto",
 				required: true,
 				maxLength: 2e3
@@ -5319,12 +5779,14 @@ function useOwnCase(kind, wanted, onFound) {
 	const { attempt } = useKit();
 	const connected = (0, __muster_react_cjs.useConnection)().state === "connected";
 	const [changes, setChanges] = (0, react.useState)(0);
+	const [hasNone, setHasNone] = (0, react.useState)(false);
 	(0, __muster_react_cjs.useEvent)(muster, "stale", ({ what }) => what === "seats" && setChanges((n) => n + 1));
 	(0, react.useEffect)(() => {
 		if (!connected || !wanted) return;
 		let timer;
 		attempt(async () => {
 			const seat = (await muster.lobbies.mine()).seats?.find((one) => one.room.startsWith(`${kind}:`));
+			setHasNone(!seat);
 			if (!seat) return;
 			const lobby = await muster.lobbies.attach(seat.room).catch(() => void 0);
 			if (lobby?.me) onFound(lobby);
@@ -5340,6 +5802,7 @@ function useOwnCase(kind, wanted, onFound) {
 		onFound,
 		attempt
 	]);
+	return hasNone;
 }
 const SupportChat = /* @__PURE__ */ replaceable("SupportChat", ({ kind, lobby: given, children }) => {
 	const muster = (0, __muster_react_cjs.useMuster)();
@@ -5348,7 +5811,9 @@ const SupportChat = /* @__PURE__ */ replaceable("SupportChat", ({ kind, lobby: g
 	const [own, setOwn] = (0, react.useState)();
 	const { lobby, seats, left } = (0, __muster_react_cjs.useLobby)(given ?? own);
 	const room = left ? void 0 : lobby?.id;
-	useOwnCase(kind, !given && !room, setOwn);
+	const hasNone = useOwnCase(kind, !given && !room, setOwn);
+	const transcript = useTranscript(kind, given?.id);
+	const ended = !room && (!!left || hasNone && !!transcript);
 	const other = room && seats.find(({ user, state }) => user !== me && state !== "pending")?.user;
 	const name = useName(other);
 	const may = (command) => (0, __muster_stores_cjs.allows)(muster.caps, command);
@@ -5390,285 +5855,46 @@ const SupportChat = /* @__PURE__ */ replaceable("SupportChat", ({ kind, lobby: g
 					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(BotStatus, { room }),
 					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Composer, { room })
 				] }),
+				ended && transcript && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PastMessages, { messages: transcript.messages }),
 				!room && canOpen && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(NewCase, {
 					kind,
-					ended: !!left,
+					ended,
 					onOpen: setOwn
 				}),
 				!room && !canOpen && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
 					className: "mu-placeholder",
 					role: "status",
-					children: left ? strings.caseClosed : strings.noCase
+					children: ended ? strings.caseClosed : strings.noCase
 				})
 			]
 		})
 	});
 });
-// src/ui/strings/composer.ts
-const composer = {
-	message: "Message",
-	send: "Send",
-	save: "Save",
-	attach: "Attach files",
-	dropFiles: "Drop files to attach them",
-	removeNamed: (name) => `Remove ${name}`,
-	replyingTo: (name) => `Reply to ${name}`,
-	editing: "Edit message",
-	people: "People",
-	emoji: "Emoji",
-	searchEmoji: "Search emoji",
-	skinTone: "Change skin tone",
-	everyone: "Notify everyone here",
-	cannotSend: {
-		closed: "This chat is closed.",
-		muted: "You are muted here.",
-		restricted: "You can’t write here.",
-		unavailable: "This chat is not available.",
-		erased: "This user’s account was deleted.",
-		blocked: "You have blocked this user."
-	}
-};
-// src/ui/strings/plural.ts
-const plural = (n, one, many = `${one}s`) => `${n} ${n === 1 ? one : many}`;
-// src/ui/strings/conversations.ts
-const conversations = {
-	chats: "Chats",
-	noChats: "No chats yet",
-	chooseChat: "Choose a chat to start messaging",
-	unread: (count) => `${count} unread`,
-	mentioned: "Mentions you",
-	draft: "Draft:",
-	chatOptions: "Chat options",
-	mute: "Mute",
-	unmute: "Unmute",
-	muted: "Muted",
-	pinChat: "Pin chat",
-	unpinChat: "Unpin chat",
-	pinned: "Pinned",
-	archive: "Archive",
-	unarchive: "Unarchive",
-	archived: (count) => `Archived (${count})`,
-	leave: "Leave",
-	confirmLeave: "Leave this group?",
-	join: "Join",
-	newChat: "New chat",
-	findPeople: "Name or user ID",
-	unknownId: "User ID without a profile. It may not exist.",
-	groupName: "Group name",
-	startChat: "Start chat",
-	createGroup: "Create group",
-	settings: "Settings",
-	chatSettings: "Chat settings",
-	saveSettings: "Save",
-	anyoneCanJoin: "Anyone can join",
-	notificationSettings: "Notification settings",
-	notifyAbout: "Notify me about",
-	notifyDefault: "My default",
-	notifyAll: "All messages",
-	notifyMentions: "Mentions",
-	notifyMentionsAndDirect: "Mentions and direct messages",
-	notifyNone: "Nothing",
-	quietHours: "Quiet hours",
-	quietFrom: "From",
-	quietUntil: "Until",
-	quietPeriod: (start, end) => `${start} to ${end}`,
-	noQuietHours: "no quiet hours",
-	weekdays: {
-		monday: "Mondays",
-		tuesday: "Tuesdays",
-		wednesday: "Wednesdays",
-		thursday: "Thursdays",
-		friday: "Fridays",
-		saturday: "Saturdays",
-		sunday: "Sundays"
-	},
-	thread: "Thread",
-	threads: "Threads",
-	noThreads: "No threads yet. Reply to a message to start one.",
-	follow: "Follow",
-	unfollow: "Unfollow",
-	search: "Search",
-	searchChat: "Search this chat",
-	noResults: "No results",
-	results: (count, more) => more ? `${count}+ results` : plural(count, "result"),
-	members: "Members",
-	memberCount: (count) => plural(count, "member"),
-	memberOptions: (name) => `Options for ${name}`,
-	addMembers: "Add members",
-	owner: "Owner",
-	moderator: "Moderator",
-	promote: "Make moderator",
-	demote: "Remove as moderator",
-	remove: "Remove",
-	confirmRemove: (name) => `Remove ${name}?`
-};
-// src/ui/strings/general.ts
-const ERRORS = {
-	UNKNOWN_TARGET: "It doesn’t exist, or you don’t have access.",
-	EXPIRED: "That has ended.",
-	RATE_LIMITED: "Too fast. Wait a moment and try again.",
-	TOO_LARGE: "That is too large.",
-	NOT_AVAILABLE: "That is not available here.",
-	BLOCKED: "You have blocked this user.",
-	BANNED: "You are banned.",
-	FULL: "It is full.",
-	LOCKED: "It is not open to new players.",
-	ELSEWHERE: "You already have a seat somewhere else.",
-	CLOSED: "You are disconnected.",
-	REFUSED: "You are disconnected.",
-	NOT_CONNECTED: "You are disconnected.",
-	UPLOAD_FAILED: "The upload failed.",
-	UNREADABLE_PICTURE: "This browser cannot read that picture.",
-	EMPTY_FILE: "The file is empty.",
-	TOO_MANY_FILES: "A message can have at most 10 files.",
-	TOO_LONG: "The message is too long."
-};
-const PREFIXES = {
-	PERMISSION_DENIED: "Not allowed: ",
-	LIMIT_EXCEEDED: "Limit reached: "
-};
-const general = {
-	back: "Back",
-	cancel: "Cancel",
-	close: "Close",
-	loading: "Loading…",
-	showMore: "Show more",
-	retry: "Retry",
-	you: "You",
-	app: "App",
-	erasedUser: "Deleted user",
-	connecting: "Connecting…",
-	disconnected: "You are disconnected.",
-	signedOut: "You are signed out.",
-	error: (name, message) => ERRORS[name] ?? (PREFIXES[name] ?? "") + message,
-	online: "Online",
-	away: "Away",
-	dnd: "Busy",
-	offline: "Offline",
-	lastSeen: (when) => `Last seen ${when}`,
-	lastSeenRoughly: (bucket) => `Last seen ${{
-		recently: "recently",
-		week: "this week",
-		month: "this month",
-		long_ago: "long ago"
-	}[bucket]}`,
-	typing: (names, count) => count > 3 ? "Several people are typing" : `${names} ${count === 1 ? "is" : "are"} typing`,
-	here: (count) => `${count} here`
-};
-// src/ui/strings/lobbies.ts
-const lobbies = {
-	lobby: "Lobby",
-	joinCode: "Join code",
-	copyCode: "Copy the join code",
-	team: (type) => type === "spectator" ? "Spectators" : type || "Players",
-	joinTeam: (team) => `Join ${team}`,
-	freeSeats: (count) => plural(count, "free seat"),
-	ready: "Ready",
-	notReady: "Not ready",
-	seatDisconnected: "Disconnected",
-	seatReserved: "Reserved",
-	imReady: "I’m ready",
-	start: "Start",
-	waitingForPlayers: (missing) => `Waiting for ${plural(missing, "more player")}`,
-	waitingToStart: "Waiting to start",
-	readyCheck: "Ready check",
-	starting: "Starting",
-	inGame: "Game in progress",
-	waitlisted: (place) => place ? `You are number ${place} on the waitlist` : "Waiting for the host",
-	leftLobby: "You are no longer in this lobby.",
-	support: "Support",
-	supportPrompt: "How can we help?",
-	waitingForAgent: "Waiting for an agent…",
-	noCase: "No open conversation",
-	caseClosed: "This conversation has ended.",
-	endChat: "End chat"
-};
-// src/ui/strings/media.ts
-const media = {};
-// src/ui/strings/messages.ts
-const messages = {
-	messages: "Messages",
-	noMessages: "No messages yet",
-	newMessages: "New messages",
-	toLatest: "Go to the latest message",
-	earlierMessage: "An earlier message",
-	deleted: "This message was deleted",
-	unsupported: "This message cannot be shown",
-	edited: "edited",
-	sending: "Sending",
-	sent: "Sent",
-	delivered: "Delivered",
-	read: "Read",
-	notSent: "Not sent.",
-	discard: "Discard",
-	messageActions: "Message actions",
-	react: "Add reaction",
-	reaction: (emoji, count) => `${emoji} ${plural(count, "reaction")}`,
-	reply: "Reply",
-	replyInThread: "Reply in thread",
-	unreadReplies: (count) => plural(count, "unread reply", "unread replies"),
-	replies: (count) => plural(count, "reply", "replies"),
-	threadMentions: (count) => plural(count, "mention in a thread", "mentions in threads"),
-	whoReacted: "See who reacted",
-	reactions: "Reactions",
-	markUnread: "Mark as unread",
-	forward: "Forward",
-	forwardTo: "Forward to",
-	findChat: "Find a chat",
-	forwarded: "Forwarded",
-	copy: "Copy text",
-	copied: "Copied",
-	edit: "Edit",
-	pin: "Pin",
-	unpin: "Unpin",
-	pinnedMessage: (position, count) => count > 1 ? `Pinned message ${position} of ${count}` : "Pinned message",
-	delete: "Delete",
-	confirmDelete: "Delete this message for everyone?",
-	joined: (names, by) => by ? `${by} added ${names}` : `${names} joined`,
-	left: (names, by) => by ? `${by} removed ${names}` : `${names} left`,
-	others: (count) => plural(count, "other"),
-	renamed: (title) => `The group is now called “${title}”`,
-	answering: (names, count) => `${names} ${count === 1 ? "is" : "are"} answering`,
-	stop: "Stop",
-	answerStopped: "Stopped",
-	answerIncomplete: "This answer is incomplete",
-	report: "Report",
-	reportReaction: (emoji) => `Report ${emoji}`,
-	reportReason: "Reason",
-	reportReasons: {
-		spam: "Spam",
-		abuse: "Harassment or abuse",
-		other: "Something else"
-	},
-	reportComment: "Comment (optional)",
-	reported: "Thank you. Your report was sent.",
-	block: (name) => `Block ${name}`,
-	unblock: (name) => `Unblock ${name}`,
-	confirmBlock: (name) => `Block ${name}? They will not be told.`
-};
-// src/ui/strings.ts
-const english = {
-	...general,
-	...conversations,
-	...messages,
-	...media,
-	...composer,
-	...lobbies
-};
 // src/ui/provider.tsx
 const NOTICE_MS = 5e3;
 const NO_REPLACEMENTS = {};
+function SetupWarning() {
+	const { reason } = (0, __muster_react_cjs.useConnection)();
+	const problem = (0, __muster_react_cjs.useMuster)().me ? void 0 : reason;
+	(0, react.useEffect)(() => void (problem && console.warn(`Muster: ${problem}`)), [problem]);
+	return null;
+}
+function FailedDialog({ kit }) {
+	(0, react.useEffect)(() => {
+		kit.showDialog(void 0);
+		kit.notify(kit.strings.cannotShow);
+	}, [kit]);
+	return null;
+}
 function ChatProvider(props) {
-	const { client, theme, locale, dir, strings: own, components, emoji, findUsers, pictureOrigins, children } = props;
+	const { client, theme, dir, strings: own, components, emoji, findUsers, pictureOrigins, children } = props;
+	const locale = (0, react.useMemo)(() => languageTagOf(props.locale), [props.locale]);
 	const [dialog, setDialog] = (0, react.useState)({
 		node: null,
 		key: 0
 	});
 	const [notice, setNotice] = (0, react.useState)();
-	const strings = (0, react.useMemo)(() => ({
-		...english,
-		...own
-	}), [own]);
+	const strings = (0, react.useMemo)(() => completeStrings(own), [own]);
 	const latest = (0, react.useRef)(strings);
 	(0, react.useEffect)(() => {
 		latest.current = strings;
@@ -5702,9 +5928,20 @@ function ChatProvider(props) {
 		attempt,
 		locale
 	]);
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(__muster_react_cjs.MusterProvider, {
+	if (typeof client?.connect !== "function") {
+		console.warn("Muster: <ChatProvider> needs a `client`");
+		return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
+			className: "mu",
+			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
+				className: "mu-placeholder",
+				role: "alert",
+				children: strings.cannotShow
+			})
+		});
+	}
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(__muster_react_cjs.MusterProvider, {
 		client,
-		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(KitContext.Provider, {
+		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(SetupWarning, {}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(KitContext.Provider, {
 			value: kit,
 			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Replacements.Provider, {
 				value: components ?? NO_REPLACEMENTS,
@@ -5715,7 +5952,10 @@ function ChatProvider(props) {
 					dir,
 					children: [
 						children,
-						/* @__PURE__ */ (0, react_jsx_runtime.jsx)(react.Fragment, { children: dialog.node }, dialog.key),
+						/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Boundary, {
+							fallback: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(FailedDialog, { kit }),
+							children: dialog.node
+						}, dialog.key),
 						/* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
 							className: "mu-toast",
 							role: "alert",
@@ -5724,7 +5964,7 @@ function ChatProvider(props) {
 					]
 				})
 			})
-		})
+		})]
 	});
 }
 exports.Attachment = Attachment;

@@ -279,6 +279,8 @@ export declare const english: {
   you: string;
   app: string;
   erasedUser: string;
+  someone: string;
+  cannotShow: string;
   connecting: string;
   disconnected: string;
   signedOut: string;
@@ -568,7 +570,7 @@ export declare function useStore<T>(store: Store<T>): T;
 export declare function useStoreOf<T, A extends unknown[]>(create: (muster: Muster, ...args: A) => Store<T>, ...args: A): T;
 /** Returns the user's own ID. It is empty until it is known, and during server-side rendering. */
 export declare const useMe: () => string;
-/** Returns a user's name, or their ID if they have none. */
+/** Returns a user's name. Without one, it returns their ID if that is readable, and otherwise "Someone" or "You". */
 export declare const useName: (user: string | undefined) => string;
 /** Outlines on a grid of 24 by 24. */
 declare const ICONS: {
@@ -621,7 +623,7 @@ interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOr
   client: Pick<Muster, "connect" | "send">;
   /** Default: the system's preference. */
   theme?: "light" | "dark" | undefined;
-  /** The language of dates, numbers and lists. Default: the browser's. */
+  /** The language of dates, numbers and lists, such as `pt-BR` or `pt_BR`. Default: the browser's. */
   locale?: string | undefined;
   /** Default: the page's direction. */
   dir?: "ltr" | "rtl" | undefined;

@@ -1,11 +1,8 @@
-import { type ReactNode, useState } from "react";
 import { type Root, createRoot } from "react-dom/client";
 import { Muster, type MusterOptions } from "../index.js";
-import { useEvent, useMuster } from "../react/index.js";
-import { type Place, conversationsStore } from "../stores/index.js";
-import { IconButton } from "../ui/controls.js";
-import { Chat, ChatProvider, type ChatProviderProps, Conversation, SupportChat, useKit } from "../ui/index.js";
-import { useRoomId, useStoreOf } from "../ui/index.js";
+import { Chat, ChatProvider, type ChatProviderProps, Conversation, SupportChat } from "../ui/index.js";
+import { loadJson, saveJson } from "../ui/saved.js";
+import { Launcher } from "./launcher.js";
 import css from "./styles.js";
 
 const ATTRIBUTES = ["room", "user", "support", "default-room", "group-kind", "floating", "theme", "lang"];
@@ -19,38 +16,12 @@ styles.replaceSync(css);
 /** The client's options, and the props of the provider. */
 export type ElementOptions = Partial<MusterOptions> & Omit<ChatProviderProps, "client" | "children">;
 
-type LauncherProps = { place: Place | undefined; support: string | undefined; children: ReactNode };
-
-/** A button in a corner of the window, which opens its children above it and counts their unread messages. */
-function Launcher({ place, support, children }: LauncherProps) {
-  const muster = useMuster();
-  const { strings, format } = useKit();
-  const [open, setOpen] = useState<boolean>();
-  // A case keeps no read positions, so count its messages as they arrive. Only a mounted chat receives them.
-  const [arrived, setArrived] = useState(0);
-  useEvent(muster, "message", ({ room, body, edits, from }) => {
-    const isReply = body !== undefined && !edits && from !== muster.user;
-    if (isReply && room.startsWith(`${support}:`)) setArrived((n) => n + 1);
-  });
-  const room = useRoomId(place ?? "");
-  const listed = useStoreOf(conversationsStore).items
-    .filter((one) => (place ? one.room === room : one.muted_until < Date.now()));
-  const unread = support ? arrived : listed.reduce((sum, one) => sum + one.unread_visible + one.unread_replies, 0);
-  return (
-    <>
-      <div className="mu-floating" hidden={!open}>{(open !== undefined || support) && children}</div>
-      <IconButton className="mu-launcher" icon={open ? "down" : "chat"} label={strings.chats} aria-expanded={!!open}
-        onClick={() => (setOpen(!open), setArrived(0))} />
-      <div className="mu-launcher-count" role="status">
-        {!open && unread > 0 && (
-          <>
-            <span className="mu-badge" aria-hidden="true">{format.number(unread)}</span>
-            <span className="mu-hidden">{strings.chats}: {strings.unread(unread)}</span>
-          </>
-        )}
-      </div>
-    </>
-  );
+/** Keeps typing from the page, which sees only the element as the target and would run its shortcuts. */
+function containTyping(event: Event): void {
+  const target = event.target as Element;
+  // The emoji picker listens on the document.
+  const isForPicker = /^(Arrow|Enter)/.test((event as KeyboardEvent).key) && target.closest(".mu-emoji");
+  if (target.matches("input, textarea, select") && !isForPicker) event.stopPropagation();
 }
 
 /** The element `<muster-chat>`. See "One script tag" in docs/reference/ui.md. */
@@ -61,10 +32,12 @@ export class MusterChatElement extends HTMLElement {
   #options: ElementOptions = {};
   #client: Muster | undefined;
   #due = false;
+  #open: boolean | undefined;
 
   constructor() {
     super();
     this.#shadow.adoptedStyleSheets = [styles];
+    for (const type of ["keydown", "keypress", "keyup"]) this.#shadow.addEventListener(type, containTyping);
     // A script may have set the property before the element was defined, which hides the setter.
     const early = Object.getOwnPropertyDescriptor(this, "options");
     if (early && Reflect.deleteProperty(this, "options")) this.#options = early.value;
@@ -87,6 +60,23 @@ export class MusterChatElement extends HTMLElement {
     const defaults = { url, conversations: true, hideBlocked: true, storage: persistentStorage() };
     if (token) this.#client ??= new Muster({ ...defaults, ...this.#options, token });
     return this.#client;
+  }
+
+  /** Opens a floating chat. It stays open on the tab's next pages. */
+  open(): void {
+    this.#setOpen(true);
+  }
+  /** Closes a floating chat. */
+  close(): void {
+    this.#setOpen(false);
+  }
+  #setOpen(open: boolean): void {
+    this.#open = open;
+    saveJson("sessionStorage", this.#openKey, open || undefined);
+    this.#renderSoon();
+  }
+  get #openKey(): string {
+    return `muster.open.${["support", "room", "user"].map((name) => this.getAttribute(name))}`;
   }
 
   connectedCallback(): void {
@@ -116,10 +106,12 @@ export class MusterChatElement extends HTMLElement {
     const view = support
       ? <SupportChat kind={support} />
       : place ? <Conversation room={place} /> : <Chat defaultRoom={defaultRoom} groupKind={groupKind} />;
+    const open = (this.#open ??= loadJson("sessionStorage", this.#openKey) === true);
+    const launcher = { place, support, open, onToggle: () => this.#setOpen(!open) };
     this.#root.render(
       <ChatProvider theme={theme as "light" | "dark"} locale={lang || undefined}
         pictureOrigins={this.getAttribute(PICTURES)?.match(/\S+/g) ?? undefined} {...this.#options} client={client}>
-        {floating === undefined ? view : <Launcher place={place} support={support}>{view}</Launcher>}
+        {floating === undefined ? view : <Launcher {...launcher}>{view}</Launcher>}
       </ChatProvider>,
     );
   }

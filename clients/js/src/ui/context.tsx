@@ -3,11 +3,13 @@ import { useCallback, useState, useSyncExternalStore } from "react";
 import type { Entry, Message, Muster, wire } from "../index.js";
 import { useConnection, useMuster, useProfile, useProfiles } from "../react/index.js";
 import { type Store, conversationsStore, messageStore, readBody } from "../stores/index.js";
-import { type Formats, displayText } from "./format.js";
-import type { Strings } from "./strings.js";
+import { Boundary } from "./boundary.js";
+import { type Formats, displayText, isReadableId } from "./format.js";
+import { type Strings, english } from "./strings.js";
 
 const USER_EVENTS = ["state", "status"];
 const REVOKED = 4505;
+const DEVICE_LIMIT = 4506;
 const BLOCK_EVENTS = ["stale", "conversations"];
 
 /** What {@link ChatProvider} gives to the components. */
@@ -53,9 +55,16 @@ export function useStoreOf<T, A extends unknown[]>(create: (muster: Muster, ...a
   return useStore(useMemo(() => create(muster, ...args), [muster, create, JSON.stringify(args)]));
 }
 
+/** Takes the place of a part that has failed to render. */
+function Failed({ part }: { part: string }) {
+  const { strings } = useKit();
+  const isContent = ["Message", "MessageContent", "Markdown", "Notice"].includes(part);
+  return part !== "Avatar" && <i className="mu-faint">{isContent ? strings.unsupported : strings.cannotShow}</i>;
+}
+
 /**
  * Makes a component replaceable through the provider's `components`. Inside a replacement the name refers to the
- * original again, so that a replacement can wrap it.
+ * original again, so that a replacement can wrap it. If either fails, the rest of the page remains.
  */
 /* @__NO_SIDE_EFFECTS__ */
 export function replaceable<P extends object>(name: string, Original: ComponentType<P>): (props: P) => ReactNode {
@@ -66,7 +75,11 @@ export function replaceable<P extends object>(name: string, Original: ComponentT
   }
   return function Replaceable(props) {
     const all = useContext(Replacements);
-    return all[name] ? <Replaced all={all} props={props} /> : <Original {...props} />;
+    return (
+      <Boundary fallback={<Failed part={name} />}>
+        {all[name] ? <Replaced all={all} props={props} /> : <Original {...props} />}
+      </Boundary>
+    );
   };
 }
 
@@ -104,16 +117,34 @@ export function useEnding(): string | undefined {
   const { strings } = useKit();
   if (state !== "closed" || me) return undefined;
   if (reason === "banned") return strings.error("BANNED", reason);
-  return code === REVOKED || /^(signed out|$)/.test(reason) ? strings.signedOut : `${strings.disconnected} (${reason})`;
+  if (code === DEVICE_LIMIT) return strings.error("DEVICE_LIMIT", reason);
+  return code === REVOKED || /^(signed out|$)/.test(reason) ? strings.signedOut : strings.disconnected;
 }
 
-const nameIn = (profile: wire.Profile | undefined, user = "") => displayText(profile?.name) || displayText(user);
+/** Returns why the client has not connected yet, in a user's words. The provider logs the technical reason. */
+export function useConnectionProblem(): string | undefined {
+  const { reason } = useConnection();
+  const { me } = useMuster();
+  const { strings } = useKit();
+  if (me || !reason) return undefined;
+  return strings.error(/token|unauthorized/i.test(reason) ? "UNAUTHORIZED" : "UNREACHABLE", reason);
+}
 
-/** Returns a user's name, or their ID if they have none. */
-export const useName = (user: string | undefined): string => nameIn(useProfile(user), user);
+/** Returns a function that names a user. Unlike the components, it works without a {@link ChatProvider}. */
+function useNaming(): (profile: wire.Profile | undefined, user: string | undefined) => string {
+  const muster = useMuster();
+  const { you, someone } = useContext(KitContext)?.strings ?? english;
+  const standIn = (user: string) => (isReadableId(user) ? displayText(user) : user === muster.user ? you : someone);
+  return (profile, user = "") => displayText(profile?.name) || standIn(user);
+}
 
-export const useNames = (users: readonly string[]): string[] =>
-  useProfiles(users).map((profile, i) => nameIn(profile, users[i]));
+/** Returns a user's name. Without one, it returns their ID if that is readable, and otherwise "Someone" or "You". */
+export const useName = (user: string | undefined): string => useNaming()(useProfile(user), user);
+
+export function useNames(users: readonly string[]): string[] {
+  const nameOf = useNaming();
+  return useProfiles(users).map((profile, i) => nameOf(profile, users[i]));
+}
 
 export function useAuthor(message: Pick<Message, "from" | "from_erased" | "body"> | undefined): string {
   const name = useName(message?.from);

@@ -2,12 +2,30 @@ const DAY_MS = 86_400_000;
 const DISGUISES = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 const VISIBLE = /[^\p{White_Space}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]/u;
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+const OPAQUE_IDS = [
+  /[\da-f]{8}(-[\da-f]{4}){3}/i, // a UUID
+  /^\d+$/,
+  /(?=[a-z]*\d[a-z\d]*\d[a-z]+\d|\d{16})[a-z\d]{16}/i, // a long run with scattered digits, such as a ULID or a hash
+  /^(?=(.*[A-Z]){5})(?=(.*[a-z]){5})[\w-]{20,}$/, // random letters of both cases
+];
 
 /** Returns a name or title without control characters, isolated so that it cannot reorder the text around it. */
 export function displayText(text: unknown): string {
   const cleaned = typeof text === "string" ? text.replace(/\s/g, " ").replace(DISGUISES, "") : "";
   if (!VISIBLE.test(cleaned)) return "";
   return RIGHT_TO_LEFT.test(cleaned) ? `\u2068${cleaned}\u2069` : cleaned;
+}
+
+/** Returns whether an ID reads as a name, such as `ann`, unlike a UUID, a number or a random string. */
+export const isReadableId = (id: string): boolean => !OPAQUE_IDS.some((pattern) => pattern.test(id));
+
+/** Returns a locale as a language tag, also from forms such as `pt_BR.UTF-8`. An invalid one becomes undefined. */
+export function languageTagOf(locale: string | undefined): string | undefined {
+  try {
+    return Intl.getCanonicalLocales(locale?.replace(/[.@].*/, "").replaceAll("_", "-"))[0];
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns whether a query starts an ID or a word of a name, regardless of case and accents. */

@@ -1,11 +1,12 @@
-import { type ComponentProps, type ComponentType, Fragment, type ReactNode, useCallback, useEffect } from "react";
+import { type ComponentProps, type ComponentType, type ReactNode, useCallback, useEffect } from "react";
 import { useMemo, useRef, useState } from "react";
 import type { Muster } from "../index.js";
-import { MusterProvider } from "../react/index.js";
+import { MusterProvider, useConnection, useMuster } from "../react/index.js";
+import { Boundary } from "./boundary.js";
 import { type Kit, KitContext, Replacements } from "./context.js";
-import { formatsOf } from "./format.js";
+import { formatsOf, languageTagOf } from "./format.js";
 import type * as parts from "./parts.js";
-import { type Strings, english } from "./strings.js";
+import { type Strings, completeStrings } from "./strings.js";
 
 const NOTICE_MS = 5_000;
 const NO_REPLACEMENTS = {};
@@ -17,7 +18,7 @@ export interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pi
   client: Pick<Muster, "connect" | "send">;
   /** Default: the system's preference. */
   theme?: "light" | "dark" | undefined;
-  /** The language of dates, numbers and lists. Default: the browser's. */
+  /** The language of dates, numbers and lists, such as `pt-BR` or `pt_BR`. Default: the browser's. */
   locale?: string | undefined;
   /** Default: the page's direction. */
   dir?: "ltr" | "rtl" | undefined;
@@ -28,12 +29,30 @@ export interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pi
   children?: ReactNode;
 }
 
+/** Logs why the client cannot connect at first. That is often a mistake in the setup, which users cannot fix. */
+function SetupWarning(): null {
+  const { reason } = useConnection();
+  const problem = useMuster().me ? undefined : reason;
+  useEffect(() => void (problem && console.warn(`Muster: ${problem}`)), [problem]);
+  return null;
+}
+
+/** Takes the place of a dialog that has failed to render. */
+function FailedDialog({ kit }: { kit: Kit }): null {
+  useEffect(() => {
+    kit.showDialog(undefined);
+    kit.notify(kit.strings.cannotShow);
+  }, [kit]);
+  return null;
+}
+
 /** Connects a client, and provides the theme, text and dialogs to the components. The hooks work below it too. */
 export function ChatProvider(props: ChatProviderProps): ReactNode {
-  const { client, theme, locale, dir, strings: own, components, emoji, findUsers, pictureOrigins, children } = props;
+  const { client, theme, dir, strings: own, components, emoji, findUsers, pictureOrigins, children } = props;
+  const locale = useMemo(() => languageTagOf(props.locale), [props.locale]);
   const [dialog, setDialog] = useState<{ node: ReactNode; key: number }>({ node: null, key: 0 });
   const [notice, setNotice] = useState<{ text: string }>();
-  const strings = useMemo(() => ({ ...english, ...own }), [own]);
+  const strings = useMemo(() => completeStrings(own), [own]);
   const latest = useRef(strings);
   useEffect(() => {
     latest.current = strings;
@@ -53,13 +72,19 @@ export function ChatProvider(props: ChatProviderProps): ReactNode {
     showDialog: (node) => setDialog(({ key }) => ({ node, key: key + 1 })),
     notify: (text) => setNotice({ text }),
   }), [strings, emoji, findUsers, pictureOrigins, attempt, locale]);
+  if (typeof client?.connect !== "function") {
+    console.warn("Muster: <ChatProvider> needs a `client`");
+    return <div className="mu"><p className="mu-placeholder" role="alert">{strings.cannotShow}</p></div>;
+  }
+  // Each part contains its own failure. A boundary around `children` would also catch the errors of the app itself.
   return (
     <MusterProvider client={client as Muster}>
+      <SetupWarning />
       <KitContext.Provider value={kit}>
         <Replacements.Provider value={components ?? NO_REPLACEMENTS}>
           <div className="mu" data-theme={theme} lang={locale} dir={dir}>
             {children}
-            <Fragment key={dialog.key}>{dialog.node}</Fragment>
+            <Boundary key={dialog.key} fallback={<FailedDialog kit={kit} />}>{dialog.node}</Boundary>
             <div className="mu-toast" role="alert">{notice && <p>{notice.text}</p>}</div>
           </div>
         </Replacements.Provider>

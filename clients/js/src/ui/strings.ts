@@ -1,3 +1,4 @@
+import { isValidElement } from "react";
 import { composer } from "./strings/composer.js";
 import { conversations } from "./strings/conversations.js";
 import { general } from "./strings/general.js";
@@ -10,3 +11,24 @@ export const english = { ...general, ...conversations, ...messages, ...media, ..
 
 /** All text that the components show. */
 export type Strings = typeof english;
+
+/** Returns an app's text for one key. Where that is missing, of another type or throws, it returns the English. */
+function withFallback(own: unknown, fallback: unknown): unknown {
+  if (own === null || (typeof own !== typeof fallback && !isValidElement(own))) return fallback;
+  if (typeof own !== "function" || typeof fallback !== "function") return own;
+  return (...args: unknown[]) => {
+    try {
+      return own(...args) ?? fallback(...args);
+    } catch (error) {
+      console.warn("Muster: a function in `strings` failed:", error);
+      return fallback(...args);
+    }
+  };
+}
+
+/** Returns an app's text, completed with the English. */
+export function completeStrings(own: Partial<Strings> | undefined): Strings {
+  const all: Record<string, unknown> = { ...own };
+  for (const [key, fallback] of Object.entries(english)) all[key] = withFallback(all[key], fallback);
+  return { ...(all as Strings), cannotSend: { ...english.cannotSend, ...own?.cannotSend } };
+}

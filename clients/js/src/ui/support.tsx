@@ -8,6 +8,7 @@ import { Button } from "./controls.js";
 import { ConnectionBanner } from "./header.js";
 import { MessageList } from "./messagelist.js";
 import { Avatar, LastSeen, Typing } from "./presence.js";
+import { PastMessages, useTranscript } from "./transcript.js";
 
 const RETRY_MS = 1_000;
 
@@ -41,7 +42,7 @@ function NewCase({ kind, ended, onOpen }: { kind: string; ended: boolean; onOpen
       {ended && <p role="status">{strings.caseClosed}</p>}
       <label>
         {strings.supportPrompt}
-        <textarea className="mu-input" name="text" rows={4} dir="auto" required maxLength={2_000} />
+        <textarea className="mu-input" name="text" rows={ended ? 2 : 4} dir="auto" required maxLength={2_000} />
       </label>
       <Button type="submit" primary disabled={busy}>{strings.startChat}</Button>
     </form>
@@ -50,13 +51,14 @@ function NewCase({ kind, ended, onOpen }: { kind: string; ended: boolean; onOpen
 
 /**
  * Finds the user's case, now and whenever their seats change. It attaches instead of joining, because a token that may
- * join could also take the agent's seat in another customer's case.
+ * join could also take the agent's seat in another customer's case. It returns whether the user has no case.
  */
-function useOwnCase(kind: string, wanted: boolean, onFound: (lobby: Lobby) => void): void {
+function useOwnCase(kind: string, wanted: boolean, onFound: (lobby: Lobby) => void): boolean {
   const muster = useMuster();
   const { attempt } = useKit();
   const connected = useConnection().state === "connected";
   const [changes, setChanges] = useState(0);
+  const [hasNone, setHasNone] = useState(false);
   useEvent(muster, "stale", ({ what }) => what === "seats" && setChanges((n) => n + 1));
   // biome-ignore lint/correctness/useExhaustiveDependencies: each change of the seats looks again
   useEffect(() => {
@@ -64,6 +66,7 @@ function useOwnCase(kind: string, wanted: boolean, onFound: (lobby: Lobby) => vo
     let timer: ReturnType<typeof setTimeout> | undefined;
     attempt(async () => {
       const seat = (await muster.lobbies.mine()).seats?.find((one) => one.room.startsWith(`${kind}:`));
+      setHasNone(!seat);
       if (!seat) return;
       // The user's list of seats changes a moment before or after the case does, so look again if they disagree.
       const lobby = await muster.lobbies.attach(seat.room).catch(() => undefined);
@@ -72,6 +75,7 @@ function useOwnCase(kind: string, wanted: boolean, onFound: (lobby: Lobby) => vo
     });
     return () => clearTimeout(timer);
   }, [muster, kind, connected, wanted, changes, onFound, attempt]);
+  return hasNone;
 }
 
 /** A customer's chat with an agent. It returns to the open case after a reload. See docs/guides/support-desk.md. */
@@ -82,7 +86,9 @@ export const SupportChat = replaceable<SupportChatProps>("SupportChat", ({ kind,
   const [own, setOwn] = useState<Lobby>();
   const { lobby, seats, left } = useLobby(given ?? own);
   const room = left ? undefined : lobby?.id;
-  useOwnCase(kind, !given && !room, setOwn);
+  const hasNone = useOwnCase(kind, !given && !room, setOwn);
+  const transcript = useTranscript(kind, given?.id);
+  const ended = !room && (!!left || (hasNone && !!transcript));
   const other = room && seats.find(({ user, state }) => user !== me && state !== "pending")?.user;
   const name = useName(other);
   const may = (command: string) => allows(muster.caps, command);
@@ -106,9 +112,10 @@ export const SupportChat = replaceable<SupportChatProps>("SupportChat", ({ kind,
         </div>
         <ConnectionBanner />
         {room && <><MessageList room={room} /><BotStatus room={room} /><Composer room={room} /></>}
-        {!room && canOpen && <NewCase kind={kind} ended={!!left} onOpen={setOwn} />}
+        {ended && transcript && <PastMessages messages={transcript.messages} />}
+        {!room && canOpen && <NewCase kind={kind} ended={ended} onOpen={setOwn} />}
         {!room && !canOpen &&
-          <p className="mu-placeholder" role="status">{left ? strings.caseClosed : strings.noCase}</p>}
+          <p className="mu-placeholder" role="status">{ended ? strings.caseClosed : strings.noCase}</p>}
       </div>
     </div>
   );

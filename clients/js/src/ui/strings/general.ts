@@ -1,4 +1,5 @@
 import type { wire } from "../../index.js";
+import { type ErrorTexts, describeError } from "./errors.js";
 
 const ERRORS: Record<string, string> = {
   UNKNOWN_TARGET: "It doesn’t exist, or you don’t have access.",
@@ -12,8 +13,11 @@ const ERRORS: Record<string, string> = {
   LOCKED: "It is not open to new players.",
   ELSEWHERE: "You already have a seat somewhere else.",
   CLOSED: "You are disconnected.",
-  REFUSED: "You are disconnected.",
-  NOT_CONNECTED: "You are disconnected.",
+  UNREACHABLE: "The server cannot be reached.",
+  UNAUTHORIZED: "Signing in failed.",
+  DEVICE_LIMIT: "You are signed in on too many devices.",
+  CONFLICT: "Something has changed. Try again.",
+  WRONG_BUILD: "This needs another version of the game.",
   UPLOAD_FAILED: "The upload failed.",
   UNREADABLE_PICTURE: "This browser cannot read that picture.",
   EMPTY_FILE: "The file is empty.",
@@ -21,8 +25,15 @@ const ERRORS: Record<string, string> = {
   TOO_LONG: "The message is too long.",
 };
 
-/** Only the message of these errors has the reason, such as that of a moderation hook or the quota that is used up. */
-const PREFIXES: Record<string, string> = { PERMISSION_DENIED: "Not allowed: ", LIMIT_EXCEEDED: "Limit reached: " };
+const ERROR_TEXTS: ErrorTexts = {
+  locale: "en",
+  byName: ERRORS,
+  unknown: "Something went wrong.",
+  notAllowed: "Not allowed",
+  limitReached: "Limit reached",
+  muted: "Not allowed: the user is muted",
+  mutedUntil: (when) => `You are muted. You can write again ${when}.`,
+};
 
 export const general = {
   // Everywhere.
@@ -35,11 +46,15 @@ export const general = {
   you: "You",
   app: "App",
   erasedUser: "Deleted user",
+  /** A user whose name is not known, and whose ID is not readable. */
+  someone: "Someone",
+  /** Takes the place of a component that has failed. */
+  cannotShow: "This cannot be shown",
   connecting: "Connecting…",
   disconnected: "You are disconnected.",
   signedOut: "You are signed out.",
   /** `name` is an error's stable name, and `message` is its English description. */
-  error: (name: string, message: string): string => ERRORS[name] ?? (PREFIXES[name] ?? "") + message,
+  error: (name: string, message: string): string => describeError(ERROR_TEXTS, name, message),
 
   // Presence.
   online: "Online",

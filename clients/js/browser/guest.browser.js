@@ -1,0 +1,199 @@
+// The kit inside other people's pages: their props, style sheets, shortcuts and navigation.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { compile } from "tailwindcss";
+import { Site, assertAccessible, here, reference, until } from "./harness.js";
+import { PHONE, button, field, gone, row, say, see } from "./steps.js";
+
+const site = new Site({ fixtures: "guest.jsx" });
+before(() => site.start());
+after(() => site.stop());
+
+const read = (path) => readFileSync(join(here, path), "utf8");
+const openApp = (t, user, room, props) => site.open(t, `/fixtures.html?as=${user}&room=${room}&props=${props}`);
+
+/** Creates a room in which Maria has written to a new user. */
+async function createChat() {
+  const [user, maria, room] = [randomUUID(), randomUUID(), `team:${randomUUID()}`];
+  await site.api(`users/${maria}/profile`, { name: "Maria Silva" }, "PUT");
+  await site.api("rooms", { room, members: [user, maria], document: { public: { title: "Orders" } } });
+  await site.post(room, maria, "Hello");
+  return { user, maria, room };
+}
+
+test("no prop blanks the app", async (t) => {
+  const { user, room } = await createChat();
+  const page = await openApp(t, user, room, "posix");
+  const switchTo = (props) => page.goto(page.url().replace(/\w+$/, props));
+  await see(page.getByText("hoje"));
+  assert.equal(await page.locator(".mu").getAttribute("lang"), "pt-BR");
+
+  await switchTo("invalid");
+  await see(row(page, "Hello"));
+  await see(page.getByRole("heading", { name: "Chats" }));
+  await see(page.getByText("2 members"));
+
+  await switchTo("failing");
+  await see(row(page, "Hello"));
+  await see(page.locator(".mu-main").getByText("This cannot be shown"));
+  await button(page, "New chat").click();
+  await say(page, "It still works");
+  await see(row(page, "It still works"));
+
+  await switchTo("clientless");
+  await see(page.getByText("This cannot be shown"));
+  await see(page.getByRole("heading", { name: "The app" }));
+});
+
+test("no UUID shows while profiles load", async (t) => {
+  const { user, maria, room } = await createChat();
+  const page = await site.open(t, "/token");
+  const held = [];
+  let holding = true;
+  await page.routeWebSocket(/v1\/ws/, (socket) => {
+    const server = socket.connectToServer();
+    socket.onMessage((frame) => {
+      for (const line of frame.split("\n")) {
+        if (holding && line.includes('"profiles"')) held.push(() => server.send(line));
+        else if (line) server.send(line);
+      }
+    });
+  });
+  await page.goto(`${site.origin}/fixtures.html?as=${user}&room=${room}`);
+  await see(row(page, "Hello").getByText("Someone"));
+  assert.doesNotMatch(await page.locator("body").ariaSnapshot(), new RegExp(`${user}|${maria}`));
+  holding = false;
+  for (const send of held) send();
+  await see(row(page, "Hello").getByText("Maria Silva"));
+});
+
+/**
+ * Runs in the page, and returns the styles of the kit with and without a style sheet, and those of the app's card
+ * inside and outside the kit. It reads them in one task, so that the page cannot change in between.
+ */
+function readStyles(sheet) {
+  const names = `display box-sizing margin padding border-width border-radius color background-color font-family
+    font-size font-weight line-height letter-spacing text-decoration-line text-transform vertical-align
+    list-style-type opacity`.split(/\s+/);
+  const describe = (element) => {
+    const style = getComputedStyle(element);
+    const label = `${element.parentNode.classList} > ${element.localName}.${element.classList}`;
+    return names.map((name) => `${label} { ${name}: ${style.getPropertyValue(name)} }`);
+  };
+  const find = (selector) => [...document.querySelectorAll(selector)].filter((element) => element.checkVisibility());
+  const kit = find(".mu :not(.card, .card *, svg *)");
+  const styled = kit.flatMap(describe);
+  const [inside, outside] = [".mu", "#outside"].map((place) => find(`${place} .card *`).flatMap(describe));
+  sheet.remove();
+  return { styled, plain: kit.flatMap(describe), inside, outside };
+}
+
+function assertSameStyles(got, want) {
+  assert.ok(want.length > 0);
+  const changes = got.flatMap((line, i) => (line === want[i] ? [] : `${line}, was ${want[i]?.split("{")[1]}`));
+  assert.deepEqual([...new Set(changes)], []);
+}
+
+test("Tailwind and Bootstrap don't change the kit, and the kit doesn't change their components", async (t) => {
+  const tailwind = await compile(read("node_modules/tailwindcss/index.css"));
+  const frameworks = {
+    Tailwind: tailwind.build(read("browser/guest.jsx").match(/[\w-]+/g)),
+    Bootstrap: read("node_modules/bootstrap/dist/css/bootstrap.css"),
+  };
+  const { user, maria, room } = await createChat();
+  const markdown = "# A\n**b** `c` https://d.example\n\n- e\n  1. f\n\n> g\n\n---\n\n```\nh\n```\n\ni|j\n-|-\nk|l";
+  await site.post(room, "", markdown);
+  await site.post(room, maria, "", { body: { order: 7 } });
+  const page = await openApp(t, user, room, "card");
+  await page.setViewportSize({ width: 1200, height: 1400 });
+  await page.addStyleTag({ content: "#root { width: 1100px } * { transition: none !important }" });
+  await see(button(page.locator(".mu"), "Track"));
+  await button(page, "New chat").click();
+  await see(page.getByRole("checkbox", { name: "Maria Silva" }));
+  await page.mouse.move(0, 0);
+
+  for (const [name, css] of Object.entries(frameworks)) {
+    for (const place of ["prepend", "append"]) {
+      await t.test(`${name}, ${place === "prepend" ? "before" : "after"} the kit's style sheet`, async () => {
+        const sheet = await page.addStyleTag({ content: css });
+        await sheet.evaluate((element, place) => document.head[place](element), place);
+        const { styled, plain, inside, outside } = await page.evaluate(readStyles, sheet);
+        assertSameStyles(inside, outside);
+        assertSameStyles(styled, plain);
+      });
+    }
+  }
+});
+
+/** Seats a new customer in a case with an agent, and serves a page with the widget at the returned path. */
+async function createCase(attributes = "") {
+  const [user, agent, room] = [randomUUID(), randomUUID(), `case:${randomUUID()}`];
+  const caps = [...JSON.parse(/## Support chat.*?```json(.*?)```/s.exec(reference)[1]), "room.create"];
+  await site.api(`users/${agent}/profile`, { name: "Maria Silva" }, "PUT");
+  await site.api("rooms", { room });
+  await site.api(`rooms/${room}/join?user=${user}`, { type: "customer" });
+  await site.api(`rooms/${room}/join?user=${agent}`, { type: "agent" });
+  const body = `<script type="module" src="http://${site.address}/v1/ui/chat.js"></script>
+    <muster-chat token-url="/token?as=${user}&caps=${caps}" support="case" floating ${attributes}></muster-chat>`;
+  site.pages.set(`/${user}`, { body });
+  return { agent, room, path: `/${user}` };
+}
+
+test("the support widget keeps its read state, stays open and keeps its transcript", async (t) => {
+  const { agent, room, path } = await createCase();
+  const page = await site.open(t, path);
+  const unread = (count) => see(page.getByText(`Chats: ${count} unread`));
+  await site.post(room, agent, "How can I help?");
+  await unread(1);
+  await page.reload();
+  await unread(1);
+  await button(page, "Chats").click();
+  await say(page, "My parcel is late");
+  await see(row(page, "My parcel").getByRole("img", { name: "Sent" }));
+  await page.reload();
+  await see(row(page, "My parcel"));
+
+  await button(page, "Chats").click();
+  await page.reload();
+  await site.post(room, agent, "It arrives **today**");
+  await unread(1);
+  await site.api(`rooms/${room}`, undefined, "DELETE");
+  await button(page, "Chats").click();
+  for (const reloads of [false, true]) {
+    if (reloads) await page.reload();
+    await see(page.getByText("This conversation has ended."));
+    await see(row(page, "My parcel"));
+    await see(row(page, "It arrives today").getByText("Maria Silva"));
+  }
+  await assertAccessible(page);
+
+  await page.locator("muster-chat").evaluate(({ client }) => client.bye());
+  await gone(row(page, "My parcel"));
+  await until(() => page.evaluate(() => JSON.stringify(sessionStorage).includes("parcel")), false);
+});
+
+test("the widget has methods and a position, and typing fires no shortcut of the page", async (t) => {
+  const { path } = await createCase('position="top-left" style="--muster-offset-y: 40px"');
+  const page = await site.open(t, path, { viewport: PHONE.viewport });
+  const element = page.locator("muster-chat");
+  assert.deepEqual(await button(page, "Chats").boundingBox(), { x: 16, y: 40, width: 56, height: 56 });
+  await element.evaluate((chat) => {
+    window.keys = [];
+    for (const type of ["keydown", "keypress", "keyup"]) addEventListener(type, ({ key }) => window.keys.push(key));
+    chat.open();
+  });
+  await see(page.getByRole("heading", { name: "Maria Silva" }));
+  await field(page).pressSequentially("/k?");
+  await button(page, "Emoji").click();
+  await until(() => page.getByLabel("Search emoji").evaluate((input) => input.matches(":focus")));
+  await page.keyboard.type("rocket");
+  await see(page.locator('[data-active][aria-label="rocket"]'));
+  assert.deepEqual(await page.evaluate(() => window.keys), []);
+  await page.keyboard.press("Enter");
+  await until(() => field(page).inputValue(), "/k?🚀");
+  await element.evaluate((chat) => chat.close());
+  await gone(field(page));
+});

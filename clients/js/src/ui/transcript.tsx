@@ -1,0 +1,86 @@
+import { type ReactNode, useEffect, useState } from "react";
+import type { Message } from "../index.js";
+import { useConnection, useEvent, useMuster } from "../react/index.js";
+import { readBody } from "../stores/index.js";
+import { useAuthor, useKit, useMe } from "./context.js";
+import { displayText } from "./format.js";
+import { MessageContent } from "./message.js";
+import { hueOf } from "./presence.js";
+import { loadJson, saveJson } from "./saved.js";
+
+const MAX_MESSAGES = 200;
+
+/** The latest messages of a case, as one user has received them. */
+export interface Transcript {
+  user: string;
+  room: string;
+  messages: Message[];
+}
+
+/**
+ * Returns the transcript of a case, by default the user's latest one of a kind. Closing a case deletes its messages, so
+ * this is a copy. That of the user's own case lasts until they close the tab or sign out.
+ */
+export function useTranscript(kind: string, only?: string): Transcript | undefined {
+  const muster = useMuster();
+  const me = useMe();
+  const signedOut = useConnection().state === "closed" && !muster.me;
+  const [transcript, setTranscript] = useState<Transcript>();
+  const key = `muster.transcript.${kind}`;
+  useEffect(() => {
+    if (only || !(me || signedOut)) return;
+    const saved = loadJson<Transcript>("sessionStorage", key);
+    const isOwn = !signedOut && saved?.user === me && Array.isArray(saved.messages);
+    if (isOwn) setTranscript((current) => (current?.user === me ? current : saved));
+    else saveJson("sessionStorage", key, undefined);
+  }, [key, only, me, signedOut]);
+  useEvent(muster, "messages", ({ room, messages: entries }) => {
+    if (only ? room !== only : !room.startsWith(`${kind}:`)) return;
+    const sent = entries.filter(({ state }) => state === "sent");
+    if (!sent.length) return; // the client has discarded the room
+    const messages = sent.filter(({ body, deleted }) => body !== undefined && !deleted).slice(-MAX_MESSAGES);
+    const latest = { user: muster.user, room, messages };
+    setTranscript(latest);
+    if (!only) saveJson("sessionStorage", key, latest);
+  });
+  const isWanted = only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`);
+  return isWanted && !signedOut && transcript?.user === me ? transcript : undefined;
+}
+
+function PastMessage({ message }: { message: Message }) {
+  const { strings, format } = useKit();
+  const author = useAuthor(message);
+  const mine = message.from === useMe();
+  const { files = [], ...content } = message; // the files were deleted with the case
+  return (
+    <article className="mu-row">
+      <div className="mu-message" data-mine={mine || undefined}>
+        <div className="mu-column">
+          <div className="mu-bubble">
+            <b className={mine ? "mu-hidden" : "mu-author"} style={hueOf(message.from)}>
+              {mine ? strings.you : author}
+            </b>
+            {files.length > 0 && <i className="mu-faint">{format.list(files.map(({ name }) => displayText(name)))}</i>}
+            {(!files.length || readBody(message).text) && <MessageContent message={content} />}
+            <span className="mu-meta">{format.brief(message.at)}</span>
+          </div>
+        </div>
+      </div>
+    </article>
+  );
+}
+
+/** The messages of a case that has ended. */
+export function PastMessages({ messages }: { messages: readonly Message[] }): ReactNode {
+  const { strings } = useKit();
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it
+    <section className="mu-transcript" aria-label={strings.messages} tabIndex={0}>
+      <div>
+        {messages.map((message) => (
+          <PastMessage key={message.offset} message={message} />
+        ))}
+      </div>
+    </section>
+  );
+}

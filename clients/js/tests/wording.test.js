@@ -1,0 +1,42 @@
+// What the kit shows in place of IDs and technical errors.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createElement } from "react";
+import { renderToStaticMarkup } from "react-dom/server";
+import { Muster } from "../dist/muster.js";
+import { MusterProvider } from "../dist/muster.react.js";
+import { english, useName } from "../dist/muster.ui.js";
+
+const Name = ({ user }) => useName(user);
+
+function nameOf(user) {
+  const client = new Muster({ token: "t" });
+  return renderToStaticMarkup(createElement(MusterProvider, { client }, createElement(Name, { user })));
+}
+
+test("a user without a profile goes by their ID only if it is readable", () => {
+  for (const id of ["ann", "player12", "maria.silva@example.com", "christopherjohnson1987", "MariaDaSilvaFerreira"])
+    assert.equal(nameOf(id), id);
+  const opaque = `0b0e7a52-3c1d-4f6e-9a8b-5d2c1e0f7a6b 48213 01ARZ3NDEKTSV4RRFFQ69G5FAV auth0|507f1f77bcf86cd799439011
+    user_2NNEqL2nrIRdJ194ndJqAHwEfxC V1StGXR8_Z5jdHi6B-myT google-oauth2|108204268033311374519`;
+  for (const id of opaque.split(/\s+/)) assert.equal(nameOf(id), "Someone", id);
+});
+
+test("an error shows its reason only if that is fit for users", () => {
+  for (const [name, message, want] of [
+    [
+      "PERMISSION_DENIED",
+      "the user is muted for another 599155 ms",
+      "You are muted. You can write again in 10 minutes.",
+    ],
+    ["PERMISSION_DENIED", "No links, please", "Not allowed: No links, please"],
+    ["PERMISSION_DENIED", "the token does not allow upload", "Not allowed"],
+    ["PERMISSION_DENIED", "0b0e7a52-3c1d-4f6e-9a8b-5d2c1e0f7a6b is not invited", "Not allowed"],
+    ["UNREACHABLE", "cannot connect to wss://chat.example/v1/ws", "The server cannot be reached."],
+    ["NOT_CONNECTED", "call connect first", "You are disconnected."],
+    ["BAD_REQUEST", "send.body is too deep", "Something went wrong."],
+    ["TypeError", "x is not a function", "Something went wrong."],
+    ["Error", "Choose a date first.", "Choose a date first."],
+  ])
+    assert.equal(english.error(name, message), want);
+});
