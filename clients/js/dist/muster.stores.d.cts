@@ -5,8 +5,10 @@
 import { Conversation, Entry, ListView as ListView$1, Message, Muster, MusterError, RoomOptions, Thread, ThreadState, Ticks, ViewState, ViewStatus, wire } from "./muster.cjs";
 /** The standard message body. A body can have other fields beside these. */
 interface MessageBody {
-  /** The message, in Markdown. */
+  /** The message. Bots write Markdown, and people only its unmistakable marks: see {@link isMarkdown}. */
   text: string;
+  /** Whether `text` is full Markdown, although a user sent it. */
+  markdown?: boolean;
   /** The users whom `text` mentions. Each appears in it as `@` and the name. */
   mentions?: Mention[];
   /** The sizes of the attached pictures, so that a list can reserve their space before they load. */
@@ -34,9 +36,16 @@ interface PictureSize {
  * Returns the standard fields of a message, and drops the malformed ones, because any client can send any JSON. The
  * text is the streamed text, `body.text`, a body that is a string, or for a custom body the preview.
  */
-export declare function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<MessageBody>;
-/** Returns a text as one line without the common Markdown marks, short enough for a message's `preview`. */
-export declare function previewOf(text: string): string;
+export declare function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<Omit<MessageBody, "markdown">>;
+type Authored = Pick<Message, "body" | "text" | "preview" | "from" | "from_erased" | "offset">;
+/** Returns whether a message is full Markdown: its body says so, it was streamed, or your backend sent it. */
+export declare function isMarkdown({ body, text, from, from_erased, offset }: Authored): boolean;
+/** Returns a text as one line without its formatting, short enough for a message's `preview`. */
+export declare function previewOf(text: string, { markdown }?: {
+  markdown?: boolean | undefined;
+}): string;
+/** Returns a message as one line without its formatting, for a quote or a list. */
+export declare function previewOfMessage(message: Authored): string;
 /** Splits a text into plain parts and mentions. Where names overlap, the longest wins. */
 export declare function splitMentions(text: string, mentions: readonly Mention[]): (string | Mention)[];
 /** Returns the mentions that a text still contains, each once. */
@@ -192,4 +201,37 @@ export declare function messageStore(muster: Muster, { room, offset }: Partial<P
 export declare function roomStore(muster: Muster, room: string | undefined): Store<wire.RoomState | undefined>;
 /** Returns what the user may do in a room, given their role, the room's settings and the `caps` of their token. */
 export declare function permissionsStore(muster: Muster, room: string | undefined): Store<Permissions>;
-export type { ConversationsState, Draft, ListState, Mention, MessageBody, Permissions, PictureSize, Place, PreparedFile, Store, Upload };
+/** A part of a paragraph. */
+type Span = {
+  type: "text" | "codespan";
+  text: string;
+} | {
+  type: "strong" | "em" | "del";
+  tokens: Span[];
+} | {
+  type: "link";
+  href: string;
+  text: string;
+  tokens: Span[];
+};
+/** A part of a text that a person typed. An item of a numbered list has its number as text. */
+type TypedToken = Span | {
+  type: "code";
+  text: string;
+} | {
+  type: "paragraph" | "heading" | "blockquote" | "list_item";
+  tokens: TypedToken[];
+} | {
+  type: "bullets" | "numbers";
+  tokens: TypedToken[];
+} | {
+  type: "table";
+  header: Cell[];
+  rows: Cell[][];
+};
+type Cell = {
+  tokens: Span[];
+};
+/** Finds the formatting in a text that a person typed. It knows only the Markdown that nobody types by accident. */
+export declare const parseTyped: (text: string) => TypedToken[];
+export type { ConversationsState, Draft, ListState, Mention, MessageBody, Permissions, PictureSize, Place, PreparedFile, Store, TypedToken, Upload };

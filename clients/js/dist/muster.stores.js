@@ -9,6 +9,272 @@ var __exportAll = (all, flags) => {
 	if (!(flags & 1)) __defProp(target, Symbol.toStringTag, { value: "Module" });
 	return flags & 2 ? target : Object.preventExtensions(target);
 };
+// src/stores/urls.ts
+const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}ー`;
+const CHARACTER = String.raw`[!#-;=?-[\]-_a-~]|(?![${UNSPACED}])[\p{L}\p{M}\p{N}]`;
+const UNSPACED_PART = String.raw`(?<=[/=#_(+:-])(?!\p{sc=Hiragana})[${UNSPACED}]+`;
+const URL_AT_START = new RegExp(String.raw`^(?:https?://|www\.)(?=[\p{L}\p{N}[])(?:${CHARACTER}|${UNSPACED_PART})+`, "iu");
+const PUNCTUATION = ".,:;!?'*~([";
+function leadingUrl(text) {
+	const url = URL_AT_START.exec(text)?.[0];
+	if (!url) return void 0;
+	let depth = 0;
+	let end = 0;
+	for (let i = 0; i < url.length; i++) {
+		const character = url.charAt(i);
+		if ("([".includes(character)) depth++;
+		if (")]".includes(character) && --depth < 0) break;
+		if (!PUNCTUATION.includes(character)) end = i + 1;
+	}
+	return url.slice(0, end);
+}
+// src/stores/spans.ts
+const STYLES = {
+	"*": ["em"],
+	_: ["em"],
+	"**": ["strong"],
+	"***": ["em", "strong"],
+	"~~": ["del"]
+};
+const WIDE_PUNCTUATION = "、。，．：；！？（）「」『』【】《》";
+const OPENING = String.raw`\s(["'“‘„«»¿¡—–*_~${WIDE_PUNCTUATION}`;
+const CLOSING = String.raw`\s)\]"'“”’«».,:;!?…—–*_~،؛؟।${WIDE_PUNCTUATION}\p{Extended_Pictographic}`;
+const BEFORE_MARK = new RegExp(`^$|[${OPENING}]$`, "u");
+const AFTER_MARK = new RegExp(`^$|^[${CLOSING}]|^-[^-]`, "u");
+const UNSPACED_LETTER = new RegExp(`[${UNSPACED}]`, "u");
+const STARTS_PHRASE = /^[\p{L}\p{N}\p{Sc}\p{Extended_Pictographic}"'“‘„«¿¡「『【《([<@#`*_~]/u;
+const HAS_WORD = /[\p{L}\p{N}\p{Extended_Pictographic}]/u;
+const FACTOR_OR_IDENTIFIER = /^\*[\d.,]+\*$|^_[^\s_]+_\S+$/;
+const SYNTAX = new RegExp([
+	String.raw`(?<=^|[${OPENING}${UNSPACED}/=])\x60(?<code>[^\s\x60](?:[^\x60\n]*[^\s\x60])?)\x60(?!\x60)`,
+	String.raw`(?<!\x60)(?<ticks>\x60{2,3})(?!\x60) ?(?<longCode>.{1,500}?) ?(?<!\x60)\k<ticks>(?!\x60)`,
+	String.raw`(?:(?<!\S)!)?\[(?<label>[^[\]\n]+)\]\((?<target>(?:https?://|mailto:)(?:[^\s()]|\([^\s()]*\)){1,2000})\)`,
+	String.raw`<(?<bracketed>https?://[^\s<>]+)>`,
+	String.raw`(?<![A-Za-z0-9@./])(?<url>[Hh]ttps?://|[Ww]ww\.)`,
+	String.raw`(?<![\w.+@:/-])(?<email>[A-Za-z0-9][\w.+-]*@[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)*\.[A-Za-z]{2,})(?![\w@-]|:\S)`,
+	String.raw`(?<!\S)\\(?<escaped>[*_\x60])(?<phrase>[\p{L}\p{N}][^\\\n]*)\\\k<escaped>(?![\p{L}\p{N}\\])`,
+	String.raw`^(?<number>\d+)\\\.(?= )`,
+	String.raw`(?<mark>\*+|_+|~+|\n)`
+].join("|"), "gmu");
+const plain$1 = (text) => ({
+	type: "text",
+	text
+});
+const link = (href, text) => ({
+	type: "link",
+	href,
+	text,
+	tokens: [plain$1(text)]
+});
+function spanOf(groups) {
+	const { code, longCode, label, target = "", bracketed, email, escaped, phrase, number } = groups;
+	if (label) return {
+		type: "link",
+		href: target,
+		text: label,
+		tokens: parseSpans(label, true)
+	};
+	if (bracketed) return link(bracketed, bracketed);
+	if (email) return link(`mailto:${email}`, email);
+	if (escaped) return plain$1(escaped + phrase + escaped);
+	if (number) return plain$1(`${number}.`);
+	return {
+		type: "codespan",
+		text: code ?? longCode ?? ""
+	};
+}
+const touchesWord = (mark, neighbor) => mark.startsWith("**") && UNSPACED_LETTER.test(neighbor);
+function canOpen(mark, before, after) {
+	return (BEFORE_MARK.test(before) || touchesWord(mark, before.slice(-1))) && STARTS_PHRASE.test(after);
+}
+function canClose(mark, before, after) {
+	return !/[\s\\/(]$/.test(before) && (AFTER_MARK.test(after) || touchesWord(mark, after.charAt(0)));
+}
+function joinTexts(spans) {
+	const joined = [];
+	for (const span of spans) {
+		const last = joined.at(-1);
+		if (span.type === "text" && last?.type === "text") last.text += span.text;
+		else if (span.type !== "text" || span.text) joined.push(span);
+	}
+	return joined;
+}
+function parseSpans(text, inLink = false) {
+	const spans = [];
+	const open = /* @__PURE__ */ new Map();
+	const syntax = new RegExp(SYNTAX);
+	const addMark = (mark, at) => {
+		const end = at + mark.length;
+		const before = text.slice(Math.max(0, at - 2), at);
+		const after = text.slice(end, end + 2);
+		const first = open.get(mark);
+		if (!first || !canClose(mark, before, after)) {
+			if (STYLES[mark] && canOpen(mark, before, after)) open.set(mark, {
+				span: spans.length,
+				at
+			});
+			spans.push(plain$1(mark));
+			return;
+		}
+		for (const [other, { span }] of open) if (span >= first.span) open.delete(other);
+		const phrase = text.slice(first.at, end);
+		if (!HAS_WORD.test(phrase) || FACTOR_OR_IDENTIFIER.test(phrase)) return void spans.push(plain$1(mark));
+		let tokens = joinTexts(spans.splice(first.span).slice(1));
+		for (const type of STYLES[mark] ?? []) tokens = [{
+			type,
+			tokens
+		}];
+		spans.push(...tokens);
+	};
+	const addUrl = (at, scheme) => {
+		const found = leadingUrl(text.slice(at));
+		const url = open.has("_") ? found?.replace(/_$/, "") : found;
+		spans.push(url ? link(/^w/i.test(url) ? `http://${url}` : url, url) : plain$1(scheme));
+		syntax.lastIndex = at + (url ?? scheme).length;
+	};
+	let done = 0;
+	for (let match = syntax.exec(text); match; match = syntax.exec(text)) {
+		const { groups = {}, index } = match;
+		spans.push(plain$1(text.slice(done, index)));
+		if (groups.mark === "\n") for (const mark of "*_") open.delete(mark);
+		if (groups.mark) addMark(groups.mark, index);
+		else if (inLink && (groups.url || groups.email || groups.bracketed)) spans.push(plain$1(match[0]));
+		else if (groups.url) addUrl(index, groups.url);
+		else spans.push(spanOf(groups));
+		done = syntax.lastIndex;
+	}
+	return joinTexts([...spans, plain$1(text.slice(done))]);
+}
+// src/stores/typed.ts
+const MAX_DEPTH = 5;
+const FENCE = /^ *(`{3,})(?!`)([^`]*)$/;
+const LANGUAGE = /^[\w+#.-]*\s*$/;
+const QUOTE = /^> (?![\s\p{N}\p{Sc}=<.+-])/u;
+const BULLET = /^[-*] (?=\S)/;
+const NUMBER = /^\d{1,9}\. (?=\S)/;
+const INDENT = /^(?: {2,4}|\t)(?=\s*\S)/;
+const TABLE_RULE = /^ *:?-+:? *$/;
+const OTHER_MARKDOWN = /\*\*\p{L}|\]\(http|^##+ /u;
+function takeLines(lines, start, test) {
+	let end = start;
+	while (end < lines.length && test(lines[end])) end++;
+	return lines.slice(start, end);
+}
+const readCode = (lines, start) => {
+	const [, fence, rest = ""] = FENCE.exec(lines[start]) ?? [];
+	if (!fence) return void 0;
+	const inside = takeLines(lines, start + 1, (line) => !line.trimEnd().endsWith(fence));
+	const last = lines[start + 1 + inside.length]?.trimEnd().slice(0, -fence.length);
+	if (last === void 0) return void 0;
+	return [{
+		type: "code",
+		text: [
+			...!rest.trim() || LANGUAGE.test(rest) && inside.length > 0 && !last.trim() ? [] : [rest],
+			...inside,
+			...last.trim() ? [last] : []
+		].join("\n")
+	}, inside.length + 2];
+};
+const readHeading = (lines, start) => {
+	const [, level, title] = /^(#{1,6}) (\S.*)$/.exec(lines[start]) ?? [];
+	if (!title || level === "#" && !lines.slice(start, start + 50).some((line) => OTHER_MARKDOWN.test(line))) return;
+	return [{
+		type: "heading",
+		tokens: parseSpans(title)
+	}, 1];
+};
+const readQuote = (lines, start, depth) => {
+	if (!QUOTE.test(lines[start])) return void 0;
+	const quoted = takeLines(lines, start, (line) => /^>( |$)/.test(line)).map((line) => line.slice(2));
+	return [{
+		type: "blockquote",
+		tokens: parseBlocks(quoted, depth + 1)
+	}, quoted.length];
+};
+const readList = (lines, start, depth) => {
+	const bullet = BULLET.exec(lines[start])?.[0];
+	const startsItem = (line = "") => bullet ? line.startsWith(bullet) : NUMBER.test(line);
+	const items = [];
+	let end = start;
+	while (startsItem(lines[end])) {
+		const first = parseSpans(lines[end].slice(bullet?.length));
+		const inside = takeLines(lines, end + 1, (line) => INDENT.test(line)).map((line) => line.replace(INDENT, ""));
+		items.push({
+			type: "list_item",
+			tokens: [...first, ...parseBlocks(inside, depth + 1)]
+		});
+		end += 1 + inside.length;
+	}
+	if (end - start < (depth ? 1 : 2)) return void 0;
+	return [{
+		type: bullet ? "bullets" : "numbers",
+		tokens: items
+	}, end - start];
+};
+const readTable = (lines, start) => {
+	const cellsOf = (line = "") => line.includes("|") ? line.trim().replace(/^\||\|$/g, "").split("|") : [];
+	const rule = cellsOf(lines[start + 1]);
+	if (rule.length < 2 || !rule.every((cell) => TABLE_RULE.test(cell))) return void 0;
+	const table = takeLines(lines, start, (line) => cellsOf(line).length === rule.length);
+	const [header, , ...rows] = table.map((line) => cellsOf(line).map((cell) => ({ tokens: parseSpans(cell.trim()) })));
+	return header && [{
+		type: "table",
+		header,
+		rows
+	}, table.length];
+};
+const READERS = [
+	readCode,
+	readHeading,
+	readQuote,
+	readList,
+	readTable
+];
+function readBlock(lines, start, depth) {
+	if (depth > MAX_DEPTH) return void 0;
+	for (const read of READERS) {
+		const block = read(lines, start, depth);
+		if (block) return block;
+	}
+}
+function parseBlocks(lines, depth) {
+	const tokens = [];
+	const paragraph = [];
+	const endParagraph = () => {
+		if (paragraph.length) tokens.push({
+			type: "paragraph",
+			tokens: parseSpans(paragraph.splice(0).join("\n"))
+		});
+	};
+	for (let at = 0; at < lines.length;) {
+		const line = lines[at];
+		const [token, length = 1] = readBlock(lines, at, depth) ?? [];
+		if (token || !line.trim()) endParagraph();
+		else paragraph.push(line);
+		if (token) tokens.push(token);
+		at += length;
+	}
+	endParagraph();
+	return tokens;
+}
+const parseTyped = (text) => parseBlocks(text.split(/\r\n?|\n/), 0);
+function textOf(tokens) {
+	const textOfOne = (token) => {
+		switch (token.type) {
+			case "text":
+			case "codespan": return token.text;
+			case "strong":
+			case "em":
+			case "del":
+			case "link": return textOf(token.tokens);
+			case "code": return `\n${token.text}\n`;
+			case "bullets": return token.tokens.map((item) => `\n- ${textOfOne(item)}`).join("");
+			case "table": return [token.header, ...token.rows].map((row) => `\n${row.map((c) => textOf(c.tokens)).join(" | ")}`).join("");
+			default: return `\n${textOf(token.tokens)}\n`;
+		}
+	};
+	return tokens.map(textOfOne).join("");
+}
 // src/stores/body.ts
 const MAX_PREVIEW = 256;
 const MAX_MENTIONS = 50;
@@ -30,8 +296,22 @@ function readBody(message) {
 		links: objectsIn(links).filter(({ name, url }) => isText(name) && isText(url))
 	};
 }
-function previewOf(text) {
-	return [...text.slice(0, 4 * MAX_PREVIEW).replace(/^(```.*|#{1,6} |> )/gm, "").replace(/!?\[([^\]]+)\]\([^)]+\)/g, "$1").replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3").replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2").replace(/\s+/g, " ").trim()].slice(0, MAX_PREVIEW).join("").replace(/\p{Surrogate}/gu, "");
+function isMarkdown({ body, text, from, from_erased, offset }) {
+	return !!offset && !from && !from_erased || text !== void 0 || Object(body).markdown === true;
+}
+function stripMarkdown(text) {
+	return text.slice(0, 4 * MAX_PREVIEW).replace(/^(```.*|#{1,6} |> )/gm, "").replace(/!?\[([^\]]+)\]\([^)]+\)/g, "$1").replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3").replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2");
+}
+function previewOf(text, { markdown = false } = {}) {
+	return toOneLine(markdown ? stripMarkdown(text) : textOf(parseTyped(text)));
+}
+function previewOfMessage(message) {
+	const { text } = readBody(message);
+	const markdown = isMarkdown(message);
+	return message.body === void 0 && !markdown ? toOneLine(text) : previewOf(text, { markdown });
+}
+function toOneLine(text) {
+	return [...text.replace(/\s+/g, " ").trim().slice(0, 2 * MAX_PREVIEW)].slice(0, MAX_PREVIEW).join("").replace(/\p{Surrogate}/gu, "");
 }
 function splitMentions(text, mentions) {
 	if (!mentions.length || !text.includes("@")) return [text];
@@ -1152,4 +1432,4 @@ function roomStore(muster, room) {
 function permissionsStore(muster, room) {
 	return storeOf(muster, fromState("permissions", room, (state, error) => permissionsOf(state, error, muster.caps)));
 }
-export { ComposerStore, allows, composerStore, conversationsStore, membersStore, mentionsIn, messageStore, permissionsStore, pinsStore, prepareFile, previewOf, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore };
+export { ComposerStore, allows, composerStore, conversationsStore, isMarkdown, membersStore, mentionsIn, messageStore, parseTyped, permissionsStore, pinsStore, prepareFile, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore };

@@ -3168,6 +3168,25 @@ _.walkTokens;
 _.parseInline;
 H.parse;
 q.lex;
+// src/stores/urls.ts
+const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}ー`;
+const CHARACTER = String.raw`[!#-;=?-[\]-_a-~]|(?![${UNSPACED}])[\p{L}\p{M}\p{N}]`;
+const UNSPACED_PART = String.raw`(?<=[/=#_(+:-])(?!\p{sc=Hiragana})[${UNSPACED}]+`;
+const URL_AT_START = new RegExp(String.raw`^(?:https?://|www\.)(?=[\p{L}\p{N}[])(?:${CHARACTER}|${UNSPACED_PART})+`, "iu");
+const PUNCTUATION = ".,:;!?'*~([";
+function leadingUrl(text) {
+	const url = URL_AT_START.exec(text)?.[0];
+	if (!url) return void 0;
+	let depth = 0;
+	let end = 0;
+	for (let i = 0; i < url.length; i++) {
+		const character = url.charAt(i);
+		if ("([".includes(character)) depth++;
+		if (")]".includes(character) && --depth < 0) break;
+		if (!PUNCTUATION.includes(character)) end = i + 1;
+	}
+	return url.slice(0, end);
+}
 // src/ui/markdown.tsx
 const MAX_MARKS = 600;
 const MAX_CELLS = 5e3;
@@ -3177,6 +3196,7 @@ var ChatTokenizer = class extends w {
 	html = () => void 0;
 	tag = () => void 0;
 	def = () => void 0;
+	url = (text) => super.url(leadingUrl(text) ?? text);
 };
 function countCells(text) {
 	let [cells, columns] = [0, 0];
@@ -3252,11 +3272,13 @@ function render(tokens = [], plain) {
 			});
 			case "codespan": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("code", { children: token.text });
 			case "escape": return token.text;
-			case "link": return safeUrl(token.href) ? /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
-				url: token.href,
-				text: token.text,
-				children: inner
-			}) : token.raw;
+			case "link":
+				if ("raw" in token && !safeUrl(token.href)) return token.raw;
+				return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
+					url: token.href,
+					text: token.text,
+					children: inner
+				});
 			case "image": return safeUrl(token.href) ? /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
 				url: token.href,
 				text: token.text || token.href
@@ -3264,6 +3286,15 @@ function render(tokens = [], plain) {
 			case "list_item": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("li", { children: inner });
 			case "checkbox": return token.checked ? "☑ " : "☐ ";
 			case "table": return renderTable(token, plain);
+			case "bullets": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("ul", {
+				dir: "auto",
+				children: inner
+			});
+			case "numbers": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("ol", {
+				dir: "auto",
+				className: "mu-numbered",
+				children: inner
+			});
 			case "list": {
 				const items = render(token.items, plain);
 				if (!token.ordered) return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("ul", {
@@ -3279,13 +3310,13 @@ function render(tokens = [], plain) {
 					children: items
 				});
 			}
-			default: return inner || plain(token.raw);
+			default: return inner || plain("raw" in token ? token.raw : token.text);
 		}
 	};
 	return inOrder(tokens.map(renderOne));
 }
-const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [] }) => {
-	const tokens = (0, react.useMemo)(() => parse(text), [text]);
+const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed }) => {
+	const tokens = (0, react.useMemo)(() => typed ? (0, __muster_stores_cjs.parseTyped)(text) : parse(text), [text, typed]);
 	const me = useMe();
 	const mention = ({ user, name }) => /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("span", {
 		className: "mu-mention",

@@ -173,6 +173,8 @@ export declare const JoinLobby: (props: {
 interface MarkdownProps {
   text: string;
   mentions?: readonly Mention[];
+  /** Whether a person typed the text. Marks that they may have meant literally, as in `30*40*50`, then stay. */
+  typed?: boolean | undefined;
 }
 /** A user's text as Markdown, with its mentions highlighted. */
 export declare const Markdown: (props: MarkdownProps) => ReactNode;

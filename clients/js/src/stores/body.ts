@@ -1,12 +1,15 @@
 import type { Message } from "../index.js";
+import { parseTyped, textOf } from "./typed.js";
 
 const MAX_PREVIEW = 256; // characters; the server's limit
 const MAX_MENTIONS = 50;
 
 /** The standard message body. A body can have other fields beside these. */
 export interface MessageBody {
-  /** The message, in Markdown. */
+  /** The message. Bots write Markdown, and people only its unmistakable marks: see {@link isMarkdown}. */
   text: string;
+  /** Whether `text` is full Markdown, although a user sent it. */
+  markdown?: boolean;
   /** The users whom `text` mentions. Each appears in it as `@` and the name. */
   mentions?: Mention[];
   /** The sizes of the attached pictures, so that a list can reserve their space before they load. */
@@ -38,7 +41,7 @@ const objectsIn = (list: unknown) => (Array.isArray(list) ? list.slice(0, MAX_ME
  * Returns the standard fields of a message, and drops the malformed ones, because any client can send any JSON. The
  * text is the streamed text, `body.text`, a body that is a string, or for a custom body the preview.
  */
-export function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<MessageBody> {
+export function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<Omit<MessageBody, "markdown">> {
   const { text, mentions, pictures, bot, links } = Object(message.body);
   return {
     text: [message.text, text, message.body, message.preview].find((one) => typeof one === "string") ?? "",
@@ -49,15 +52,38 @@ export function readBody(message: Pick<Message, "body" | "text" | "preview">): R
   };
 }
 
-/** Returns a text as one line without the common Markdown marks, short enough for a message's `preview`. */
-export function previewOf(text: string): string {
-  const plain = text
+type Authored = Pick<Message, "body" | "text" | "preview" | "from" | "from_erased" | "offset">;
+
+/** Returns whether a message is full Markdown: its body says so, it was streamed, or your backend sent it. */
+export function isMarkdown({ body, text, from, from_erased, offset }: Authored): boolean {
+  const fromBackend = !!offset && !from && !from_erased;
+  return fromBackend || text !== undefined || Object(body).markdown === true;
+}
+
+function stripMarkdown(text: string): string {
+  return text
     .slice(0, 4 * MAX_PREVIEW)
     .replace(/^(```.*|#{1,6} |> )/gm, "")
     .replace(/!?\[([^\]]+)\]\([^)]+\)/g, "$1")
     .replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3")
     .replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2");
-  const characters = [...plain.replace(/\s+/g, " ").trim()];
+}
+
+/** Returns a text as one line without its formatting, short enough for a message's `preview`. */
+export function previewOf(text: string, { markdown = false } = {}): string {
+  return toOneLine(markdown ? stripMarkdown(text) : textOf(parseTyped(text)));
+}
+
+/** Returns a message as one line without its formatting, for a quote or a list. */
+export function previewOfMessage(message: Authored): string {
+  const { text } = readBody(message);
+  const markdown = isMarkdown(message);
+  // A preview has lost its formatting already, so the marks that remain in it are text.
+  return message.body === undefined && !markdown ? toOneLine(text) : previewOf(text, { markdown });
+}
+
+function toOneLine(text: string): string {
+  const characters = [...text.replace(/\s+/g, " ").trim().slice(0, 2 * MAX_PREVIEW)];
   return characters.slice(0, MAX_PREVIEW).join("").replace(/\p{Surrogate}/gu, "");
 }
 

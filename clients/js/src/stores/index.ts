@@ -2,13 +2,15 @@
  * The state of a chat screen, for any framework. See docs/reference/ui.md. A store loads while it has subscribers.
  * Stores and React hooks of one client share their subscriptions.
  */
-export { mentionsIn, previewOf, readBody, splitMentions } from "./body.js";
+export { isMarkdown, mentionsIn, previewOf, previewOfMessage, readBody, splitMentions } from "./body.js";
 export { ComposerStore, resend } from "./composer.js";
 export { composerStore } from "./drafts.js";
 export { allows } from "./permissions.js";
 export { prepareFile } from "./photos.js";
 export { conversationsStore, membersStore, permissionsStore, pinsStore, roomStore } from "./rooms.js";
 export { messageStore, threadStore, timelineStore, typingStore } from "./rooms.js";
+export { parseTyped } from "./typed.js";
+export type { TypedToken } from "./typed.js";
 export type { Mention, MessageBody, PictureSize } from "./body.js";
 export type { Draft, Upload } from "./composer.js";
 export type { Permissions } from "./permissions.js";

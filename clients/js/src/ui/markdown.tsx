@@ -1,6 +1,7 @@
-import { Lexer, type MarkedToken, type Token, Tokenizer, type Tokens } from "marked";
+import { Lexer, type MarkedToken, type Token, Tokenizer } from "marked";
 import { Fragment, type ReactNode, createElement, useMemo } from "react";
-import { type Mention, splitMentions } from "../stores/index.js";
+import { type Mention, type TypedToken, parseTyped, splitMentions } from "../stores/index.js";
+import { leadingUrl } from "../stores/urls.js";
 import { replaceable, useMe } from "./context.js";
 import { safeUrl } from "./format.js";
 
@@ -12,11 +13,12 @@ const TOO_DEEP = /^(?:[ \t]*(?:>|[-+*] |\d+[.)] )){20}/m;
 
 const FEW_EMOJI = /^(\p{Extended_Pictographic}\p{Emoji_Modifier}?\ufe0f?\u200d?){1,4}$/u;
 
-/** Leaves HTML and link definitions as the text that the user typed. */
+/** Leaves HTML and link definitions as text, and ends a URL where CJK text continues. */
 class ChatTokenizer extends Tokenizer {
   override html = () => undefined;
   override tag = () => undefined;
   override def = () => undefined;
+  override url = (text: string) => super.url(leadingUrl(text) ?? text);
 }
 
 /** Returns at least the number of cells in a text's tables. */
@@ -59,20 +61,22 @@ export function Link({ url, text, children = text }: { url: string; text: string
   );
 }
 
+type Tokens = (Token | TypedToken)[];
+type Cell = { tokens: Tokens };
 type RenderText = (text: string) => ReactNode;
 
 const inOrder = (nodes: ReactNode[]) => createElement(Fragment, null, ...nodes);
 
-function renderTable({ header, rows }: Tokens.Table, plain: RenderText) {
-  const row = (cells: Tokens.TableCell[], tag: string) =>
+function renderTable({ header, rows }: { header: Cell[]; rows: Cell[][] }, plain: RenderText) {
+  const row = (cells: Cell[], tag: string) =>
     <tr>{inOrder(cells.map((cell) => createElement(tag, null, render(cell.tokens, plain))))}</tr>;
   const body = inOrder(rows.map((one) => row(one, "td")));
   return <table dir="auto"><thead>{row(header, "th")}</thead><tbody>{body}</tbody></table>;
 }
 
 /** Creates elements from tokens. No text becomes HTML, and a picture becomes a link, so that nothing is fetched. */
-function render(tokens: Token[] = [], plain: RenderText): ReactNode {
-  const renderOne = (token: MarkedToken): ReactNode => {
+function render(tokens: Tokens = [], plain: RenderText): ReactNode {
+  const renderOne = (token: MarkedToken | TypedToken): ReactNode => {
     const inner = "tokens" in token && render(token.tokens, plain);
     switch (token.type) {
       case "space": return null;
@@ -83,11 +87,15 @@ function render(tokens: Token[] = [], plain: RenderText): ReactNode {
       case "code": return <pre dir="ltr"><code>{token.text}</code></pre>;
       case "codespan": return <code>{token.text}</code>;
       case "escape": return token.text;
-      case "link": return safeUrl(token.href) ? <Link url={token.href} text={token.text}>{inner}</Link> : token.raw;
+      case "link":
+        if ("raw" in token && !safeUrl(token.href)) return token.raw;
+        return <Link url={token.href} text={token.text}>{inner}</Link>;
       case "image": return safeUrl(token.href) ? <Link url={token.href} text={token.text || token.href} /> : token.raw;
       case "list_item": return <li>{inner}</li>;
       case "checkbox": return token.checked ? "☑ " : "☐ ";
       case "table": return renderTable(token, plain);
+      case "bullets": return <ul dir="auto">{inner}</ul>;
+      case "numbers": return <ol dir="auto" className="mu-numbered">{inner}</ol>;
       case "list": {
         const items = render(token.items, plain);
         if (!token.ordered) return <ul dir="auto">{items}</ul>;
@@ -95,20 +103,22 @@ function render(tokens: Token[] = [], plain: RenderText): ReactNode {
         const paddingInlineStart = `${String(start + token.items.length).length + 1.5}ch`; // fits the widest number
         return <ol dir="auto" start={start} style={{ paddingInlineStart }}>{items}</ol>;
       }
-      default: return inner || plain(token.raw);
+      default: return inner || plain("raw" in token ? token.raw : token.text);
     }
   };
-  return inOrder((tokens as MarkedToken[]).map(renderOne));
+  return inOrder((tokens as (MarkedToken | TypedToken)[]).map(renderOne));
 }
 
 export interface MarkdownProps {
   text: string;
   mentions?: readonly Mention[];
+  /** Whether a person typed the text. Marks that they may have meant literally, as in `30*40*50`, then stay. */
+  typed?: boolean | undefined;
 }
 
 /** A user's text as Markdown, with its mentions highlighted. */
-export const Markdown = replaceable<MarkdownProps>("Markdown", ({ text, mentions = [] }) => {
-  const tokens = useMemo(() => parse(text), [text]);
+export const Markdown = replaceable<MarkdownProps>("Markdown", ({ text, mentions = [], typed }) => {
+  const tokens = useMemo(() => (typed ? parseTyped(text) : parse(text)), [text, typed]);
   const me = useMe();
   const mention = ({ user, name }: Mention) =>
     <span className="mu-mention" data-me={user === me || user === "room" || undefined} title={user}>@{name}</span>;
