@@ -3484,6 +3484,8 @@ interface Conversation extends Readonly<Required<Pick<Conversation$1, "room" | "
   readonly user?: string | undefined;
   /** The last message, without its body. Display its `preview`. */
   readonly last?: Readonly<RoomMessage> | undefined;
+  /** True if `last` is absent because the user has blocked its author. It needs the option `hideBlocked`. */
+  readonly last_blocked?: true;
 }
 /** Whether this browser receives the user's pushes. `denied` means that the user blocked notifications. */
 type PushState = "unsupported" | "denied" | "off" | "on";
@@ -3777,6 +3779,11 @@ interface Stale {
   room?: string | undefined;
   /** For `pins`, if only this message has changed. You can ignore the event unless it is pinned. */
   offset?: number;
+  /**
+   * For `members` and `state`, true if other users have only joined, left or changed their role. You can apply the
+   * `members` of the preceding `message` events instead of fetching.
+   */
+  described?: true;
 }
 /** The events of {@link PresenceClient}. */
 type PresenceEvents = Pick<MusterEvents, "state" | "enter" | "update" | "leave" | "self" | "typing" | "room" | "error">;

@@ -2111,14 +2111,17 @@ var Conversations = class {
 	}
 	#hideBlocked(c) {
 		if (!this.#host.blocks.hides(c.room, c.last)) return c;
+		const blocked = this.#host.blocks.has(c.last?.from ?? "") ? { last_blocked: true } : {};
 		const copy = this.#withoutLast.get(c) ?? Object.freeze({
 			...c,
-			last: void 0
+			last: void 0,
+			...blocked
 		});
 		this.#withoutLast.set(c, copy);
 		return copy;
 	}
 	blocksChanged() {
+		this.#withoutLast = /* @__PURE__ */ new WeakMap();
 		this.#changed();
 	}
 	get(room) {
@@ -4333,9 +4336,10 @@ var Chat = class {
 		this.#client.entryDelivered(entry);
 		if (entry.body !== void 0) this.receipts.markReceived(room, offset);
 		if (outdatedBy(entry)) this.#invalidateAll(room);
-		if (members || entry.asks) this.#invalidateRoom(room, ["members"]);
-		if (members || changed) this.#invalidateRoom(room, ["state"]);
-		if (entry.pins_changed || edits) this.#invalidateRoom(room, ["pins"], edits);
+		const extra = this.#describesMembers(entry) ? { described: true } : {};
+		if (members || entry.asks) this.#invalidateRoom(room, ["members"], extra);
+		if (members || changed) this.#invalidateRoom(room, ["state"], extra);
+		if (entry.pins_changed || edits) this.#invalidateRoom(room, ["pins"], edits ? { offset: edits } : {});
 		if (entry.reply_to || edits) this.#invalidateRoom(room, ["threads"]);
 		if (edits) this.#client.threads.invalidateUnread(room);
 		const own = members?.filter((m) => m.user === this.writes.user) ?? [];
@@ -4344,6 +4348,11 @@ var Chat = class {
 		if (outdatedBy(entry) || edits && entry.deleted) this.files.forgetUrls(room, edits);
 		if (own.some((m) => m.role && !m.seat)) for (const log of this.logs.of(room)) log.recheck(offset);
 		if (!isPlaceholder(entry)) this.#client.emit("message", entry);
+	}
+	/** Returns whether an entry's `members` are all that it changes in the room's members and state. */
+	#describesMembers({ members, changed, asks, lobby }) {
+		const isPlain = (m) => m.user !== this.writes.user && !m.muted_until && !m.seat && !m.reason;
+		return !!members?.every(isPlain) && !changed && !asks && !lobby;
 	}
 	pageArrived(page) {
 		this.receipts.update(page);
@@ -4615,15 +4624,12 @@ var Chat = class {
 		this.#client.threads.invalidate(room);
 		this.#client.threads.invalidateUnread(room);
 	}
-	#invalidateRoom(room, copies, offset) {
+	#invalidateRoom(room, copies, details) {
 		if (!this.logs.get(room)?.view) return;
-		for (const what of copies) this.invalidate(offset ? {
+		for (const what of copies) this.invalidate({
 			what,
 			room,
-			offset
-		} : {
-			what,
-			room
+			...details
 		});
 	}
 	/** Emits a `stale` event in a microtask, once for all entries of a frame or page. */
@@ -4636,7 +4642,8 @@ var Chat = class {
 		const { what, room } = stale;
 		const key = `${what} ${room}`;
 		const before = this.#stale.get(key);
-		this.#stale.set(key, before && before.offset !== stale.offset ? {
+		const differs = before && (before.offset !== stale.offset || before.described !== stale.described);
+		this.#stale.set(key, differs ? {
 			what,
 			room
 		} : stale);
@@ -7479,6 +7486,24 @@ var PagedList = class {
 		this.#stale = this.#reloading = true;
 		if (this.#loaded) this.#report(this.#error);
 		this.#run();
+	}
+	/**
+	* Applies a pushed change to the items. Returns false if `change` returns undefined. A reply in flight may lack the
+	* change, so then the list is fetched again instead.
+	*/
+	apply(change) {
+		if (this.#running || this.#reloading || !this.#loaded) {
+			this.reload();
+			return true;
+		}
+		const items = change(this.#list);
+		if (!items) return false;
+		this.#list = {
+			...this.#list,
+			items
+		};
+		this.#report(this.#error);
+		return true;
 	}
 	/** Marks the items as stale while there is no connection. `ended` fails a list that has none. */
 	setOffline(offline, ended) {

@@ -29,6 +29,20 @@ var PagedList = class {
 		if (this.#loaded) this.#report(this.#error);
 		this.#run();
 	}
+	apply(change) {
+		if (this.#running || this.#reloading || !this.#loaded) {
+			this.reload();
+			return true;
+		}
+		const items = change(this.#list);
+		if (!items) return false;
+		this.#list = {
+			...this.#list,
+			items
+		};
+		this.#report(this.#error);
+		return true;
+	}
 	setOffline(offline, ended) {
 		[this.#offline, this.#ended] = [offline, ended];
 		this.#report(this.#error);

@@ -129,6 +129,11 @@ export declare class ComposerStore implements Store<Draft> {
 export declare function resend(muster: Muster, message: Message): Promise<wire.SendReply>;
 /** Returns the composer of a room, or of the thread at an offset. The same arguments return the same composer. */
 export declare function composerStore(muster: Muster, place: Place, thread?: number): ComposerStore;
+/**
+ * Returns the message to show for a conversation whose `last` is not enough, because it has no preview or its author is
+ * blocked. It is fetched once, and then follows the pushed entries.
+ */
+export declare function lastMessageStore(muster: Muster, room: string): Store<Entry | undefined>;
 /** What the user may do in a room. It decides what to offer; the server still checks every command. */
 interface Permissions {
   readonly send: boolean;

@@ -650,156 +650,63 @@ function composerStore(muster, place, thread) {
 	draftsByClient.set(muster, drafts);
 	return drafts.composer(place, thread);
 }
-// src/stores/permissions.ts
-const BY_WILDCARD = [
-	"block",
-	"search",
-	"report",
-	"room.get"
-];
-const MAX_MENTIONED = 100;
-function allows(caps, command) {
-	const wildcards = BY_WILDCARD.includes(command) ? ["*", command.replace(/\..*/, ".*")] : [];
-	return !caps || [command, ...wildcards].some((name) => caps.includes(name));
+// src/entries.ts
+const MAX_PARTICIPANTS = 5;
+const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
+function outdatedBy(entry) {
+	const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
+	return entry.reload ?? (all ? {
+		from: 1,
+		to: entry.offset
+	} : void 0);
 }
-function permissionsOf(state, error, caps) {
-	const { room = "", role, settings = {}, muted_until = 0, members = 0 } = state ?? { role: "member" };
-	const gone = !!error?.code && !error.retryable && allows(caps, "room.get");
-	const may = (command) => !gone && allows(caps, command);
-	const [member, moderator, direct] = [
-		!!role,
-		role === "moderator" || role === "owner",
-		room.startsWith("direct:")
-	];
-	const silenced = settings.closed ? "closed" : muted_until > Date.now() ? "muted" : void 0;
-	const writer = {
-		everyone: true,
-		members: member,
-		moderators: moderator
-	}[settings.send ?? "members"];
-	const reason = gone ? "unavailable" : silenced ?? (writer && may("send") ? void 0 : "restricted");
-	return {
-		send: !reason,
-		reason,
-		upload: !reason && may("upload"),
-		mentionAll: !reason && !direct && (moderator || members <= MAX_MENTIONED),
-		react: !silenced && member && may("react"),
-		editOwn: !reason && may("edit"),
-		deleteOwn: may("delete"),
-		deleteAny: moderator && may("delete"),
-		pin: !silenced && (moderator || direct) && may("pin"),
-		report: may("report"),
-		block: may("block"),
-		stopBots: !reason && may("room.stop"),
-		addMembers: moderator && !settings.closed && may("room.add"),
-		removeMembers: moderator && may("room.remove"),
-		assignRoles: role === "owner" && may("room.add"),
-		join: !member && !settings.closed && (settings.join ?? "invite") !== "invite" && may("room.join"),
-		quit: member && !direct && may("room.quit")
+function withFields(message, fields) {
+	const copy = {
+		...message,
+		...fields
 	};
+	for (const [key, value] of Object.entries(fields)) if (value === void 0 || key === "reactions" && !fields.reactions?.length) delete copy[key];
+	return copy;
 }
-// src/pages.ts
-const RELOAD_MS = 250;
-var PagedList = class {
-	#fetchPage;
-	#show;
-	#list = { items: [] };
-	#loaded = 0;
-	#wanted = 1;
-	#stale = false;
-	#offline = false;
-	#ended;
-	#reloading = false;
-	#error;
-	#running;
-	constructor(fetchPage, show) {
-		this.#fetchPage = fetchPage;
-		this.#show = show;
-	}
-	mayHave(test) {
-		return !!this.#running || this.#list.items.some(test);
-	}
-	start() {
-		if (!this.#loaded && !this.#running) this.reload();
-	}
-	reload() {
-		this.#stale = this.#reloading = true;
-		if (this.#loaded) this.#report(this.#error);
-		this.#run();
-	}
-	setOffline(offline, ended) {
-		[this.#offline, this.#ended] = [offline, ended];
-		this.#report(this.#error);
-	}
-	#loadMore = () => {
-		if (this.#list.next === void 0 || this.#wanted > this.#loaded) return;
-		this.#wanted++;
-		this.#report();
-		this.#run();
-	};
-	reset(error) {
-		this.stop();
-		[this.#list, this.#loaded, this.#wanted, this.#stale] = [
-			{ items: [] },
-			0,
-			1,
-			false
-		];
-		this.#report(error);
-	}
-	stop() {
-		this.#running?.abort();
-		this.#running = void 0;
-	}
-	#report(failure) {
-		const error = failure ?? (this.#loaded ? void 0 : this.#ended);
-		const [loading, more] = [!error && this.#wanted > this.#loaded, this.#list.next !== void 0];
-		const loaded = this.#offline || this.#reloading ? "stale" : "ready";
-		const status = this.#loaded ? loaded : error ? "failed" : "loading";
-		this.#error = failure;
-		this.#show(this.#list.items, {
-			status,
-			loading,
-			more,
-			loadMore: this.#loadMore,
-			error
-		});
-	}
-	async #run() {
-		if (this.#running) return;
-		const { signal } = this.#running = new AbortController();
-		try {
-			while (!signal.aborted && (this.#stale || this.#wanted > this.#loaded)) {
-				await this.#load(signal);
-				if (this.#stale) await new Promise((resolve) => setTimeout(resolve, RELOAD_MS));
-			}
-		} catch (error) {
-			if (signal.aborted) return;
-			this.#wanted = this.#loaded || 1;
-			this.#report(error);
+function amended(m, entry, pushed) {
+	const { edits, body, preview, text, outcome, deleted, edited_at, reply_to, reply_number = 0 } = entry;
+	if (edits === m.offset) return withFields(m, {
+		body,
+		preview,
+		text,
+		outcome,
+		deleted,
+		edited_at,
+		open: void 0,
+		...deleted && {
+			reactions: void 0,
+			files: void 0
 		}
-		if (!signal.aborted) this.#running = void 0;
-	}
-	async #load(signal) {
-		let [list, loaded] = this.#stale ? [{ items: [] }, 0] : [this.#list, this.#loaded];
-		this.#stale = false;
-		do {
-			const page = await this.#fetchPage(list.next, signal);
-			if (signal.aborted) return;
-			list = {
-				items: [...list.items, ...page.items],
-				next: page.next
-			};
-		} while (++loaded < this.#wanted && list.next !== void 0);
-		[this.#list, this.#loaded, this.#wanted] = [
-			list,
-			loaded,
-			loaded
-		];
-		this.#reloading = this.#stale;
-		this.#report();
-	}
-};
+	});
+	if (reply_to === m.offset && reply_number > (m.replies ?? 0)) return withReply(m, entry);
+	const now = entry.reacted?.find((r) => r.offset === m.offset);
+	if (!now) return m;
+	const mine = (key) => pushed && m.reactions?.some((r) => r.key === key && r.mine);
+	return withFields(m, { reactions: now.reactions?.map((r) => mine(r.key) ? {
+		...r,
+		mine: true
+	} : r) });
+}
+function withReply(m, reply) {
+	const { reply_number: replies, from, at } = reply;
+	if (!reply.thread_only && !reply.in_room) return {
+		...m,
+		replies
+	};
+	const { participants = [] } = m;
+	const joins = from && !participants.includes(from) && participants.length < MAX_PARTICIPANTS;
+	return {
+		...m,
+		replies,
+		last_reply_at: at,
+		...joins && { participants: [...participants, from] }
+	};
+}
 // src/stores/hub.ts
 const HUB = Symbol.for("muster.hub");
 const userKey = (user) => `user ${user}`;
@@ -1252,19 +1159,6 @@ function lobbies(query) {
 		}
 	};
 }
-function followUser(muster, list, connected = () => {}) {
-	let user = muster.user;
-	const check = () => {
-		const { state } = muster.connection;
-		if (state === "closed" && !muster.me || state === "connected" && user && user !== muster.user) list.reset();
-		list.setOffline(state !== "connected", endedError(muster));
-		if (state !== "connected") return;
-		user = muster.user;
-		connected();
-	};
-	check();
-	return all$1(listen(muster, ["state"], check), () => list.stop()).end;
-}
 // src/stores/store.ts
 function storeOf(muster, source) {
 	const hub = Hub.of(muster);
@@ -1279,8 +1173,318 @@ function storeOf(muster, source) {
 		}
 	};
 }
+// src/stores/lastmessage.ts
+const MAX_BATCH = 50;
+const RECENT = 20;
+const batches = /* @__PURE__ */ new WeakMap();
+async function fetchAlone(muster, { room, offset }) {
+	return (await muster.history(room, {
+		before: offset + 1,
+		limit: 1
+	})).messages;
+}
+function sendBatch(muster, batch) {
+	const rooms = batch.map(({ room, offset }) => ({
+		room,
+		after: offset - 1
+	}));
+	const reply = muster.commands.histories({
+		rooms,
+		limit: 1
+	});
+	batch.forEach((wanted, i) => {
+		const entries = reply.then(({ pages = [] }) => pages[i]?.messages, (error) => error.name === "PERMISSION_DENIED" ? fetchAlone(muster, wanted) : Promise.reject(error));
+		wanted.resolve(entries.then((found) => found?.find(({ offset }) => offset === wanted.offset)));
+	});
+}
+function fetchEntry(muster, room, offset) {
+	const waiting = batches.get(muster) ?? [];
+	batches.set(muster, waiting);
+	if (!waiting.length) queueMicrotask(() => {
+		while (waiting.length) sendBatch(muster, waiting.splice(0, MAX_BATCH));
+	});
+	return new Promise((resolve) => waiting.push({
+		room,
+		offset,
+		resolve
+	}));
+}
+function isListed(muster, entry) {
+	const isBlocked = !entry.room.startsWith("direct:") && muster.isBlocked(entry.from ?? "");
+	return isMessage(entry) && !entry.thread_only && !entry.only && !isBlocked;
+}
+async function fetchLast(muster, { room, last }) {
+	if (last) return fetchEntry(muster, room, last.offset);
+	const { messages } = await muster.history(room, {
+		messages_only: true,
+		limit: RECENT
+	});
+	return messages?.findLast((entry) => isListed(muster, entry));
+}
+function lastMessageStore(muster, room) {
+	return storeOf(muster, {
+		key: `last message ${room}`,
+		empty: void 0,
+		begin(_, show) {
+			const find = () => muster.conversations.find((one) => one.room === room);
+			let known;
+			let requested = "";
+			const update = () => {
+				const conversation = find();
+				const { last, last_blocked, epoch, head = 0 } = conversation ?? {};
+				if (!conversation || (last ? last.preview || last.deleted : !last_blocked)) return show(void 0);
+				const entry = known?.epoch === epoch ? known?.entry : void 0;
+				const fits = last ? entry?.offset === last.offset : !entry || isListed(muster, entry);
+				show(fits ? entry : void 0);
+				const request = `${epoch} ${head} ${last?.offset} ${fits || entry?.offset}`;
+				if (fits && known?.epoch === epoch && (known?.head ?? 0) >= head || request === requested) return;
+				requested = request;
+				fetchLast(muster, conversation).then((entry) => {
+					if (request !== requested || known?.epoch === epoch && (known?.head ?? 0) > head) return;
+					known = {
+						entry,
+						epoch,
+						head
+					};
+					update();
+				}, (error) => {
+					if (request === requested && (error.retryable || !error.code)) requested = "";
+				});
+			};
+			const apply = (entry) => {
+				if (entry.room !== room) return;
+				const follows = entry.offset === (known?.head ?? 0) + 1 && !outdatedBy(entry);
+				if (isListed(muster, entry)) known = {
+					entry,
+					epoch: find()?.epoch,
+					head: entry.offset
+				};
+				else if (known && follows) known = {
+					...known,
+					entry: known.entry && amended(known.entry, entry, true),
+					head: entry.offset
+				};
+				if (entry.edits) update();
+			};
+			update();
+			return all$1(listen(muster, ["conversations"], update), listen(muster, ["message"], apply));
+		}
+	});
+}
+// src/stores/permissions.ts
+const BY_WILDCARD = [
+	"block",
+	"search",
+	"report",
+	"room.get"
+];
+const MAX_MENTIONED = 100;
+function allows(caps, command) {
+	const wildcards = BY_WILDCARD.includes(command) ? ["*", command.replace(/\..*/, ".*")] : [];
+	return !caps || [command, ...wildcards].some((name) => caps.includes(name));
+}
+function permissionsOf(state, error, caps) {
+	const { room = "", role, settings = {}, muted_until = 0, members = 0 } = state ?? { role: "member" };
+	const gone = !!error?.code && !error.retryable && allows(caps, "room.get");
+	const may = (command) => !gone && allows(caps, command);
+	const [member, moderator, direct] = [
+		!!role,
+		role === "moderator" || role === "owner",
+		room.startsWith("direct:")
+	];
+	const silenced = settings.closed ? "closed" : muted_until > Date.now() ? "muted" : void 0;
+	const writer = {
+		everyone: true,
+		members: member,
+		moderators: moderator
+	}[settings.send ?? "members"];
+	const reason = gone ? "unavailable" : silenced ?? (writer && may("send") ? void 0 : "restricted");
+	return {
+		send: !reason,
+		reason,
+		upload: !reason && may("upload"),
+		mentionAll: !reason && !direct && (moderator || members <= MAX_MENTIONED),
+		react: !silenced && member && may("react"),
+		editOwn: !reason && may("edit"),
+		deleteOwn: may("delete"),
+		deleteAny: moderator && may("delete"),
+		pin: !silenced && (moderator || direct) && may("pin"),
+		report: may("report"),
+		block: may("block"),
+		stopBots: !reason && may("room.stop"),
+		addMembers: moderator && !settings.closed && may("room.add"),
+		removeMembers: moderator && may("room.remove"),
+		assignRoles: role === "owner" && may("room.add"),
+		join: !member && !settings.closed && (settings.join ?? "invite") !== "invite" && may("room.join"),
+		quit: member && !direct && may("room.quit")
+	};
+}
+// src/pages.ts
+const RELOAD_MS = 250;
+var PagedList = class {
+	#fetchPage;
+	#show;
+	#list = { items: [] };
+	#loaded = 0;
+	#wanted = 1;
+	#stale = false;
+	#offline = false;
+	#ended;
+	#reloading = false;
+	#error;
+	#running;
+	constructor(fetchPage, show) {
+		this.#fetchPage = fetchPage;
+		this.#show = show;
+	}
+	mayHave(test) {
+		return !!this.#running || this.#list.items.some(test);
+	}
+	start() {
+		if (!this.#loaded && !this.#running) this.reload();
+	}
+	reload() {
+		this.#stale = this.#reloading = true;
+		if (this.#loaded) this.#report(this.#error);
+		this.#run();
+	}
+	apply(change) {
+		if (this.#running || this.#reloading || !this.#loaded) {
+			this.reload();
+			return true;
+		}
+		const items = change(this.#list);
+		if (!items) return false;
+		this.#list = {
+			...this.#list,
+			items
+		};
+		this.#report(this.#error);
+		return true;
+	}
+	setOffline(offline, ended) {
+		[this.#offline, this.#ended] = [offline, ended];
+		this.#report(this.#error);
+	}
+	#loadMore = () => {
+		if (this.#list.next === void 0 || this.#wanted > this.#loaded) return;
+		this.#wanted++;
+		this.#report();
+		this.#run();
+	};
+	reset(error) {
+		this.stop();
+		[this.#list, this.#loaded, this.#wanted, this.#stale] = [
+			{ items: [] },
+			0,
+			1,
+			false
+		];
+		this.#report(error);
+	}
+	stop() {
+		this.#running?.abort();
+		this.#running = void 0;
+	}
+	#report(failure) {
+		const error = failure ?? (this.#loaded ? void 0 : this.#ended);
+		const [loading, more] = [!error && this.#wanted > this.#loaded, this.#list.next !== void 0];
+		const loaded = this.#offline || this.#reloading ? "stale" : "ready";
+		const status = this.#loaded ? loaded : error ? "failed" : "loading";
+		this.#error = failure;
+		this.#show(this.#list.items, {
+			status,
+			loading,
+			more,
+			loadMore: this.#loadMore,
+			error
+		});
+	}
+	async #run() {
+		if (this.#running) return;
+		const { signal } = this.#running = new AbortController();
+		try {
+			while (!signal.aborted && (this.#stale || this.#wanted > this.#loaded)) {
+				await this.#load(signal);
+				if (this.#stale) await new Promise((resolve) => setTimeout(resolve, RELOAD_MS));
+			}
+		} catch (error) {
+			if (signal.aborted) return;
+			this.#wanted = this.#loaded || 1;
+			this.#report(error);
+		}
+		if (!signal.aborted) this.#running = void 0;
+	}
+	async #load(signal) {
+		let [list, loaded] = this.#stale ? [{ items: [] }, 0] : [this.#list, this.#loaded];
+		this.#stale = false;
+		do {
+			const page = await this.#fetchPage(list.next, signal);
+			if (signal.aborted) return;
+			list = {
+				items: [...list.items, ...page.items],
+				next: page.next
+			};
+		} while (++loaded < this.#wanted && list.next !== void 0);
+		[this.#list, this.#loaded, this.#wanted] = [
+			list,
+			loaded,
+			loaded
+		];
+		this.#reloading = this.#stale;
+		this.#report();
+	}
+};
+function followUser(muster, list, connected = () => {}) {
+	let user = muster.user;
+	const check = () => {
+		const { state } = muster.connection;
+		if (state === "closed" && !muster.me || state === "connected" && user && user !== muster.user) list.reset();
+		list.setOffline(state !== "connected", endedError(muster));
+		if (state !== "connected") return;
+		user = muster.user;
+		connected();
+	};
+	check();
+	return all$1(listen(muster, ["state"], check), () => list.stop()).end;
+}
+// src/stores/members.ts
+const covers = ({ next }, user) => next === void 0 || user <= next;
+function membersAfter(page, { members = [], offset }) {
+	const byUser = new Map(page.items.map((member) => [member.user, member]));
+	for (const { user, role } of members) {
+		const { since = offset } = byUser.get(user) ?? {};
+		if (since > offset || !covers(page, user)) continue;
+		if (role) byUser.set(user, {
+			user,
+			role,
+			since
+		});
+		else byUser.delete(user);
+	}
+	return [...byUser.values()].sort((a, b) => a.user < b.user ? -1 : 1);
+}
+function stateAfter(state, entry, page) {
+	const { offset, count = state.count } = entry;
+	if (offset <= (state.head ?? 0)) return state;
+	if (state.lobby) return void 0;
+	let members = state.members ?? 0;
+	for (const { user, role } of entry.members ?? []) if (!role) members--;
+	else if (page && covers(page, user)) {
+		const { since = offset } = page.items.find((member) => member.user === user) ?? {};
+		if (since > offset) return void 0;
+		if (since === offset) members++;
+	} else return;
+	return {
+		...state,
+		members,
+		head: offset,
+		count
+	};
+}
 // src/stores/rooms.ts
 const MAX_TIMER_MS = 2 ** 31 - 1;
+const GATHER_MS = 2e3;
 const { NONE, all } = sources_exports;
 function conversationsStore(muster) {
 	return storeOf(muster, {
@@ -1317,7 +1521,7 @@ function threadStore(muster, parent, at) {
 function typingStore(muster, room) {
 	return storeOf(muster, typing(room ? { room } : void 0));
 }
-function fetched(what, room$1, fetchPage) {
+function fetched(what, room$1, fetchPage, apply) {
 	const empty = {
 		items: NONE,
 		status: "loading",
@@ -1339,15 +1543,24 @@ function fetched(what, room$1, fetchPage) {
 				items,
 				...view
 			}));
+			let timer;
+			const applyEntry = (entry) => {
+				if (!apply || entry.room !== room$1 || !entry.members || timer) return;
+				if (list.apply((page) => apply(page, entry))) return;
+				timer = setTimeout(() => {
+					timer = void 0;
+					list.reload();
+				}, GATHER_MS);
+			};
 			const reload = (stale) => {
-				if (stale.what !== what || stale.room !== room$1) return;
+				if (stale.what !== what || stale.room !== room$1 || stale.described && apply) return;
 				if (!stale.offset || list.mayHave((item) => item.offset === stale.offset)) list.reload();
 			};
-			return all(followUser(muster, list, () => list.start()), hub.hold(room(room$1, { subscribe_only: true })), listen(muster, ["stale"], reload), listen(muster, ["room"], (event) => event.room === room$1 && event.error && list.reset(event.error)));
+			return all(followUser(muster, list, () => list.start()), hub.hold(room(room$1, { subscribe_only: true })), listen(muster, ["stale"], reload), listen(muster, ["message"], applyEntry), () => clearTimeout(timer), listen(muster, ["room"], (event) => event.room === room$1 && event.error && list.reset(event.error)));
 		}
 	};
 }
-function membersStore(muster, room) {
+function members(muster, room) {
 	const fetchPage = async (room, after, signal) => {
 		const { members = [], next } = await muster.commands.roomMembers({
 			room,
@@ -1358,7 +1571,24 @@ function membersStore(muster, room) {
 			next
 		};
 	};
-	return storeOf(muster, fetched("members", room, fetchPage));
+	return fetched("members", room, fetchPage, membersAfter);
+}
+function membersStore(muster, room) {
+	return storeOf(muster, members(muster, room));
+}
+function loadedMembers(hub, room) {
+	const { items, status, more } = hub.value(members(hub.muster, room));
+	return status === "ready" ? {
+		items,
+		next: more ? items.at(-1)?.user ?? "" : void 0
+	} : void 0;
+}
+function roomState(hub, room) {
+	const fetchPage = async (room, _, signal) => ({ items: [await hub.muster.commands.roomGet({ room }, { signal })] });
+	return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
+		const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room));
+		return after && [after];
+	});
 }
 function pinsStore(muster, room) {
 	const fetchPage = async (room, skip, signal) => {
@@ -1411,7 +1641,7 @@ function fromState(name, room, derive) {
 		key: `${name} ${room ?? ""}`,
 		empty: derive(),
 		begin(hub, show) {
-			const source = fetched("state", room, async (room, _, signal) => ({ items: [await hub.muster.commands.roomGet({ room }, { signal })] }));
+			const source = roomState(hub, room);
 			let timer;
 			const update = () => {
 				const { items: [state], error } = hub.value(source);
@@ -1432,4 +1662,4 @@ function roomStore(muster, room) {
 function permissionsStore(muster, room) {
 	return storeOf(muster, fromState("permissions", room, (state, error) => permissionsOf(state, error, muster.caps)));
 }
-export { ComposerStore, allows, composerStore, conversationsStore, isMarkdown, membersStore, mentionsIn, messageStore, parseTyped, permissionsStore, pinsStore, prepareFile, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore };
+export { ComposerStore, allows, composerStore, conversationsStore, isMarkdown, lastMessageStore, membersStore, mentionsIn, messageStore, parseTyped, permissionsStore, pinsStore, prepareFile, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore };

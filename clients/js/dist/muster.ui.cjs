@@ -4308,56 +4308,12 @@ const Composer = /* @__PURE__ */ replaceable("Composer", ({ room: place, thread 
 		]
 	});
 });
-// src/ui/notices.tsx
-const MAX_NAMED = 10;
-const isMessage = (entry) => entry.body !== void 0 || !!entry.deleted;
-const newTitle = ({ offset, changed }) => offset === 1 ? "" : displayText(Object(changed?.document?.public).title);
-function listedEntries(entries, members) {
-	const since = new Map(members.map((member) => [member.user, member.since]));
-	const wasMember = /* @__PURE__ */ new Map();
-	const fromStart = entries[0]?.offset === 1;
-	const joinsOrLeaves = ({ user, role, seat, erased }, offset = 0) => {
-		const [start = 1e400, was = !fromStart] = [since.get(user), wasMember.get(user)];
-		wasMember.set(user, !!role);
-		if (!role) return !seat && !erased;
-		return start <= offset ? start === offset : !was;
-	};
-	return entries.flatMap((entry) => {
-		if (isMessage(entry)) return entry;
-		const all = entry.members ?? [];
-		const shown = entry.room.startsWith("direct:") ? [] : all.filter((change) => joinsOrLeaves(change, entry.offset));
-		if (!shown.length && !newTitle(entry)) return [];
-		return shown.length === all.length ? entry : {
-			...entry,
-			members: shown
-		};
-	});
+// src/ui/lastmessage.ts
+function useLast({ room, last }) {
+	return useStoreOf(__muster_stores_cjs.lastMessageStore, room) ?? last;
 }
-function useNameList(members) {
-	const { strings, format } = useKit();
-	const names = useNames(members.slice(0, MAX_NAMED).map(({ user }) => user));
-	return format.list(members.length > MAX_NAMED ? [...names, strings.others(members.length - MAX_NAMED)] : names);
-}
-const Notice = /* @__PURE__ */ replaceable("Notice", ({ message }) => {
-	const { strings } = useKit();
-	const { members = [], from } = message;
-	const by = useName(members.some(({ user }) => user === from) ? void 0 : from);
-	const joined = useNameList(members.filter(({ role }) => role));
-	const left = useNameList(members.filter(({ role }) => !role));
-	const title = newTitle(message);
-	const parts = [
-		joined && strings.joined(joined, by),
-		left && strings.left(left, by),
-		title && strings.renamed(title)
-	];
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
-		className: "mu-notice",
-		children: parts.filter(Boolean).join(" · ")
-	});
-});
 // src/ui/conversations.tsx
 const PAGE = 50;
-const RECENT = 20;
 const placeOf = ({ room, user }) => user ? { user } : room;
 const groupTitle = ({ room, title }) => displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
 function useTitle({ room = "", user, title }) {
@@ -4367,28 +4323,6 @@ function useTitle({ room = "", user, title }) {
 		room,
 		title
 	});
-}
-function useLast({ room, last, head }) {
-	const muster = (0, __muster_react_cjs.useMuster)();
-	const [fetched, setFetched] = (0, react.useState)();
-	const end = last?.offset ?? head;
-	(0, react.useEffect)(() => {
-		if (last ? last.preview || last.deleted : end < 2) return;
-		const isShown = (one) => last || isMessage(one) && !one.edits && !one.thread_only && !muster.isBlocked(one.from ?? "");
-		muster.history(room, {
-			before: end + 1,
-			limit: last ? 1 : RECENT
-		}).then(({ messages }) => setFetched({
-			last,
-			whole: messages?.findLast(isShown)
-		}), () => {});
-	}, [
-		muster,
-		room,
-		last,
-		end
-	]);
-	return fetched && fetched.last === last && fetched.whole || last;
 }
 function LastMessage({ conversation }) {
 	const { strings } = useKit();
@@ -4653,6 +4587,53 @@ const ConnectionBanner = /* @__PURE__ */ replaceable("ConnectionBanner", () => {
 		className: "mu-connection",
 		role: "status",
 		children: text && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", { children: text })
+	});
+});
+// src/ui/notices.tsx
+const MAX_NAMED = 10;
+const isMessage = (entry) => entry.body !== void 0 || !!entry.deleted;
+const newTitle = ({ offset, changed }) => offset === 1 ? "" : displayText(Object(changed?.document?.public).title);
+function listedEntries(entries, members) {
+	const since = new Map(members.map((member) => [member.user, member.since]));
+	const wasMember = /* @__PURE__ */ new Map();
+	const fromStart = entries[0]?.offset === 1;
+	const joinsOrLeaves = ({ user, role, seat, erased }, offset = 0) => {
+		const [start = 1e400, was = !fromStart] = [since.get(user), wasMember.get(user)];
+		wasMember.set(user, !!role);
+		if (!role) return !seat && !erased;
+		return start <= offset ? start === offset : !was;
+	};
+	return entries.flatMap((entry) => {
+		if (isMessage(entry)) return entry;
+		const all = entry.members ?? [];
+		const shown = entry.room.startsWith("direct:") ? [] : all.filter((change) => joinsOrLeaves(change, entry.offset));
+		if (!shown.length && !newTitle(entry)) return [];
+		return shown.length === all.length ? entry : {
+			...entry,
+			members: shown
+		};
+	});
+}
+function useNameList(members) {
+	const { strings, format } = useKit();
+	const names = useNames(members.slice(0, MAX_NAMED).map(({ user }) => user));
+	return format.list(members.length > MAX_NAMED ? [...names, strings.others(members.length - MAX_NAMED)] : names);
+}
+const Notice = /* @__PURE__ */ replaceable("Notice", ({ message }) => {
+	const { strings } = useKit();
+	const { members = [], from } = message;
+	const by = useName(members.some(({ user }) => user === from) ? void 0 : from);
+	const joined = useNameList(members.filter(({ role }) => role));
+	const left = useNameList(members.filter(({ role }) => !role));
+	const title = newTitle(message);
+	const parts = [
+		joined && strings.joined(joined, by),
+		left && strings.left(left, by),
+		title && strings.renamed(title)
+	];
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
+		className: "mu-notice",
+		children: parts.filter(Boolean).join(" · ")
 	});
 });
 // src/ui/scrolling.ts

@@ -191,9 +191,10 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.#client.entryDelivered(entry);
     if (entry.body !== undefined) this.receipts.markReceived(room, offset);
     if (outdatedBy(entry)) this.#invalidateAll(room);
-    if (members || entry.asks) this.#invalidateRoom(room, ["members"]);
-    if (members || changed) this.#invalidateRoom(room, ["state"]);
-    if (entry.pins_changed || edits) this.#invalidateRoom(room, ["pins"], edits);
+    const extra = this.#describesMembers(entry) ? { described: true as const } : {};
+    if (members || entry.asks) this.#invalidateRoom(room, ["members"], extra);
+    if (members || changed) this.#invalidateRoom(room, ["state"], extra);
+    if (entry.pins_changed || edits) this.#invalidateRoom(room, ["pins"], edits ? { offset: edits } : {});
     if (entry.reply_to || edits) this.#invalidateRoom(room, ["threads"]);
     if (edits) this.#client.threads.invalidateUnread(room);
     const own = members?.filter((m) => m.user === this.writes.user) ?? [];
@@ -203,6 +204,11 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     // Joining can change how much of the history the user may read, and each page reports that.
     if (own.some((m) => m.role && !m.seat)) for (const log of this.logs.of(room)) log.recheck(offset);
     if (!isPlaceholder(entry)) this.#client.emit("message", entry);
+  }
+  /** Returns whether an entry's `members` are all that it changes in the room's members and state. */
+  #describesMembers({ members, changed, asks, lobby }: wire.RoomMessage): boolean {
+    const isPlain = (m: wire.MemberChange) => m.user !== this.writes.user && !m.muted_until && !m.seat && !m.reason;
+    return !!members?.every(isPlain) && !changed && !asks && !lobby;
   }
   pageArrived(page: wire.HistoryReply): void {
     this.receipts.update(page);
@@ -461,9 +467,9 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.#client.threads.invalidate(room);
     this.#client.threads.invalidateUnread(room);
   }
-  #invalidateRoom(room: string, copies: readonly Stale["what"][], offset?: number): void {
+  #invalidateRoom(room: string, copies: readonly Stale["what"][], details?: Partial<Stale>): void {
     if (!this.logs.get(room)?.view) return;
-    for (const what of copies) this.invalidate(offset ? { what, room, offset } : { what, room });
+    for (const what of copies) this.invalidate({ what, room, ...details });
   }
   /** Emits a `stale` event in a microtask, once for all entries of a frame or page. */
   invalidate(stale: Stale): void {
@@ -477,6 +483,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     const { what, room } = stale;
     const key = `${what} ${room}`;
     const before = this.#stale.get(key);
-    this.#stale.set(key, before && before.offset !== stale.offset ? { what, room } : stale);
+    const differs = before && (before.offset !== stale.offset || before.described !== stale.described);
+    this.#stale.set(key, differs ? { what, room } : stale);
   }
 }

@@ -34,6 +34,8 @@ export interface Conversation
   readonly user?: string | undefined;
   /** The last message, without its body. Display its `preview`. */
   readonly last?: Readonly<wire.RoomMessage> | undefined;
+  /** True if `last` is absent because the user has blocked its author. It needs the option `hideBlocked`. */
+  readonly last_blocked?: true;
 }
 
 /** @internal */
@@ -123,11 +125,14 @@ export class Conversations {
   }
   #hideBlocked(c: Conversation): Conversation {
     if (!this.#host.blocks.hides(c.room, c.last)) return c;
-    const copy = this.#withoutLast.get(c) ?? Object.freeze({ ...c, last: undefined });
+    // Until the list of blocked users is loaded, every other user's message is hidden.
+    const blocked = this.#host.blocks.has(c.last?.from ?? "") ? { last_blocked: true as const } : {};
+    const copy = this.#withoutLast.get(c) ?? Object.freeze({ ...c, last: undefined, ...blocked });
     this.#withoutLast.set(c, copy);
     return copy;
   }
   blocksChanged(): void {
+    this.#withoutLast = new WeakMap();
     this.#changed();
   }
   get(room: string): Conversation | undefined {

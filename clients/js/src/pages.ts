@@ -52,6 +52,21 @@ export class PagedList<T, Cursor = never> {
     if (this.#loaded) this.#report(this.#error);
     void this.#run();
   }
+  /**
+   * Applies a pushed change to the items. Returns false if `change` returns undefined. A reply in flight may lack the
+   * change, so then the list is fetched again instead.
+   */
+  apply(change: (page: Page<T, Cursor>) => readonly T[] | undefined): boolean {
+    if (this.#running || this.#reloading || !this.#loaded) {
+      this.reload();
+      return true;
+    }
+    const items = change(this.#list);
+    if (!items) return false;
+    this.#list = { ...this.#list, items };
+    this.#report(this.#error);
+    return true;
+  }
   /** Marks the items as stale while there is no connection. `ended` fails a list that has none. */
   setOffline(offline: boolean, ended?: MusterError): void {
     [this.#offline, this.#ended] = [offline, ended];

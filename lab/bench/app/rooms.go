@@ -14,8 +14,7 @@ import (
 const (
 	receiptInterval = time.Second // between two acks, and between two reads of one room
 	readerIdle      = time.Minute // without input, after which the user no longer reads the open room
-	previewPage     = 20
-	namedMembers    = 10 // in the notice of a change of members
+	namedMembers    = 10          // in the notice of a change of members
 )
 
 // room is what a client knows about one of its rooms.
@@ -52,9 +51,8 @@ func (u *User) showList(conversations []*wire.Conversation) {
 	}
 	authors := []string{u.Name}
 	for _, c := range conversations {
-		// Until the kit knows who is blocked, it hides the last message of each group and looks for an earlier one.
+		// The kit shows the last message of a group, with its author, once it knows who is blocked.
 		if from := c.GetLast().GetFrom(); c.User == "" && from != "" && from != u.Name {
-			u.history(&wire.History{Room: c.Room, Before: c.Head + 1, Limit: previewPage}, nil)
 			authors = append(authors, from)
 		}
 	}

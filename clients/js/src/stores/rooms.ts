@@ -2,13 +2,15 @@ import type { Conversation, Entry, ListView, Message, Muster, RoomEvent, RoomOpt
 import type { MusterError, ViewState, wire } from "../index.js";
 import { PagedList } from "../pages.js";
 import { followUser } from "./fetched.js";
-import { type Source, listen } from "./hub.js";
+import { type Hub, type Source, listen } from "./hub.js";
+import { type MemberPage, membersAfter, stateAfter } from "./members.js";
 import * as sources from "./sources.js";
 import type { ConversationView, ThreadView } from "./views.js";
 import { type Permissions, permissionsOf } from "./permissions.js";
 import { type Place, type Store, storeOf } from "./store.js";
 
 const MAX_TIMER_MS = 2 ** 31 - 1;
+const GATHER_MS = 2_000; // for the changes that cannot be applied, so that one request covers a burst
 const { NONE, all } = sources;
 
 /** A list that loads page by page and stays up to date. */
@@ -67,11 +69,18 @@ type FetchPage<T, Cursor> = (
   signal: AbortSignal,
 ) => Promise<{ items: readonly T[]; next?: Cursor | undefined }>;
 
-/** Returns a source that fetches data of a room, and fetches it again after each `stale` event for it. */
+/** Returns the items after an entry with `members`, or undefined if they must be fetched. */
+type ApplyMembers<T, Cursor> = (
+  page: { items: readonly T[]; next?: Cursor | undefined },
+  entry: Entry,
+) => readonly T[] | undefined;
+
+/** Returns a source that fetches data of a room, and again after each `stale` event that `apply` has not covered. */
 function fetched<T, Cursor>(
   what: Stale["what"],
   room: string | undefined,
   fetchPage: FetchPage<T, Cursor>,
+  apply?: ApplyMembers<T, Cursor>,
 ): Source<ListState<T>> {
   const empty: ListState<T> =
     { items: NONE, status: "loading", loading: true, more: false, loadMore() {}, error: undefined };
@@ -85,27 +94,58 @@ function fetched<T, Cursor>(
         (cursor, signal) => fetchPage(room, cursor, signal),
         (items, view) => show({ items, ...view }),
       );
+      let timer: ReturnType<typeof setTimeout> | undefined;
+      const applyEntry = (entry: Entry) => {
+        if (!apply || entry.room !== room || !entry.members || timer) return;
+        if (list.apply((page) => apply(page, entry))) return;
+        timer = setTimeout(() => {
+          timer = undefined;
+          list.reload();
+        }, GATHER_MS);
+      };
       const reload = (stale: Stale) => {
-        if (stale.what !== what || stale.room !== room) return;
+        if (stale.what !== what || stale.room !== room || (stale.described && apply)) return;
         if (!stale.offset || list.mayHave((item) => (item as Entry).offset === stale.offset)) list.reload();
       };
       return all(
         followUser(muster, list, () => list.start()),
         hub.hold(sources.room(room, { subscribe_only: true })), // only an entered room has `stale` events
         listen(muster, ["stale"], reload),
+        listen(muster, ["message"], applyEntry),
+        () => clearTimeout(timer),
         listen(muster, ["room"], (event: RoomEvent) => event.room === room && event.error && list.reset(event.error)),
       );
     },
   };
 }
 
-/** Returns the members of a room, sorted by user ID. */
-export function membersStore(muster: Muster, room: string | undefined): Store<ListState<wire.RoomMember>> {
+function members(muster: Muster, room: string | undefined): Source<ListState<wire.RoomMember>> {
   const fetchPage: FetchPage<wire.RoomMember, string> = async (room, after, signal) => {
     const { members = [], next } = await muster.commands.roomMembers({ room, after }, { signal });
     return { items: members, next };
   };
-  return storeOf(muster, fetched("members", room, fetchPage));
+  return fetched("members", room, fetchPage, membersAfter);
+}
+
+/** Returns the members of a room, sorted by user ID. */
+export function membersStore(muster: Muster, room: string | undefined): Store<ListState<wire.RoomMember>> {
+  return storeOf(muster, members(muster, room));
+}
+
+/** Returns the members that a store has loaded, if they are current. */
+function loadedMembers(hub: Hub, room: string): MemberPage | undefined {
+  const { items, status, more } = hub.value(members(hub.muster, room));
+  return status === "ready" ? { items, next: more ? (items.at(-1)?.user ?? "") : undefined } : undefined;
+}
+
+function roomState(hub: Hub, room: string | undefined): Source<ListState<wire.RoomState>> {
+  const fetchPage: FetchPage<wire.RoomState, never> = async (room, _, signal) => ({
+    items: [await hub.muster.commands.roomGet({ room }, { signal })],
+  });
+  return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
+    const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room));
+    return after && [after];
+  });
 }
 
 /** Returns the pinned messages of a room, most recently pinned first. It follows the option `hideBlocked`. */
@@ -153,9 +193,7 @@ function fromState<T>(
     key: `${name} ${room ?? ""}`,
     empty: derive(),
     begin(hub, show) {
-      const source = fetched<wire.RoomState, never>("state", room, async (room, _, signal) => ({
-        items: [await hub.muster.commands.roomGet({ room }, { signal })],
-      }));
+      const source = roomState(hub, room);
       let timer: ReturnType<typeof setTimeout> | undefined;
       const update = () => {
         const { items: [state], error } = hub.value(source);

@@ -1,17 +1,16 @@
-import { type ReactNode, useEffect, useState } from "react";
-import type { Conversation, Entry } from "../index.js";
+import { type ReactNode, useState } from "react";
+import type { Conversation } from "../index.js";
 import { useMuster } from "../react/index.js";
 import { type Place, composerStore, conversationsStore, previewOf } from "../stores/index.js";
 import { replaceable, useAuthor, useIsOrphaned, useKit, useMe, useName, useNames } from "./context.js";
 import { useStore, useStoreOf } from "./context.js";
 import { Button, Icon, Placeholder } from "./controls.js";
 import { displayText, matches } from "./format.js";
+import { useLast } from "./lastmessage.js";
 import { excerptOf } from "./message.js";
-import { isMessage } from "./notices.js";
 import { Avatar, Typing } from "./presence.js";
 
 const PAGE = 50; // conversations; each one on screen watches a profile and a presence
-const RECENT = 20; // entries among which to look for a message of a user who is not blocked
 
 /** Returns how components refer to a conversation. A direct room goes by its user, even before it exists. */
 export const placeOf = ({ room, user }: Pick<Conversation, "room" | "user">): Place => (user ? { user } : room);
@@ -24,21 +23,6 @@ export function useTitle({ room = "", user, title }: { room?: string; user?: str
   const { strings } = useKit();
   const name = useName(user);
   return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({ room, title });
-}
-
-/** Returns a conversation's last message. It fetches one that has no preview, or that a blocked user's has hidden. */
-function useLast({ room, last, head }: Conversation): Entry | undefined {
-  const muster = useMuster();
-  const [fetched, setFetched] = useState<{ last: Entry | undefined; whole: Entry | undefined }>();
-  const end = last?.offset ?? head;
-  useEffect(() => {
-    if (last ? last.preview || last.deleted : end < 2) return;
-    const isShown = (one: Entry) =>
-      last || (isMessage(one) && !one.edits && !one.thread_only && !muster.isBlocked(one.from ?? ""));
-    muster.history(room, { before: end + 1, limit: last ? 1 : RECENT })
-      .then(({ messages }) => setFetched({ last, whole: messages?.findLast(isShown) }), () => {}); // it is optional
-  }, [muster, room, last, end]);
-  return (fetched && fetched.last === last && fetched.whole) || last;
 }
 
 function LastMessage({ conversation }: { conversation: Conversation }) {

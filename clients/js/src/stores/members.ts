@@ -1,0 +1,44 @@
+import type { Entry, wire } from "../index.js";
+
+/** The first members of a room, sorted by user ID. `next` is the ID after which the others follow. */
+export interface MemberPage {
+  items: readonly wire.RoomMember[];
+  next?: string | undefined;
+}
+
+const covers = ({ next }: MemberPage, user: string) => next === undefined || user <= next;
+
+/** Returns a list of members after an entry. Applying the entry again has no further effect. */
+export function membersAfter(page: MemberPage, { members = [], offset }: Entry): wire.RoomMember[] {
+  const byUser = new Map(page.items.map((member) => [member.user, member]));
+  for (const { user, role } of members) {
+    const { since = offset } = byUser.get(user) ?? {};
+    if (since > offset || !covers(page, user)) continue;
+    if (role) byUser.set(user, { user, role, since });
+    else byUser.delete(user);
+  }
+  return [...byUser.values()].sort((a, b) => (a.user < b.user ? -1 : 1));
+}
+
+/**
+ * Returns a room's state after an entry that changes other users' memberships, or undefined if it must be fetched.
+ * An entry gives only the new role, so a join looks like a demotion. `page` tells them apart, from before or after it.
+ */
+export function stateAfter(state: wire.RoomState, entry: Entry, page?: MemberPage): wire.RoomState | undefined {
+  const { offset, count = state.count } = entry;
+  if (offset <= (state.head ?? 0)) return state;
+  if (state.lobby) return undefined;
+  let members = state.members ?? 0;
+  for (const { user, role } of entry.members ?? []) {
+    if (!role) {
+      members--;
+    } else if (page && covers(page, user)) {
+      const { since = offset } = page.items.find((member) => member.user === user) ?? {};
+      if (since > offset) return undefined;
+      if (since === offset) members++;
+    } else {
+      return undefined;
+    }
+  }
+  return { ...state, members, head: offset, count };
+}
