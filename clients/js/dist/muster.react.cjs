@@ -119,6 +119,7 @@ var PagedList = class {
 };
 // src/stores/hub.ts
 const HUB = Symbol.for("muster.hub");
+const FRAME_TIMEOUT_MS = 100;
 const userKey = (user) => `user ${user}`;
 var Hub = class Hub {
 	#topics = /* @__PURE__ */ new Map();
@@ -168,7 +169,8 @@ var Hub = class Hub {
 			this.#topics.delete(key);
 			topic?.begun?.end();
 		}
-		for (const key of remaining) this.#sendWishes(key);
+		const rooms = [...remaining].filter((key) => this.#topics.get(key)?.begun?.want);
+		if (rooms.length) afterNextFrame(() => rooms.forEach((key) => this.#sendWishes(key)));
 	}
 	#sendWishes(key) {
 		const topic = this.#topics.get(key);
@@ -181,6 +183,16 @@ var Hub = class Hub {
 		for (const { changed } of [...topic.holders]) changed();
 	}
 };
+function afterNextFrame(run) {
+	if (!globalThis.requestAnimationFrame || globalThis.document?.hidden) return run();
+	const done = () => {
+		clearTimeout(timer);
+		cancelAnimationFrame(frame);
+		setTimeout(run);
+	};
+	const timer = setTimeout(done, FRAME_TIMEOUT_MS);
+	const frame = requestAnimationFrame(done);
+}
 function deepEqual(a, b) {
 	if (a === b) return true;
 	if (!plain(a) || !plain(b) || Array.isArray(a) !== Array.isArray(b)) return false;

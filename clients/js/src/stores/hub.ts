@@ -25,6 +25,8 @@ interface Topic {
 // The hooks and the stores are separate bundles. With a hub each, one would leave a room that the other still shows.
 const HUB = Symbol.for("muster.hub");
 
+const FRAME_TIMEOUT_MS = 100; // a hidden frame or tab draws nothing
+
 export const userKey = (user: string): string => `user ${user}`;
 
 /**
@@ -79,7 +81,9 @@ export class Hub {
       this.#topics.delete(key);
       topic?.begun?.end();
     }
-    for (const key of remaining) this.#sendWishes(key);
+    const rooms = [...remaining].filter((key) => this.#topics.get(key)?.begun?.want);
+    // Preact releases the holders of one render in two tasks, the second of them after the next frame.
+    if (rooms.length) afterNextFrame(() => rooms.forEach((key) => this.#sendWishes(key)));
   }
   #sendWishes(key: unknown): void {
     const topic = this.#topics.get(key);
@@ -91,6 +95,18 @@ export class Hub {
     topic.value = value;
     for (const { changed } of [...topic.holders]) changed();
   }
+}
+
+/** Calls a function after the next frame, or at once where nothing is drawn. */
+function afterNextFrame(run: () => void): void {
+  if (!globalThis.requestAnimationFrame || globalThis.document?.hidden) return run();
+  const done = () => {
+    clearTimeout(timer);
+    cancelAnimationFrame(frame);
+    setTimeout(run);
+  };
+  const timer = setTimeout(done, FRAME_TIMEOUT_MS);
+  const frame = requestAnimationFrame(done);
 }
 
 /** Compares arrays and plain objects deeply. It is fast for unchanged data, which keeps its identity. */
