@@ -223,7 +223,8 @@ test("on a phone, dropped and pasted files arrive, and photos lose their size an
   assert.equal(await field(fay).inputValue(), "Look\n", "Enter breaks the line");
   await button(fay, "Send").tap();
   const picture = fay.getByRole("img", { name: "photo.jpg" });
-  await until(() => picture.evaluate((img) => img.naturalWidth), 2048);
+  await see(row(fay, "Look").getByRole("img", { name: "Sent" }));
+  await until(() => picture.evaluate((img) => img.src.startsWith("http") && img.naturalWidth), 4096);
   for (const name of ["photo.jpg", "untyped.png", "untyped.webp", "untyped.jpeg"]) {
     const stored = await fetch(await fay.getByRole("img", { name }).getAttribute("src"));
     assert.doesNotMatch(await stored.text(), /GPS/, name);
@@ -232,7 +233,7 @@ test("on a phone, dropped and pasted files arrive, and photos lose their size an
   assert.equal(await notes.text(), "notes");
   await until(() => fay.locator("audio").evaluate((audio) => audio.duration), 1);
   const { messages } = await site.api("rooms/team:files/messages");
-  const sizes = [{ index: 0, width: 2048, height: 32 }, ...[3, 4, 5].map((index) => ({ index, width: 8, height: 8 }))];
+  const sizes = [{ index: 0, width: 4096, height: 64 }, ...[3, 4, 5].map((index) => ({ index, width: 8, height: 8 }))];
   assert.deepEqual(messages.at(-1).body, { text: "Look", pictures: sizes });
   await assertAccessible(fay);
   await picture.tap();

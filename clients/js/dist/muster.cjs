@@ -109,7 +109,13 @@ function indexedDbStore(database = "muster") {
 	return {
 		getItem: async (key) => await run("readonly", (items) => items.get(key)) ?? null,
 		setItem: (key, value) => run("readwrite", (items) => items.put(value, key)),
-		removeItem: (key) => run("readwrite", (items) => items.delete(key))
+		removeItem: (key) => run("readwrite", (items) => items.delete(key)),
+		blobs: {
+			get: (key) => run("readonly", (items) => items.get(key)),
+			set: (key, value) => run("readwrite", (items) => items.put(value, key)),
+			remove: (key) => run("readwrite", (items) => items.delete(key)),
+			keys: async () => (await run("readonly", (items) => items.getAllKeys())).map(String)
+		}
 	};
 }
 // src/events.ts
@@ -2412,6 +2418,7 @@ var Files = class {
 	#session;
 	#stallMs;
 	#uploads = /* @__PURE__ */ new Set();
+	#running = /* @__PURE__ */ new WeakMap();
 	#cache = /* @__PURE__ */ new Map();
 	constructor(session, stallMs = STALL_MS) {
 		this.#session = session;
@@ -2438,17 +2445,42 @@ var Files = class {
 		const cancel = () => signal && abort(reasonOf(signal));
 		signal?.addEventListener("abort", cancel);
 		this.#uploads.add(abort);
-		try {
-			return await this.#upload(place, data, {
-				...options,
-				signal: controller.signal
-			});
-		} catch (error) {
+		const listeners = /* @__PURE__ */ new Set([options.onProgress]);
+		const onProgress = (sent, total) => {
+			for (const listener of listeners) listener?.(sent, total);
+		};
+		const result = this.#upload(place, data, {
+			...options,
+			onProgress,
+			signal: controller.signal
+		}).catch((error) => {
 			throw controller.signal.aborted ? reason : error;
+		});
+		this.#running.set(data, {
+			place,
+			result,
+			listeners,
+			abort
+		});
+		try {
+			return await result;
 		} finally {
 			signal?.removeEventListener("abort", cancel);
 			this.#uploads.delete(abort);
+			if (this.#running.get(data)?.result === result) this.#running.delete(data);
 		}
+	}
+	takeOver(place, data, options) {
+		const running = this.#running.get(data);
+		const { signal, onProgress } = options;
+		const isSame = running && running.place.room === place.room && running.place.user === place.user;
+		const result = isSame ? running.result : this.upload(place, data, options);
+		this.#running.delete(data);
+		if (isSame) {
+			running.listeners.add(onProgress);
+			signal.addEventListener("abort", () => running.abort(reasonOf(signal)));
+		}
+		return result;
 	}
 	async #upload(place, data, options) {
 		const session = this.#session;
@@ -3741,10 +3773,11 @@ var Unsent = class {
 		if (from !== this.#writes.user || !client_id) return String(offset);
 		return `own ${this.#firstIds.get(client_id) ?? client_id}`;
 	}
-	#messageOf({ data: write, firstId = "" }) {
+	#messageOf({ data: write, firstId = "", uploads }) {
 		let message = this.#sending.get(write);
 		const from = this.#writes.user;
-		if (!message || message.client_id !== write.params.client_id || message.from !== from) {
+		const isCurrent = message?.client_id === write.params.client_id && message?.uploads === uploads;
+		if (!message || !isCurrent || message.from !== from) {
 			const { files, ...content } = write.params;
 			if (content.client_id !== firstId) this.#firstIds.set(content.client_id, this.#firstIds.get(firstId) ?? firstId);
 			if (this.#firstIds.size > MAX_FIRST_IDS) this.#firstIds.delete(this.#firstIds.keys().next().value);
@@ -3760,6 +3793,7 @@ var Unsent = class {
 			};
 			if (Array.isArray(files)) message.file_ids = files;
 			if (write.attachments?.length) message.files = write.attachments;
+			if (uploads) message.uploads = uploads;
 			this.#sending.set(write, message);
 		}
 		return message;
@@ -6314,486 +6348,6 @@ var Client = class {
 		this.emit("state", connection);
 	}
 };
-// src/savedwrites.ts
-const LEGACY_KEY = "unsent";
-const keyOf = (user) => `writes.${user}`;
-function parse(text) {
-	try {
-		return JSON.parse(text ?? "null") ?? void 0;
-	} catch {
-		return;
-	}
-}
-const listOf = (value) => Array.isArray(value) ? value.filter(Boolean) : [];
-var SavedWrites = class {
-	#store;
-	#text = null;
-	#parsed = {
-		writes: [],
-		notes: []
-	};
-	constructor(store) {
-		this.#store = store;
-	}
-	read(user) {
-		const text = this.#store.getItem(keyOf(user));
-		if (text !== this.#text) {
-			const saved = parse(text);
-			const writes = listOf(saved?.writes).filter((w) => w.key && typeof w.method === "string" && w.params);
-			[this.#text, this.#parsed] = [text, {
-				writes,
-				notes: listOf(saved?.notes)
-			}];
-		}
-		return this.#parsed;
-	}
-	write(user, saved) {
-		if (saved.writes.length || saved.notes.length) return this.#store.keep(keyOf(user), JSON.stringify(saved));
-		this.#store.removeItem(keyOf(user));
-		return true;
-	}
-	takeLegacy(user, device) {
-		const all = listOf(parse(this.#store.getItem(LEGACY_KEY)));
-		const others = all.filter((unsent) => unsent.user !== user);
-		if (others.length === all.length) return [];
-		if (others.length) this.#store.keep(LEGACY_KEY, JSON.stringify(others));
-		else this.#store.removeItem(LEGACY_KEY);
-		return all.filter((unsent) => unsent.user === user && unsent.send?.client_id).map(({ send, at, ...unsent }) => {
-			const tried = unsent.tried || unsent.device !== device;
-			return {
-				key: send.client_id,
-				method: "send",
-				params: send,
-				at,
-				tried
-			};
-		});
-	}
-};
-// src/durable.ts
-const MAX_SAVED = 500;
-const MAX_REMEMBERED = 500;
-const POLL_MS$1 = 1e3;
-const TAKE_OVER_MS = 2e3;
-const READ_MS = 1e3;
-const ID_AGE_MS = 3e5;
-const MINUTE_MS = 6e4;
-const UNDO = ".undo";
-const OUTCOME_UNKNOWN = [
-	0,
-	110,
-	121,
-	126
-];
-const idOf = ({ method, params }) => params[idField(method)];
-const cancelledError = () => new MusterError({
-	name: "CANCELLED",
-	message: "the request was cancelled"
-});
-function retractsMessage({ key, method, cancelled }) {
-	return method === "send" ? !!cancelled : (method === "delete" || method === "scheduled") && !!key?.endsWith(UNDO);
-}
-var DurableQueue = class extends WriteQueue {
-	#host;
-	#saved;
-	#shared;
-	#owner = "";
-	#nextUser;
-	#merged;
-	#finished = /* @__PURE__ */ new Set();
-	#notes = [];
-	#replacedIds = /* @__PURE__ */ new Map();
-	#posted = /* @__PURE__ */ new Map();
-	#readAt = /* @__PURE__ */ new Map();
-	#poll;
-	constructor(host, shared) {
-		super(host);
-		this.#host = host;
-		this.#saved = new SavedWrites(host.store);
-		this.#shared = shared;
-	}
-	get owner() {
-		return this.#owner;
-	}
-	get #signedOut() {
-		const { begun, connection } = this.#host.session;
-		return !begun && !!connection.reason && !this.#owner;
-	}
-	add(method, params, how = {}) {
-		const { signal, ...options } = how;
-		return new Promise((resolve, reject) => {
-			if (signal?.aborted) throw reasonOf(signal);
-			this.#host.followSignOut();
-			if (method !== "send" || this.#signedOut) this.#host.session.assertStarted();
-			this.#pull();
-			const write = this.#findCopy(method, params) ?? this.#create(method, params, options);
-			const abort = () => signal && this.cancel(write, reasonOf(signal));
-			const settle = (then) => (value) => {
-				signal?.removeEventListener("abort", abort);
-				then(value);
-			};
-			signal?.addEventListener("abort", abort);
-			write.callers.push({
-				resolve: settle(resolve),
-				reject: settle(reject)
-			});
-			this.#changed(write);
-		});
-	}
-	addDetached(method, params) {
-		if (this.#host.followSignOut() || this.#signedOut) return;
-		this.#pull();
-		this.#changed(this.#create(method, params, {}));
-	}
-	#findCopy(method, params) {
-		const id = params[idField(method)] && this.#currentId(params[idField(method)]);
-		const sameTarget = ({ room, user }) => room === params.room && user === params.user;
-		return id ? this.list.find(({ data: w }) => w.method === method && idOf(w) === id && sameTarget(w.params) && !w.cancelled) : void 0;
-	}
-	#create(method, given, options) {
-		const params = JSON.parse(JSON.stringify(given));
-		const at = this.#host.session.serverTime();
-		const data = {
-			...options,
-			key: newId(),
-			method,
-			params,
-			at,
-			named: !!params[idField(method)]
-		};
-		const firstId = params[idField(method)] || messageId(at);
-		const write = {
-			data,
-			callers: [],
-			failures: 0,
-			unreadable: 0,
-			storage: "new",
-			firstId
-		};
-		const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
-		if (method === "device" || method === "claim" && endsWithSession(params) || endsLocal) data.local = true;
-		if (this.#nextUser) write.unconfirmed = this.#host.session.begun ? "connecting" : "closed";
-		params[idField(method)] = this.#currentId(firstId);
-		this.list.push(write);
-		return write;
-	}
-	#currentId(id = "") {
-		const next = this.#replacedIds.get(id);
-		return next ? this.#currentId(next) : id;
-	}
-	read(room, offset, epoch) {
-		if (this.#host.followSignOut() || this.#signedOut) return;
-		this.#pull();
-		const last = this.list.filter(({ data }) => data.method === "read" && data.params.room === room).pop();
-		const queued = last && last.data.epoch === epoch && !last.data.cancelled ? last : void 0;
-		if (queued && (queued.data.params.offset ?? 0) >= offset) return;
-		const write = queued && !queued.data.tried ? queued : this.#create("read", { room }, { epoch });
-		write.data.params.offset = offset;
-		this.#changed(write);
-	}
-	findMessages(id) {
-		return this.list.filter((w) => w.data.method === "send" && (idOf(w.data) === id || w.firstId === id));
-	}
-	#changed(write) {
-		this.#save();
-		this.#host.queueChanged(write.data);
-		this.pump();
-	}
-	pump() {
-		this.#pull();
-		const held = /* @__PURE__ */ new Set();
-		const replaced = this.findReplaced();
-		for (const write of this.#host.session.conn ? [...this.list] : []) {
-			if (replaced.has(write)) continue;
-			const [needs, holds] = subjectsOf(write.data);
-			if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
-			for (const subject of holds) held.add(subject);
-		}
-	}
-	#isDue(write) {
-		const { method, params, device, at } = write.data;
-		if (write.current) return false;
-		if (write.adopted && device !== this.#host.device.id) {
-			const young = Math.abs(this.#host.session.serverTime() - at) < TAKE_OVER_MS;
-			if (this.#shared && young && this.list.slice(this.list.indexOf(write)).every((w) => w.adopted)) return false;
-		}
-		const wait = method === "read" ? READ_MS - Math.abs(Date.now() - (this.#readAt.get(params.room ?? "") ?? 0)) : 0;
-		if (wait > 0) this.delay(write, wait);
-		return wait <= 0;
-	}
-	flush() {
-		this.#pull();
-		super.flush(this.list.filter(({ data }) => precedesClose(data)));
-	}
-	prepare(write) {
-		const { data } = write;
-		const before = idOf(data);
-		const now = this.#host.session.serverTime();
-		let id = this.#currentId(before);
-		if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS) id = messageId(now - now % MINUTE_MS).slice(0, 14) + id.slice(14);
-		data.params[idField(data.method)] = id;
-		data.tried = true;
-		if (undoRuleOf(data)?.guard === "newTicket") data.sentAt = now;
-		this.#save();
-		if (idOf(data) !== before) this.#host.queueChanged(data);
-	}
-	send(write) {
-		const { conn } = this.#host.session;
-		const { method, params, cancelled } = write.data;
-		if (!conn || !this.list.includes(write)) return;
-		if (cancelled && !conn.revision) return this.finish(write, void 0, cancelledError());
-		if (method === "read" && this.#superseded(write)) return this.finish(write, {});
-		if (method === "read") remember(this.#readAt, params.room ?? "", Date.now());
-		super.send(write);
-	}
-	#superseded(write) {
-		const { params, epoch } = write.data;
-		const covers = ({ data }) => data.method === "read" && data.params.room === params.room && data.epoch === epoch && !data.cancelled && (data.params.offset ?? 0) > (params.offset ?? 0);
-		return !write.callers.length && this.list.some(covers);
-	}
-	finish(write, reply, error) {
-		const { data } = write;
-		const undo = data.cancelled && reply && undoOf(data, reply, this.#host);
-		const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code) && error.name !== "REFUSED";
-		if (undo || rejected && (data.cancelled || data.method === "send")) remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
-		if (undo) this.#insertUndo(write, undo);
-		if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply);
-		this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : void 0);
-		super.finish(write, reply, error);
-	}
-	remove(write) {
-		super.remove(write);
-		this.#finished.add(write.data.key);
-		trim(this.#finished);
-		this.#save();
-	}
-	#note({ data, adopted }, outcome) {
-		if (adopted && this.#shared) this.#notes.push({
-			key: data.key,
-			id: idOf(data),
-			outcome
-		});
-	}
-	cancel(write, reason = cancelledError()) {
-		this.#pull();
-		if (!this.list.includes(write) || write.data.cancelled) return;
-		if (undoRuleOf(write.data)?.guard === "newSeat") write.data.lobbies = this.#host.lobbyIds();
-		this.#markCancelled(write, reason);
-		if (write.data.tried) this.#changed(write);
-		else this.finish(write, void 0, cancelledError());
-	}
-	cancelPosted(id = "") {
-		const [data, reply] = this.#posted.get(id) ?? [];
-		const undo = data && reply && undoOf(data, reply, this.#host);
-		if (!undo) return;
-		for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
-		remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
-		this.#pull();
-		const write = this.#create(undo[0], undo[1], { epoch: undo[2] });
-		write.data.key += UNDO;
-		this.#changed(write);
-	}
-	#rememberPosted({ data, firstId }, reply) {
-		const { room, user, client_id, due } = data.params;
-		const withoutBody = {
-			...data,
-			params: {
-				room,
-				user,
-				client_id,
-				due
-			}
-		};
-		for (const id of [firstId, client_id]) remember(this.#posted, id ?? "", [withoutBody, reply]);
-	}
-	#markCancelled(write, reason) {
-		write.data.cancelled = true;
-		write.current = void 0;
-		this.reject(write, reason);
-	}
-	lateReply(write, reply) {
-		const { cancelled, method } = write.data;
-		if (!cancelled || method !== "send" || this.#host.session.conn?.revision) return;
-		const undo = undoOf(write.data, reply, this.#host);
-		if (undo && this.user) this.addDetached(undo[0], undo[1]);
-	}
-	#insertUndo(write, [method, params, epoch]) {
-		const key = write.data.key + UNDO;
-		if (this.list.some((w) => w.data.key === key)) return;
-		const undo = this.#create(method, params, { epoch });
-		undo.data.key = key;
-		this.list.pop();
-		this.list.splice(this.list.indexOf(write) + 1, 0, undo);
-	}
-	expect(user) {
-		if (!user || this.user && !this.#nextUser) return;
-		if (this.user && this.user !== user) this.#nextUser = "other";
-		else this.#setOwner(user);
-	}
-	start(user) {
-		this.user = user;
-		this.#setOwner(user);
-		const legacy = this.#saved.takeLegacy(user, this.#host.device.id);
-		this.list.unshift(...legacy.map((data) => ({
-			...adopt(data),
-			storage: "new",
-			adopted: false
-		})));
-		this.#save();
-		for (const { data } of [...this.list]) this.#host.queueChanged(data);
-		if (this.#shared && this.user) this.#poll ??= setInterval(() => this.pump(), POLL_MS$1);
-		this.pump();
-	}
-	#setOwner(user) {
-		if (this.#nextUser && this.#owner !== user) {
-			const connected = this.user;
-			this.clear("otherUser");
-			this.user = connected;
-		}
-		this.#nextUser = void 0;
-		for (const write of this.list) write.unconfirmed = void 0;
-		if (this.#owner && this.#owner !== user) {
-			const { writes, notes } = this.#saved.read(this.#owner);
-			const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
-			this.#saved.write(this.#owner, {
-				writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)),
-				notes
-			});
-			for (const write of own) write.storage = "new";
-			this.list = own;
-			for (const { data } of adopted) this.#host.queueChanged(data);
-		}
-		this.#owner = user;
-		this.#merged = void 0;
-		this.#save();
-	}
-	stop(cause) {
-		clearInterval(this.#poll);
-		this.#poll = void 0;
-		super.stop(cause);
-		const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
-		this.list = this.list.filter((w) => !removed.includes(w));
-		this.#nextUser = this.#owner ? "unknown" : void 0;
-		for (const { data } of removed) this.#host.queueChanged(data);
-	}
-	clear(why, cause) {
-		const kept = this.list.filter((w) => why === "otherUser" && w.unconfirmed === "connecting" && w.callers.length);
-		const removed = this.list.filter((w) => !kept.includes(w));
-		if (this.#owner) {
-			const failed = removed.filter((w) => w.callers.length || why === "otherTab" && !w.adopted);
-			const everything = why === "bye" || why === "revoked";
-			const stays = (data) => why !== "revoked" && retractsMessage(data) || !everything && !failed.some((w) => w.data.key === data.key);
-			const { writes, notes } = this.#saved.read(this.#owner);
-			if (everything) this.#saved.takeLegacy(this.#owner, "");
-			this.#saved.write(this.#owner, {
-				writes: writes.filter(stays),
-				notes: everything ? [] : notes
-			});
-		}
-		this.#owner = "";
-		this.#nextUser = void 0;
-		this.#replacedIds.clear();
-		this.#posted.clear();
-		this.list = [...removed];
-		super.clear(why, cause);
-		this.list = kept;
-		for (const { data } of removed) this.#host.queueChanged(data);
-	}
-	#pull() {
-		const saved = this.#owner && this.#host.store.persistent ? this.#saved.read(this.#owner) : void 0;
-		if (!saved || saved === this.#merged) return;
-		this.#merged = saved;
-		const byKey = new Map(saved.writes.map((data) => [data.key, data]));
-		const changed = this.list.filter((w) => w.storage === "saved" && this.#merge(w, byKey.get(w.data.key), saved));
-		const known = new Map(this.list.map((w) => [w.data.key, w]));
-		let at = 0;
-		for (const data of saved.writes) {
-			const write = known.get(data.key);
-			if (write) at = this.list.indexOf(write) + 1;
-			else if (this.#mayAdopt(data)) {
-				while (this.list[at]?.storage === "gone") at++;
-				const adopted = adopt(data);
-				if (!this.#shared && data.device !== this.#host.device.id) adopted.data.named = true;
-				this.list.splice(at++, 0, adopted);
-				changed.push(adopted);
-			}
-		}
-		for (const { data } of changed) this.#host.queueChanged(data);
-	}
-	#mayAdopt(data) {
-		if (this.#finished.has(data.key) || isObsolete(data, this.#host.session.serverTime())) return false;
-		return !data.local || !!this.user && data.device === this.#host.device.id;
-	}
-	#merge(write, copy, { notes }) {
-		const { data } = write;
-		if (copy) {
-			const before = JSON.stringify(data);
-			if (!data.tried && (copy.tried || (copy.params.offset ?? 0) > (data.params.offset ?? 0))) Object.assign(data, {
-				params: { ...copy.params },
-				tried: copy.tried
-			});
-			if (copy.lobbies) data.lobbies = copy.lobbies;
-			if (copy.cancelled && !data.cancelled) this.#markCancelled(write, cancelledError());
-			return JSON.stringify(data) !== before;
-		}
-		const note = notes.find(({ key }) => key === data.key);
-		if (note?.outcome === "cancelled") this.reject(write, cancelledError());
-		if (note?.outcome === "applied") for (const { resolve } of write.callers.splice(0)) resolve({});
-		if (note?.outcome || !write.callers.length && (note || write.adopted)) super.remove(write);
-		else {
-			write.storage = "gone";
-			data.params[idField(data.method)] = note?.id ?? idOf(data);
-			data.tried = true;
-		}
-		return true;
-	}
-	#save() {
-		this.#pull();
-		if (!this.#merged || !this.#owner) return;
-		const now = this.#host.session.serverTime();
-		const own = new Map(this.list.map((w) => [w.data.key, w.data]));
-		const writes = this.#merged.writes.flatMap((data) => own.get(data.key) ?? (this.#finished.has(data.key) || isObsolete(data, now) ? [] : data));
-		const added = [];
-		for (const [i, write] of this.list.entries()) {
-			const { data } = write;
-			if (write.storage !== "new" || write.unconfirmed) continue;
-			if (data.local && !this.user || writes.length >= MAX_SAVED) continue;
-			data.device = this.#host.device.id;
-			const next = this.list.find((w, j) => j > i && w.storage === "saved");
-			const at = next ? writes.indexOf(next.data) : -1;
-			if (!writes.includes(data)) writes.splice(at < 0 ? writes.length : at, 0, data);
-			added.push(write);
-		}
-		const notes = [...this.#merged.notes, ...this.#notes.splice(0)].slice(-500);
-		if (!this.#saved.write(this.#owner, {
-			writes,
-			notes
-		})) return;
-		for (const write of added) write.storage = "saved";
-		this.#merged = this.#saved.read(this.#owner);
-	}
-};
-function adopt(data) {
-	return {
-		data: {
-			...data,
-			params: { ...data.params }
-		},
-		callers: [],
-		failures: data.tried ? 1 : 0,
-		unreadable: 0,
-		storage: "saved",
-		adopted: true,
-		firstId: idOf(data)
-	};
-}
-function remember(map, key, value) {
-	map.delete(key);
-	trim(map.set(key, value));
-}
-function trim(keys) {
-	if (keys.size > MAX_REMEMBERED) keys.delete(keys.keys().next().value);
-}
 // src/pages.ts
 const RELOAD_MS = 250;
 var PagedList = class {
@@ -8045,7 +7599,7 @@ var Queries = class {
 };
 // src/reading.ts
 const IDLE_MS = 6e4;
-const POLL_MS = 500;
+const POLL_MS$1 = 500;
 var AutoReader = class {
 	#client;
 	#chat;
@@ -8091,7 +7645,7 @@ var AutoReader = class {
 			done = position;
 			mark();
 		};
-		const timer = when && setInterval(check, POLL_MS);
+		const timer = when && setInterval(check, POLL_MS$1);
 		this.#checks.add(check);
 		check();
 		return () => {
@@ -8101,6 +7655,49 @@ var AutoReader = class {
 	}
 	check() {
 		for (const check of [...this.#checks]) check();
+	}
+};
+// src/savedfiles.ts
+const LOCAL = "local:";
+const ORPHAN_MS = 6048e5;
+const newLocalId = () => LOCAL + messageId(Date.now());
+const isLocalId = (id) => typeof id === "string" && id.startsWith(LOCAL);
+var SavedFiles = class {
+	#store;
+	#prefix;
+	#report;
+	#tasks = Promise.resolve();
+	constructor(store, prefix, report) {
+		this.#store = store;
+		this.#prefix = `${prefix}file.`;
+		this.#report = report;
+	}
+	save(id, data) {
+		this.#enqueue((store) => store.set(this.#prefix + id, data));
+	}
+	load(id) {
+		return this.#enqueue(async (store) => await store.get(this.#prefix + id) ?? void 0);
+	}
+	remove(id) {
+		this.#enqueue((store) => store.remove(this.#prefix + id));
+	}
+	clear(inUse) {
+		this.#enqueue(async (store) => {
+			const keys = (await store.keys()).filter((key) => key.startsWith(this.#prefix));
+			for (const key of keys) if (!inUse(key.slice(this.#prefix.length))) await store.remove(key);
+		});
+	}
+	removeOrphans(inUse) {
+		this.clear((id) => inUse(id) || Date.now() - messageTime(id.slice(6)) < ORPHAN_MS);
+	}
+	#enqueue(task) {
+		const store = this.#store;
+		const result = this.#tasks.then(() => store && task(store)).catch((error) => {
+			this.#report?.(fault("CACHE_FAILED", `the cache cannot keep files: ${asError(error)?.message}`));
+			this.#report = void 0;
+		});
+		this.#tasks = result;
+		return result;
 	}
 };
 // src/thread.ts
@@ -8341,6 +7938,665 @@ var Transports = class {
 		};
 	}
 };
+// src/savedwrites.ts
+const LEGACY_KEY = "unsent";
+const keyOf = (user) => `writes.${user}`;
+function parse(text) {
+	try {
+		return JSON.parse(text ?? "null") ?? void 0;
+	} catch {
+		return;
+	}
+}
+const listOf = (value) => Array.isArray(value) ? value.filter(Boolean) : [];
+var SavedWrites = class {
+	#store;
+	#text = null;
+	#parsed = {
+		writes: [],
+		notes: []
+	};
+	constructor(store) {
+		this.#store = store;
+	}
+	read(user) {
+		const text = this.#store.getItem(keyOf(user));
+		if (text !== this.#text) {
+			const saved = parse(text);
+			const writes = listOf(saved?.writes).filter((w) => w.key && typeof w.method === "string" && w.params);
+			[this.#text, this.#parsed] = [text, {
+				writes,
+				notes: listOf(saved?.notes)
+			}];
+		}
+		return this.#parsed;
+	}
+	write(user, saved) {
+		if (saved.writes.length || saved.notes.length) return this.#store.keep(keyOf(user), JSON.stringify(saved));
+		this.#store.removeItem(keyOf(user));
+		return true;
+	}
+	takeLegacy(user, device) {
+		const all = listOf(parse(this.#store.getItem(LEGACY_KEY)));
+		const others = all.filter((unsent) => unsent.user !== user);
+		if (others.length === all.length) return [];
+		if (others.length) this.#store.keep(LEGACY_KEY, JSON.stringify(others));
+		else this.#store.removeItem(LEGACY_KEY);
+		return all.filter((unsent) => unsent.user === user && unsent.send?.client_id).map(({ send, at, ...unsent }) => {
+			const tried = unsent.tried || unsent.device !== device;
+			return {
+				key: send.client_id,
+				method: "send",
+				params: send,
+				at,
+				tried
+			};
+		});
+	}
+};
+// src/durable.ts
+const MAX_SAVED = 500;
+const MAX_REMEMBERED = 500;
+const POLL_MS = 1e3;
+const TAKE_OVER_MS = 2e3;
+const READ_MS = 1e3;
+const ID_AGE_MS = 3e5;
+const MINUTE_MS = 6e4;
+const UNDO = ".undo";
+const OUTCOME_UNKNOWN = [
+	0,
+	110,
+	121,
+	126
+];
+const idOf = ({ method, params }) => params[idField(method)];
+const cancelledError = () => new MusterError({
+	name: "CANCELLED",
+	message: "the request was cancelled"
+});
+function retractsMessage({ key, method, cancelled }) {
+	return method === "send" ? !!cancelled : (method === "delete" || method === "scheduled") && !!key?.endsWith(UNDO);
+}
+var DurableQueue = class extends WriteQueue {
+	#host;
+	#saved;
+	#shared;
+	#owner = "";
+	#nextUser;
+	#merged;
+	#finished = /* @__PURE__ */ new Set();
+	#notes = [];
+	#replacedIds = /* @__PURE__ */ new Map();
+	#posted = /* @__PURE__ */ new Map();
+	#readAt = /* @__PURE__ */ new Map();
+	#poll;
+	constructor(host, shared) {
+		super(host);
+		this.#host = host;
+		this.#saved = new SavedWrites(host.store);
+		this.#shared = shared;
+	}
+	get owner() {
+		return this.#owner;
+	}
+	get #signedOut() {
+		const { begun, connection } = this.#host.session;
+		return !begun && !!connection.reason && !this.#owner;
+	}
+	add(method, params, how = {}) {
+		const { signal, ...options } = how;
+		return new Promise((resolve, reject) => {
+			if (signal?.aborted) throw reasonOf(signal);
+			this.#host.followSignOut();
+			if (method !== "send" || this.#signedOut) this.#host.session.assertStarted();
+			this.#pull();
+			const write = this.#findCopy(method, params) ?? this.#create(method, params, options);
+			const abort = () => signal && this.cancel(write, reasonOf(signal));
+			const settle = (then) => (value) => {
+				signal?.removeEventListener("abort", abort);
+				then(value);
+			};
+			signal?.addEventListener("abort", abort);
+			write.callers.push({
+				resolve: settle(resolve),
+				reject: settle(reject)
+			});
+			this.#changed(write);
+		});
+	}
+	addDetached(method, params) {
+		if (this.#host.followSignOut() || this.#signedOut) return;
+		this.#pull();
+		this.#changed(this.#create(method, params, {}));
+	}
+	#findCopy(method, params) {
+		const id = params[idField(method)] && this.#currentId(params[idField(method)]);
+		const sameTarget = ({ room, user }) => room === params.room && user === params.user;
+		return id ? this.list.find(({ data: w }) => w.method === method && idOf(w) === id && sameTarget(w.params) && !w.cancelled) : void 0;
+	}
+	#create(method, given, options) {
+		const params = JSON.parse(JSON.stringify(given));
+		const at = this.#host.session.serverTime();
+		const data = {
+			...options,
+			key: newId(),
+			method,
+			params,
+			at,
+			named: !!params[idField(method)]
+		};
+		const firstId = params[idField(method)] || messageId(at);
+		const write = {
+			data,
+			callers: [],
+			failures: 0,
+			unreadable: 0,
+			storage: "new",
+			firstId
+		};
+		const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
+		if (method === "device" || method === "claim" && endsWithSession(params) || endsLocal) data.local = true;
+		if (this.#nextUser) write.unconfirmed = this.#host.session.begun ? "connecting" : "closed";
+		params[idField(method)] = this.#currentId(firstId);
+		this.list.push(write);
+		return write;
+	}
+	#currentId(id = "") {
+		const next = this.#replacedIds.get(id);
+		return next ? this.#currentId(next) : id;
+	}
+	read(room, offset, epoch) {
+		if (this.#host.followSignOut() || this.#signedOut) return;
+		this.#pull();
+		const last = this.list.filter(({ data }) => data.method === "read" && data.params.room === room).pop();
+		const queued = last && last.data.epoch === epoch && !last.data.cancelled ? last : void 0;
+		if (queued && (queued.data.params.offset ?? 0) >= offset) return;
+		const write = queued && !queued.data.tried ? queued : this.#create("read", { room }, { epoch });
+		write.data.params.offset = offset;
+		this.#changed(write);
+	}
+	findMessages(id) {
+		return this.list.filter((w) => w.data.method === "send" && (idOf(w.data) === id || w.firstId === id));
+	}
+	#changed(write) {
+		this.#save();
+		this.#host.queueChanged(write.data);
+		this.pump();
+	}
+	pump() {
+		this.#pull();
+		const held = /* @__PURE__ */ new Set();
+		const replaced = this.findReplaced();
+		for (const write of this.#host.session.conn ? [...this.list] : []) {
+			if (replaced.has(write)) continue;
+			const [needs, holds] = subjectsOf(write.data);
+			if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
+			for (const subject of holds) held.add(subject);
+		}
+	}
+	#isDue(write) {
+		const { method, params, device, at } = write.data;
+		if (write.current) return false;
+		if (write.adopted && device !== this.#host.device.id) {
+			const young = Math.abs(this.#host.session.serverTime() - at) < TAKE_OVER_MS;
+			if (this.#shared && young && this.list.slice(this.list.indexOf(write)).every((w) => w.adopted)) return false;
+		}
+		const wait = method === "read" ? READ_MS - Math.abs(Date.now() - (this.#readAt.get(params.room ?? "") ?? 0)) : 0;
+		if (wait > 0) this.delay(write, wait);
+		return wait <= 0;
+	}
+	flush() {
+		this.#pull();
+		super.flush(this.list.filter(({ data }) => precedesClose(data)));
+	}
+	prepare(write) {
+		const { data } = write;
+		const before = idOf(data);
+		const now = this.#host.session.serverTime();
+		let id = this.#currentId(before);
+		if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS) id = messageId(now - now % MINUTE_MS).slice(0, 14) + id.slice(14);
+		data.params[idField(data.method)] = id;
+		data.tried = true;
+		if (undoRuleOf(data)?.guard === "newTicket") data.sentAt = now;
+		this.#save();
+		if (idOf(data) !== before) this.#host.queueChanged(data);
+	}
+	send(write) {
+		const { conn } = this.#host.session;
+		const { method, params, cancelled } = write.data;
+		if (!conn || !this.list.includes(write)) return;
+		if (cancelled && !conn.revision) return this.finish(write, void 0, cancelledError());
+		if (method === "read" && this.#superseded(write)) return this.finish(write, {});
+		if (method === "read") remember(this.#readAt, params.room ?? "", Date.now());
+		super.send(write);
+	}
+	#superseded(write) {
+		const { params, epoch } = write.data;
+		const covers = ({ data }) => data.method === "read" && data.params.room === params.room && data.epoch === epoch && !data.cancelled && (data.params.offset ?? 0) > (params.offset ?? 0);
+		return !write.callers.length && this.list.some(covers);
+	}
+	finish(write, reply, error) {
+		const { data } = write;
+		const undo = data.cancelled && reply && undoOf(data, reply, this.#host);
+		const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code) && error.name !== "REFUSED";
+		if (undo || rejected && (data.cancelled || data.method === "send")) remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+		if (undo) this.#insertUndo(write, undo);
+		if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply);
+		this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : void 0);
+		super.finish(write, reply, error);
+	}
+	remove(write) {
+		super.remove(write);
+		this.#finished.add(write.data.key);
+		trim(this.#finished);
+		this.#save();
+	}
+	#note({ data, adopted }, outcome) {
+		if (adopted && this.#shared) this.#notes.push({
+			key: data.key,
+			id: idOf(data),
+			outcome
+		});
+	}
+	cancel(write, reason = cancelledError()) {
+		this.#pull();
+		if (!this.list.includes(write) || write.data.cancelled) return;
+		if (undoRuleOf(write.data)?.guard === "newSeat") write.data.lobbies = this.#host.lobbyIds();
+		this.#markCancelled(write, reason);
+		if (write.data.tried) this.#changed(write);
+		else this.finish(write, void 0, cancelledError());
+	}
+	cancelPosted(id = "") {
+		const [data, reply] = this.#posted.get(id) ?? [];
+		const undo = data && reply && undoOf(data, reply, this.#host);
+		if (!undo) return;
+		for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
+		remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+		this.#pull();
+		const write = this.#create(undo[0], undo[1], { epoch: undo[2] });
+		write.data.key += UNDO;
+		this.#changed(write);
+	}
+	#rememberPosted({ data, firstId }, reply) {
+		const { room, user, client_id, due } = data.params;
+		const withoutBody = {
+			...data,
+			params: {
+				room,
+				user,
+				client_id,
+				due
+			}
+		};
+		for (const id of [firstId, client_id]) remember(this.#posted, id ?? "", [withoutBody, reply]);
+	}
+	#markCancelled(write, reason) {
+		write.data.cancelled = true;
+		write.current = void 0;
+		this.reject(write, reason);
+	}
+	lateReply(write, reply) {
+		const { cancelled, method } = write.data;
+		if (!cancelled || method !== "send" || this.#host.session.conn?.revision) return;
+		const undo = undoOf(write.data, reply, this.#host);
+		if (undo && this.user) this.addDetached(undo[0], undo[1]);
+	}
+	#insertUndo(write, [method, params, epoch]) {
+		const key = write.data.key + UNDO;
+		if (this.list.some((w) => w.data.key === key)) return;
+		const undo = this.#create(method, params, { epoch });
+		undo.data.key = key;
+		this.list.pop();
+		this.list.splice(this.list.indexOf(write) + 1, 0, undo);
+	}
+	expect(user) {
+		if (!user || this.user && !this.#nextUser) return;
+		if (this.user && this.user !== user) this.#nextUser = "other";
+		else this.#setOwner(user);
+	}
+	start(user) {
+		this.user = user;
+		this.#setOwner(user);
+		const legacy = this.#saved.takeLegacy(user, this.#host.device.id);
+		this.list.unshift(...legacy.map((data) => ({
+			...adopt(data),
+			storage: "new",
+			adopted: false
+		})));
+		this.#save();
+		for (const { data } of [...this.list]) this.#host.queueChanged(data);
+		if (this.#shared && this.user) this.#poll ??= setInterval(() => this.pump(), POLL_MS);
+		this.pump();
+	}
+	#setOwner(user) {
+		if (this.#nextUser && this.#owner !== user) {
+			const connected = this.user;
+			this.clear("otherUser");
+			this.user = connected;
+		}
+		this.#nextUser = void 0;
+		for (const write of this.list) write.unconfirmed = void 0;
+		if (this.#owner && this.#owner !== user) {
+			const { writes, notes } = this.#saved.read(this.#owner);
+			const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
+			this.#saved.write(this.#owner, {
+				writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)),
+				notes
+			});
+			for (const write of own) write.storage = "new";
+			this.list = own;
+			for (const { data } of adopted) this.#host.queueChanged(data);
+		}
+		this.#owner = user;
+		this.#merged = void 0;
+		this.#save();
+	}
+	stop(cause) {
+		clearInterval(this.#poll);
+		this.#poll = void 0;
+		super.stop(cause);
+		const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
+		this.list = this.list.filter((w) => !removed.includes(w));
+		this.#nextUser = this.#owner ? "unknown" : void 0;
+		for (const { data } of removed) this.#host.queueChanged(data);
+	}
+	clear(why, cause) {
+		const kept = this.list.filter((w) => why === "otherUser" && w.unconfirmed === "connecting" && w.callers.length);
+		const removed = this.list.filter((w) => !kept.includes(w));
+		if (this.#owner) {
+			const failed = removed.filter((w) => w.callers.length || why === "otherTab" && !w.adopted);
+			const everything = why === "bye" || why === "revoked";
+			const stays = (data) => why !== "revoked" && retractsMessage(data) || !everything && !failed.some((w) => w.data.key === data.key);
+			const { writes, notes } = this.#saved.read(this.#owner);
+			if (everything) this.#saved.takeLegacy(this.#owner, "");
+			this.#saved.write(this.#owner, {
+				writes: writes.filter(stays),
+				notes: everything ? [] : notes
+			});
+		}
+		this.#owner = "";
+		this.#nextUser = void 0;
+		this.#replacedIds.clear();
+		this.#posted.clear();
+		this.list = [...removed];
+		super.clear(why, cause);
+		this.list = kept;
+		for (const { data } of removed) this.#host.queueChanged(data);
+	}
+	#pull() {
+		const saved = this.#owner && this.#host.store.persistent ? this.#saved.read(this.#owner) : void 0;
+		if (!saved || saved === this.#merged) return;
+		this.#merged = saved;
+		const byKey = new Map(saved.writes.map((data) => [data.key, data]));
+		const changed = this.list.filter((w) => w.storage === "saved" && this.#merge(w, byKey.get(w.data.key), saved));
+		const known = new Map(this.list.map((w) => [w.data.key, w]));
+		let at = 0;
+		for (const data of saved.writes) {
+			const write = known.get(data.key);
+			if (write) at = this.list.indexOf(write) + 1;
+			else if (this.#mayAdopt(data)) {
+				while (this.list[at]?.storage === "gone") at++;
+				const adopted = adopt(data);
+				if (!this.#shared && data.device !== this.#host.device.id) adopted.data.named = true;
+				this.list.splice(at++, 0, adopted);
+				changed.push(adopted);
+			}
+		}
+		for (const { data } of changed) this.#host.queueChanged(data);
+	}
+	#mayAdopt(data) {
+		if (this.#finished.has(data.key) || isObsolete(data, this.#host.session.serverTime())) return false;
+		return !data.local || !!this.user && data.device === this.#host.device.id;
+	}
+	#merge(write, copy, { notes }) {
+		const { data } = write;
+		if (copy) {
+			const before = JSON.stringify(data);
+			if (!data.tried && (copy.tried || (copy.params.offset ?? 0) > (data.params.offset ?? 0))) Object.assign(data, {
+				params: { ...copy.params },
+				tried: copy.tried
+			});
+			if (copy.lobbies) data.lobbies = copy.lobbies;
+			if (copy.cancelled && !data.cancelled) this.#markCancelled(write, cancelledError());
+			return JSON.stringify(data) !== before;
+		}
+		const note = notes.find(({ key }) => key === data.key);
+		if (note?.outcome === "cancelled") this.reject(write, cancelledError());
+		if (note?.outcome === "applied") for (const { resolve } of write.callers.splice(0)) resolve({});
+		if (note?.outcome || !write.callers.length && (note || write.adopted)) super.remove(write);
+		else {
+			write.storage = "gone";
+			data.params[idField(data.method)] = note?.id ?? idOf(data);
+			data.tried = true;
+		}
+		return true;
+	}
+	#save() {
+		this.#pull();
+		if (!this.#merged || !this.#owner) return;
+		const now = this.#host.session.serverTime();
+		const own = new Map(this.list.map((w) => [w.data.key, w.data]));
+		const writes = this.#merged.writes.flatMap((data) => own.get(data.key) ?? (this.#finished.has(data.key) || isObsolete(data, now) ? [] : data));
+		const added = [];
+		for (const [i, write] of this.list.entries()) {
+			const { data } = write;
+			if (write.storage !== "new" || write.unconfirmed) continue;
+			if (data.local && !this.user || writes.length >= MAX_SAVED) continue;
+			data.device = this.#host.device.id;
+			const next = this.list.find((w, j) => j > i && w.storage === "saved");
+			const at = next ? writes.indexOf(next.data) : -1;
+			if (!writes.includes(data)) writes.splice(at < 0 ? writes.length : at, 0, data);
+			added.push(write);
+		}
+		const notes = [...this.#merged.notes, ...this.#notes.splice(0)].slice(-500);
+		if (!this.#saved.write(this.#owner, {
+			writes,
+			notes
+		})) return;
+		for (const write of added) write.storage = "saved";
+		this.#merged = this.#saved.read(this.#owner);
+	}
+};
+function adopt(data) {
+	return {
+		data: {
+			...data,
+			params: { ...data.params }
+		},
+		callers: [],
+		failures: data.tried ? 1 : 0,
+		unreadable: 0,
+		storage: "saved",
+		adopted: true,
+		firstId: idOf(data)
+	};
+}
+function remember(map, key, value) {
+	map.delete(key);
+	trim(map.set(key, value));
+}
+function trim(keys) {
+	if (keys.size > MAX_REMEMBERED) keys.delete(keys.keys().next().value);
+}
+// src/uploadqueue.ts
+const PROGRESS_STEP = .05;
+const isBlob = (file) => typeof file === "object" && !!file && "slice" in file;
+const fileIdsOf = ({ data }) => data.params.files ?? [];
+const awaitsUploads = (write) => !!write.data.localIds && fileIdsOf(write).some(isLocalId);
+function describeFile(file, failed) {
+	if (isBlob(file)) {
+		const name = file.name || "file";
+		return [{
+			id: newLocalId(),
+			name,
+			type: file.type,
+			size: file.size
+		}, file];
+	}
+	if (typeof file === "string") {
+		const index = failed?.files?.findIndex(({ id }) => id === file) ?? -1;
+		return [failed?.files?.[index], failed?.uploads?.[index]?.data];
+	}
+	if (!file?.data) return [file, void 0];
+	const { data, ...attachment } = file;
+	return [attachment, data];
+}
+function splitFiles(given, failed) {
+	const list = given ?? failed?.file_ids;
+	if (!Array.isArray(list)) return { files: list };
+	const described = list.map((file) => describeFile(file, failed));
+	const files = described.map(([attachment], i) => attachment?.id ?? list[i]);
+	const blobs = described.map(([, data]) => data);
+	if (blobs.some(Boolean) || files.some(isLocalId)) return {
+		files,
+		attachments: described.map(([known], i) => known ?? {
+			id: files[i],
+			name: "",
+			type: "",
+			size: 0
+		}),
+		blobs
+	};
+	const attachments = described.flatMap(([attachment]) => attachment ?? []);
+	return {
+		files,
+		attachments: attachments.length ? attachments : void 0
+	};
+}
+function holdLock(name, signal) {
+	const released = new Promise((resolve) => signal.addEventListener("abort", resolve));
+	return new Promise((resolve) => {
+		const hold = () => {
+			resolve();
+			return released;
+		};
+		const request = globalThis.navigator?.locks?.request(name, { signal }, hold);
+		if (request) request.catch(() => resolve());
+		else resolve();
+	});
+}
+var UploadQueue = class extends DurableQueue {
+	#host;
+	#saved;
+	#jobs = /* @__PURE__ */ new Map();
+	#given = /* @__PURE__ */ new WeakMap();
+	constructor(host, shared, saved) {
+		super(host, shared);
+		this.#host = host;
+		this.#saved = saved;
+	}
+	add(method, params, how = {}) {
+		const { blobs, ...options } = how;
+		if (blobs) {
+			options.localIds = params.files?.filter(isLocalId) ?? [];
+			this.#given.set(options.localIds, blobs);
+		}
+		return super.add(method, params, options);
+	}
+	pump() {
+		super.pump();
+		this.updateJobs();
+	}
+	start(user) {
+		super.start(user);
+		this.#saved.removeOrphans(this.#isInUse);
+	}
+	clear(why, cause) {
+		super.clear(why, cause);
+		if (why !== "otherTab") this.#saved.clear(this.#isInUse);
+	}
+	#isInUse = (id) => this.list.some(({ data }) => data.localIds?.includes(id));
+	updateJobs() {
+		for (const [write, { controller }] of this.#jobs) {
+			if (this.list.includes(write)) continue;
+			this.#jobs.delete(write);
+			controller.abort();
+			for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#saved.remove(id);
+		}
+		for (const write of this.list) if (write.data.localIds && !this.#jobs.has(write)) this.#startJob(write);
+	}
+	#startJob(write) {
+		const job = { controller: new AbortController() };
+		const blobs = this.#given.get(write.data.localIds ?? []);
+		const ids = fileIdsOf(write);
+		this.#jobs.set(write, job);
+		write.uploads = ids.map((id, i) => ({
+			data: blobs?.[i],
+			progress: isLocalId(id) ? 0 : 1
+		}));
+		if (!blobs) return void this.#load(write);
+		for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], data);
+		if (!awaitsUploads(write)) return;
+		this.#lock(write, job);
+		this.#run(write, job, () => this.#uploadAll(write, job));
+	}
+	#lock({ data }, job) {
+		job.lock ??= holdLock(`muster.upload.${data.key}`, job.controller.signal);
+		return job.lock;
+	}
+	async #load(write) {
+		for (const [i, id] of fileIdsOf(write).entries()) {
+			const data = isLocalId(id) && !write.uploads?.[i]?.data && await this.#saved.load(id);
+			if (data) this.#show(write, i, { data });
+		}
+	}
+	#show(write, index, change) {
+		write.uploads = write.uploads?.map((upload, i) => i === index ? {
+			...upload,
+			...change
+		} : upload);
+		this.#host.queueChanged(write.data);
+	}
+	send(write) {
+		if (!awaitsUploads(write)) return super.send(write);
+		this.updateJobs();
+		const job = this.#jobs.get(write);
+		if (!job || job.uploading) return;
+		this.#run(write, job, async () => {
+			await this.#lock(write, job);
+			await this.#load(write);
+			this.pump();
+			await this.#uploadAll(write, job);
+		});
+	}
+	async #run(write, job, upload) {
+		job.uploading = true;
+		const error = await upload().catch(asError);
+		job.uploading = false;
+		if (!this.list.includes(write)) return;
+		const isInterrupted = !error?.code && (error?.name === "CLOSED" || error?.name === "NOT_CONNECTED") || !this.#host.session.begun;
+		if (error && !isInterrupted) this.finish(write, void 0, error);
+		else this.pump();
+	}
+	async #uploadAll(write, { controller: { signal } }) {
+		const { room, user } = write.data.params;
+		const uploadOne = async (id, index) => {
+			if (!isLocalId(id)) return;
+			const { name, type } = write.data.attachments?.[index] ?? {};
+			const data = write.uploads?.[index]?.data;
+			if (!data) throw fault("FILE_LOST", `the file ${name} is no longer available; attach it again`);
+			const onProgress = (sent, total) => {
+				const progress = sent / (total || 1);
+				const shown = write.uploads?.[index]?.progress ?? 0;
+				if (Math.abs(progress - shown) >= PROGRESS_STEP) this.#show(write, index, { progress });
+			};
+			const file = await this.#host.chat.files.takeOver({
+				room,
+				user
+			}, data, {
+				name,
+				type,
+				onProgress,
+				signal
+			});
+			if (!isLocalId(fileIdsOf(write)[index])) return;
+			Object.assign(write.data.params, { files: fileIdsOf(write).map((id, i) => i === index ? file.id : id) });
+			write.data.attachments = write.data.attachments?.map((local, i) => i === index ? file : local);
+			this.#show(write, index, { progress: 1 });
+		};
+		await Promise.all(fileIdsOf(write).map(uploadOne));
+	}
+};
 // src/fullclient.ts
 const REPORT_AFTER = 5;
 const NOT_FAILURES = [111, 128];
@@ -8351,16 +8607,6 @@ const notAllowed = (command) => new MusterError({
 	name: "PERMISSION_DENIED",
 	message: `the token does not allow ${command}`
 });
-function splitFiles(given, failed) {
-	const files = given ?? failed?.file_ids;
-	if (!Array.isArray(files)) return { files };
-	const describe = (file) => typeof file === "string" ? failed?.files?.find(({ id }) => id === file) : file;
-	const attachments = files.flatMap((file) => describe(file) ?? []);
-	return {
-		files: files.map((file) => file?.id ?? file),
-		attachments: attachments.length ? attachments : void 0
-	};
-}
 var FullClient = class extends Client {
 	#facade;
 	#options;
@@ -8393,7 +8639,9 @@ var FullClient = class extends Client {
 		super(facade, options, new Transports(options.transport ?? (options.WebSocket ? "websocket" : "auto")));
 		this.#facade = facade;
 		this.#options = options;
-		this.writes = new DurableQueue(this, !!options.storage);
+		const prefix = options.storagePrefix ?? "muster.";
+		const savedFiles = new SavedFiles(options.cache?.store.blobs, prefix, (error) => this.error(error));
+		this.writes = new UploadQueue(this, !!options.storage, savedFiles);
 		this.chat = new Chat(this, this.writes, options);
 		this.threads = new Threads(this, (room, body, how) => facade.send(room, body, how));
 		this.queries = new Queries(this.session, this.chat.blocks);
@@ -8407,7 +8655,7 @@ var FullClient = class extends Client {
 			error: (error) => this.error(error)
 		});
 		if (options.cache) {
-			this.#cache = new DeviceCache(options.cache, options.storagePrefix ?? "muster.", this);
+			this.#cache = new DeviceCache(options.cache, prefix, this);
 			this.signOuts ??= globalThis.document && new SignOuts(this.openStore(() => globalThis.localStorage));
 		}
 		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(this.store, "outbox"), {
@@ -8419,7 +8667,7 @@ var FullClient = class extends Client {
 		const fields = params;
 		const epoch = namesOffset(method, fields) ? this.#epochOf(fields) : void 0;
 		const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : void 0;
-		const { files, attachments } = splitFiles(fields.files, failed);
+		const { files, ...contents } = splitFiles(fields.files, failed);
 		const source = fields.forward ?? failed?.forward;
 		const forward = source && {
 			...source,
@@ -8433,7 +8681,7 @@ var FullClient = class extends Client {
 			only
 		}, {
 			epoch,
-			attachments,
+			...contents,
 			...options
 		});
 		if (method === "send" && !fields.due || method === "publish") this.#stopTyping(fields);
@@ -8457,6 +8705,7 @@ var FullClient = class extends Client {
 		});
 	}
 	queueChanged(write) {
+		this.writes.updateJobs();
 		this.chat.queueChanged(write);
 	}
 	lobbyIds() {

@@ -3446,6 +3446,15 @@ interface CacheStore {
   getItem(key: string): string | null | undefined | Promise<string | null | undefined>;
   setItem(key: string, value: string): unknown;
   removeItem(key: string): unknown;
+  /** Keeps the files of unsent messages across a reload. {@link indexedDbStore} has it. */
+  blobs?: BlobStore;
+}
+/** A store for files. */
+interface BlobStore {
+  get(key: string): Promise<Blob | null | undefined>;
+  set(key: string, value: Blob): Promise<unknown>;
+  remove(key: string): Promise<unknown>;
+  keys(): Promise<string[]>;
 }
 /** The `cache` option. */
 interface CacheOptions {
@@ -3646,6 +3655,13 @@ interface Entry<Body = unknown> extends Omit<RoomMessage, "body"> {
   /** The content of a message. It is absent if the message was deleted, and in entries that are not messages. */
   body?: Body;
 }
+/** A file of an unsent message, on this device. */
+interface MessageUpload {
+  /** The contents, for a preview. They are missing if another page has attached the file and no cache has it. */
+  readonly data?: Blob | undefined;
+  /** The part that has been uploaded, from 0 to 1. */
+  readonly progress: number;
+}
 /** A message to display: either a log entry, or one of this user's messages that is not in the log yet. */
 interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {
   /**
@@ -3659,6 +3675,8 @@ interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {
   user?: string;
   /** The IDs of the attachments, until the message is in the log. */
   file_ids?: string[];
+  /** If you passed a `Blob` to {@link Muster#send}, one entry for each of `files`, until the message is in the log. */
+  uploads?: readonly MessageUpload[];
   /** The message that this one forwards, until it is in the log. */
   forward?: Forward;
   state: "sending" | "sent" | "failed";
@@ -4034,8 +4052,14 @@ interface OnceOptions {
 interface PublishOptions extends Omit<Publish, "user" | "body" | "client_id">, OnceOptions {}
 /** Options for {@link Muster#send}. See Send in docs/reference/protocol/messages.md. */
 interface SendOptions extends Omit<Send, "room" | "user" | "body" | "client_id" | "files" | "to"> {
-  /** Up to 10 results of {@link Muster#upload}, or their IDs. */
-  files?: readonly (Attachment | string)[];
+  /**
+   * Up to 10 files: results of {@link Muster#upload}, their IDs, or a `File` or `Blob`, which the client uploads first.
+   * Later messages to the room wait for that. With the `cache` option, the file survives a reload. Add `data` to a
+   * result to have it in {@link Message#uploads} too.
+   */
+  files?: readonly ((Attachment & {
+    data?: Blob;
+  }) | string | Blob)[];
   /** The idempotency key, a UUIDv7 or ULID. Sending the same ID twice stores one message. Default: a new ID. */
   client_id?: string;
   /** Cancels the message, like {@link Muster#cancel}. */

@@ -324,24 +324,30 @@ function mentionsIn(text, mentions) {
 	return [...new Set(found)].slice(0, MAX_MENTIONS);
 }
 // src/stores/photos.ts
-const MAX_SIDE = 2048;
+const MAX_AREA = 4194304;
+const MAX_SIDE = 16383;
 const QUALITY = .85;
 const PHOTO_TYPE = /^image\/(jpeg|png|webp|avif|hei[cf])$/;
 const PHOTO_NAME = /\.(jpe?g|png|webp|avif|hei[cf])$/i;
 const PHOTO_START = /^(\xff\xd8\xff|.PNG\r\n|RIFF.{4}WEBP|.{4}ftyp(avi[fs]|hei[cx]|mif1))/s;
-async function prepareFile(file) {
+async function prepareFile(file, options) {
 	const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 12).arrayBuffer()));
 	const isPhoto = PHOTO_START.test(start) || PHOTO_TYPE.test(file.type) || PHOTO_NAME.test(file.name);
 	if (!isPhoto && file.type !== "image/gif") return { file };
 	const bitmap = await createImageBitmap(file).catch(() => void 0);
+	if (!bitmap && options?.original) return { file };
 	if (!bitmap) throw Object.assign(/* @__PURE__ */ new Error(`cannot read the picture ${file.name}`), { name: "UNREADABLE_PICTURE" });
 	try {
-		if (!isPhoto) return {
-			file,
+		const size = {
 			width: bitmap.width,
 			height: bitmap.height
 		};
-		const scale = Math.min(1, MAX_SIDE / Math.max(bitmap.width, bitmap.height));
+		if (!isPhoto || options?.original) return {
+			file,
+			...size
+		};
+		const longerSide = Math.max(size.width, size.height);
+		const scale = Math.min(1, Math.sqrt(MAX_AREA / (size.width * size.height)), MAX_SIDE / longerSide);
 		const scaled = (side) => Math.max(1, Math.round(side * scale));
 		const [width, height] = [scaled(bitmap.width), scaled(bitmap.height)];
 		const canvas = new OffscreenCanvas(width, height);
@@ -372,6 +378,37 @@ const EMPTY = {
 	uploads: []
 };
 const failure = (name, message) => Object.assign(new Error(message), { name });
+function checkSize(body) {
+	if (new Blob([JSON.stringify(body)]).size > MAX_BODY) throw failure("TOO_LONG", "the message is too long");
+	return body;
+}
+function bodyOf(draft, fields) {
+	const text = draft.text.replace(/^\s*\n/, "").trimEnd();
+	const mentions = mentionsIn(text, draft.mentions);
+	const { uploads } = draft;
+	const pictures = uploads.flatMap(({ width, height }, index) => width && height ? {
+		index,
+		width,
+		height
+	} : []);
+	return checkSize({
+		...fields,
+		...pictures.length > 0 && { pictures },
+		text,
+		mentions: mentions.length ? mentions : void 0
+	});
+}
+function join(drafts) {
+	return {
+		text: drafts.flatMap(({ text }) => text || []).join("\n"),
+		mentions: drafts.flatMap(({ mentions }) => mentions),
+		uploads: drafts.flatMap(({ uploads }) => uploads),
+		replyTo: drafts.find(({ replyTo }) => replyTo)?.replyTo
+	};
+}
+function assertNoneFailed(uploads) {
+	for (const { error } of uploads) if (error) throw error;
+}
 var ComposerStore = class {
 	#muster;
 	#place;
@@ -380,7 +417,10 @@ var ComposerStore = class {
 	#draft = EMPTY;
 	#beforeEdit = EMPTY;
 	#listeners = /* @__PURE__ */ new Set();
-	#running = /* @__PURE__ */ new Map();
+	#tasks = /* @__PURE__ */ new Map();
+	#leaving = [];
+	#lastSend = Promise.resolve();
+	#resets = 0;
 	#lastId = 0;
 	initial = EMPTY;
 	constructor(muster, place, thread, changed) {
@@ -397,10 +437,14 @@ var ComposerStore = class {
 		return () => void this.#listeners.delete(call);
 	};
 	#set(change) {
-		this.#draft = {
+		const { leaving: _, ...draft } = {
 			...this.#draft,
 			...change
 		};
+		this.#draft = this.#leaving.length ? {
+			...draft,
+			leaving: this.#leaving
+		} : draft;
 		for (const listener of [...this.#listeners]) listener(this.#draft);
 		this.#changed();
 	}
@@ -409,14 +453,18 @@ var ComposerStore = class {
 		this.#set({});
 	}
 	get saved() {
-		const { text, mentions } = this.#draft.editing ? this.#beforeEdit : this.#draft;
+		const { text, mentions } = join([...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
 		return {
 			text,
 			mentions
 		};
 	}
 	reset(saved) {
-		for (const { abort } of this.#running.values()) abort();
+		for (const { controller } of this.#tasks.values()) controller.abort();
+		this.#tasks.clear();
+		this.#leaving = [];
+		this.#lastSend = Promise.resolve();
+		this.#resets++;
 		const { text, mentions } = readBody({ body: saved });
 		this.#beforeEdit = EMPTY;
 		this.#replace({
@@ -480,113 +528,211 @@ var ComposerStore = class {
 		const uploads = [...this.#draft.uploads, ...added];
 		if (uploads.length > MAX_FILES) throw failure("TOO_MANY_FILES", `a message can have at most ${MAX_FILES} files`);
 		this.#set({ uploads });
-		for (const upload of added) this.#start(upload);
+		for (const upload of added) this.#start(upload, upload.file);
 	}
 	retryUpload(id) {
-		const upload = this.#draft.uploads.find((one) => one.id === id);
-		if (upload?.error) this.#start(upload);
+		const task = this.#tasks.get(id);
+		if (task?.upload.error) this.#start(task.upload, task.source);
+	}
+	setOriginal(id, original) {
+		const task = this.#tasks.get(id);
+		if (!task || !!task.upload.original === original) return;
+		task.controller.abort();
+		this.#start({
+			...task.upload,
+			original
+		}, task.source);
 	}
 	removeUpload(id) {
-		this.#running.get(id)?.abort();
+		this.#tasks.get(id)?.controller.abort();
+		this.#tasks.delete(id);
 		this.#set({
 			uploads: this.#draft.uploads.filter((one) => one.id !== id),
 			waiting: false
 		});
 	}
-	#start({ id, file, width }) {
-		const controller = new AbortController();
+	#start(upload, source) {
+		const task = {
+			source,
+			upload,
+			controller: new AbortController()
+		};
+		const { signal } = task.controller;
+		const { original } = upload;
 		const update = (change) => {
-			const changed = ({ uploads }) => uploads.map((one) => one.id === id ? {
-				...one,
+			task.upload = {
+				...task.upload,
 				...change
-			} : one);
-			if (this.#draft.editing) this.#beforeEdit = {
-				...this.#beforeEdit,
-				uploads: changed(this.#beforeEdit)
 			};
-			else this.#set({ uploads: changed(this.#draft) });
+			if (this.#tasks.get(upload.id) !== task) return;
+			if (this.#draft.editing) this.#beforeEdit = this.#refresh(this.#beforeEdit);
+			else this.#set(this.#refresh(this.#draft));
+		};
+		const prepare = async () => {
+			if (!source.size) throw failure("EMPTY_FILE", "the file is empty");
+			const prepared = await prepareFile(source, { original });
+			update({
+				...prepared,
+				...prepared.file !== source && { original: false }
+			});
 		};
 		const run = async () => {
 			update({
 				error: void 0,
+				attachment: void 0,
 				progress: 0
 			});
-			if (!file.size) throw failure("EMPTY_FILE", "the file is empty");
-			const prepared = width ? { file } : await prepareFile(file);
-			update(prepared);
+			task.prepared = prepare();
+			await task.prepared;
 			const onProgress = (sent, total) => update({ progress: sent / (total || 1) });
-			const options = {
+			update({ attachment: await this.#muster.upload(this.#place, task.upload.file, {
 				onProgress,
-				signal: controller.signal
-			};
-			update({ attachment: await this.#muster.upload(this.#place, prepared.file, options) });
+				signal
+			}) });
 		};
-		const done = run().catch((error) => update({ error })).finally(() => void this.#running.delete(id));
-		this.#running.set(id, {
-			abort: () => controller.abort(),
-			done
-		});
+		this.#tasks.set(upload.id, task);
+		task.done = run().catch((error) => update({ error })).finally(() => task.done = void 0);
+	}
+	#refresh(draft) {
+		return {
+			...draft,
+			uploads: draft.uploads.map((upload) => this.#tasks.get(upload.id)?.upload ?? upload)
+		};
+	}
+	async send({ fields = {}, beforeSend, file } = {}) {
+		const { editing, waiting, replyTo } = this.#draft;
+		if (waiting) return;
+		if (editing && !file) return this.#saveEdit(editing, fields, beforeSend);
+		const draft = file ? {
+			...EMPTY,
+			replyTo,
+			uploads: [{
+				id: ++this.#lastId,
+				file,
+				progress: 0
+			}]
+		} : this.#draft;
+		assertNoneFailed(draft.uploads);
+		const body = bodyOf(draft, fields);
+		if (!body.text && !draft.uploads.length) return;
+		if (file) this.#start(draft.uploads[0], file);
+		const rest = file ? {
+			...this.#draft,
+			replyTo: void 0
+		} : EMPTY;
+		if (!beforeSend && !draft.uploads.length && !this.#leaving.length) {
+			this.#post(draft, body);
+			return this.#replace(rest);
+		}
+		const leaving = join([draft]);
+		this.#leaving = [...this.#leaving, leaving];
+		const sent = this.#lastSend.then(() => this.#sendLeaving(leaving, fields, beforeSend));
+		this.#lastSend = sent.catch(() => {});
+		this.#replace(rest);
+		return sent;
+	}
+	async #sendLeaving(draft, fields, beforeSend) {
+		const isWanted = () => this.#leaving.includes(draft);
+		let returning = draft;
+		try {
+			await Promise.all(draft.uploads.map(({ id }) => this.#tasks.get(id)?.prepared));
+			const body = isWanted() && await this.#review(this.#refresh(draft), fields, beforeSend);
+			if (!body || !isWanted()) return;
+			this.#post(this.#refresh(draft), body);
+			returning = void 0;
+		} finally {
+			if (isWanted()) this.#endLeaving(draft, returning);
+		}
+	}
+	#endLeaving(draft, returning) {
+		this.#leaving = this.#leaving.filter((other) => other !== draft);
+		if (!returning) return this.#set({});
+		if (this.#draft.editing) this.#beforeEdit = this.#refresh(join([returning, this.#beforeEdit]));
+		this.#replace(this.#draft.editing ? this.#draft : this.#refresh(join([returning, this.#draft])));
+	}
+	async #review(draft, fields, beforeSend) {
+		const body = bodyOf(draft, fields);
+		const files = draft.uploads.map(({ file }) => file);
+		const message = {
+			room: this.#place,
+			thread: this.#thread,
+			body,
+			files,
+			editing: draft.editing
+		};
+		const verdict = await Promise.resolve(beforeSend?.(message));
+		return verdict !== false && checkSize(typeof verdict === "object" && verdict ? verdict : body);
+	}
+	#post({ uploads, replyTo }, body, withData = true) {
+		const { text, mentions } = readBody({ body });
+		const files = uploads.map(({ file, attachment }) => attachment ? {
+			...attachment,
+			...withData && { data: file }
+		} : file);
+		this.#muster.send(this.#place, body, {
+			preview: previewOf(text || uploads.map(({ file }) => file.name).join(", ")),
+			mentions: mentions.length ? mentions.map(({ user }) => user) : void 0,
+			files: files.length ? files : void 0,
+			reply_to: this.#thread ?? replyTo?.offset,
+			in_room: !this.#thread && !!replyTo || void 0
+		}).catch(() => {});
+		for (const { id } of uploads) this.#tasks.delete(id);
 	}
 	async submit(fields = {}) {
 		if (this.#draft.waiting) return;
 		if (this.#draft.editing) return this.#saveEdit(this.#draft.editing, fields);
-		while (this.#draft.uploads.some(({ id }) => this.#running.has(id))) {
+		const { text, mentions } = this.#draft;
+		const running = () => this.#draft.uploads.flatMap(({ id }) => this.#tasks.get(id)?.done ?? []);
+		while (running().length) {
 			this.#set({ waiting: true });
-			await Promise.all([...this.#running.values()].map(({ done }) => done));
+			await Promise.all(running());
 			if (!this.#draft.waiting) return;
 			this.#set({ waiting: false });
 		}
-		const { uploads, replyTo } = this.#draft;
-		for (const { error } of uploads) if (error) throw error;
-		const pictures = uploads.flatMap(({ width, height }, index) => width && height ? {
-			index,
-			width,
-			height
-		} : []);
-		const body = this.#bodyWith({
-			...fields,
-			...pictures.length > 0 && { pictures }
+		const current = this.#draft;
+		assertNoneFailed(current.uploads);
+		const body = bodyOf({
+			...current,
+			text,
+			mentions
+		}, fields);
+		if (!body.text && !current.uploads.length) return;
+		this.#post(current, body, false);
+		const rest = current.text.startsWith(text) ? current.text.slice(text.length) : current.text;
+		this.#replace({
+			...EMPTY,
+			text: rest,
+			mentions: mentionsIn(rest, current.mentions)
 		});
-		if (!body.text && !uploads.length) return;
-		const sent = this.#muster.send(this.#place, body, {
-			preview: previewOf(body.text || uploads.map(({ file }) => file.name).join(", ")),
-			mentions: body.mentions?.map(({ user }) => user),
-			files: uploads.length ? uploads.flatMap(({ attachment }) => attachment ?? []) : void 0,
-			reply_to: this.#thread ?? replyTo?.offset,
-			in_room: !this.#thread && !!replyTo || void 0
-		});
-		this.#replace(EMPTY);
-		sent.catch(() => {});
 	}
-	async #saveEdit(message, fields) {
+	async #saveEdit(message, fields, beforeSend) {
 		const [draft, kept] = [this.#draft, typeof message.body === "object" ? message.body : {}];
-		const body = this.#bodyWith({
+		const typed = bodyOf(draft, {
 			...kept,
 			...fields
 		});
-		if (!body.text && !message.files?.length) return;
+		if (!typed.text && !message.files?.length) return;
 		this.cancel();
 		const isChanged = ([name, value]) => JSON.stringify(value) !== JSON.stringify(Object(kept)[name]);
-		if (body.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
-		const user = this.#muster.user;
-		await this.#muster.edit(message, body, { preview: previewOf(body.text) || message.preview }).catch((error) => {
-			if (!this.#draft.editing && user === this.#muster.user && this.#muster.me) {
-				this.edit(message);
-				this.#replace(draft);
-			}
-			throw error;
-		});
-	}
-	#bodyWith(fields) {
-		const text = this.#draft.text.replace(/^\s*\n/, "").trimEnd();
-		const mentions = mentionsIn(text, this.#draft.mentions);
-		const body = {
-			...fields,
-			text,
-			mentions: mentions.length ? mentions : void 0
+		if (typed.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
+		const [user, resets] = [this.#muster.user, this.#resets];
+		const resume = () => {
+			if (this.#draft.editing || user !== this.#muster.user || !this.#muster.me) return;
+			this.edit(message);
+			this.#replace(draft);
 		};
-		if (new Blob([JSON.stringify(body)]).size > MAX_BODY) throw failure("TOO_LONG", "the message is too long");
-		return body;
+		try {
+			const body = beforeSend ? await this.#review(draft, {
+				...kept,
+				...fields
+			}, beforeSend) : typed;
+			if (resets !== this.#resets) return;
+			if (!body) return resume();
+			await this.#muster.edit(message, body, { preview: previewOf(readBody({ body }).text) || message.preview });
+		} catch (error) {
+			resume();
+			throw error;
+		}
 	}
 };
 function resend(muster, message) {

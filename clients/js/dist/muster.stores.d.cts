@@ -57,11 +57,13 @@ interface PreparedFile {
   height?: number;
 }
 /**
- * Encodes a JPEG, PNG, WebP, AVIF or HEIC picture again, at most 2,048 pixels wide and high, which removes its location
- * and all other metadata. Other files stay as they are. It rejects with UNREADABLE_PICTURE rather than pass on a photo
- * that it cannot decode.
+ * Encodes a JPEG, PNG, WebP, AVIF or HEIC picture again, with at most 4.2 megapixels, which removes its location and
+ * all other metadata. Other files stay as they are. It rejects with UNREADABLE_PICTURE rather than pass on a photo that
+ * it cannot decode. With `original`, it only measures the picture.
  */
-export declare function prepareFile(file: File): Promise<PreparedFile>;
+export declare function prepareFile(file: File, options?: {
+  original?: boolean;
+}): Promise<PreparedFile>;
 /** A value that changes. It follows Svelte's store contract, and fits React's `useSyncExternalStore`. */
 interface Store<T> {
   /** The value before anything has loaded, and during server-side rendering. */
@@ -83,6 +85,31 @@ interface Upload extends Readonly<PreparedFile> {
   /** Set once the upload has ended. */
   readonly attachment?: wire.Attachment | undefined;
   readonly error?: Error | undefined;
+  /** Set for a photo: whether it is sent unchanged. See {@link ComposerStore#setOriginal}. */
+  readonly original?: boolean | undefined;
+}
+/** A message that is about to be sent, or an edit that is about to be saved. */
+interface OutgoingMessage {
+  readonly room: Place;
+  readonly thread?: number | undefined;
+  readonly body: MessageBody & Record<string, unknown>;
+  readonly files: readonly File[];
+  /** The message whose body is replaced. */
+  readonly editing?: Message | undefined;
+}
+/**
+ * Returns another body for a message, nothing to send it unchanged, or `false` to cancel it. If it cancels or throws,
+ * the draft returns to the composer.
+ */
+type BeforeSend = (message: OutgoingMessage) => Verdict | Promise<Verdict>;
+type Verdict = (MessageBody & Record<string, unknown>) | false | undefined | void;
+/** Options for {@link ComposerStore#send}. */
+interface ComposerSendOptions {
+  /** Added to the body. */
+  fields?: object | undefined;
+  beforeSend?: BeforeSend | undefined;
+  /** Sends this file instead of the draft's text and files, such as a voice message. */
+  file?: File | undefined;
 }
 /** What the user is writing. */
 interface Draft {
@@ -95,6 +122,8 @@ interface Draft {
   readonly editing?: Message | undefined;
   /** Whether the user has submitted the draft, which is waiting for its uploads. */
   readonly waiting?: boolean;
+  /** The drafts that the user has sent, and that wait for `beforeSend` or for their photos to be encoded. */
+  readonly leaving?: readonly Draft[];
 }
 /** The draft of one room or thread, and the actions on it. Get one from {@link composerStore}. */
 export declare class ComposerStore implements Store<Draft> {
@@ -116,12 +145,19 @@ export declare class ComposerStore implements Store<Draft> {
   attach(files: Iterable<File>): void;
   /** Starts a failed upload again. */
   retryUpload(id: number): void;
+  /** Chooses whether a photo is sent unchanged, at its full size and with its metadata, such as its location. */
+  setOriginal(id: number, original: boolean): void;
   /** Removes a file from the draft, and cancels its upload. */
   removeUpload(id: number): void;
   /**
-   * Sends the draft once its uploads have ended, or saves the edit. `fields` are added to the body. If an upload has
-   * failed or the text is too long, it rejects and keeps the draft. If the server rejects the message, it appears in
-   * the timeline as failed.
+   * Empties the composer at once, and moves the draft into the timeline, where its files go on uploading. Messages keep
+   * their order. While editing, it saves the edit. If an upload has already failed or the text is too long, it rejects
+   * and keeps the draft. Later failures appear in the timeline.
+   */
+  send({ fields, beforeSend, file }?: ComposerSendOptions): Promise<void>;
+  /**
+   * Like {@link ComposerStore#send}, but the draft stays in the composer until its uploads have ended. It rejects if
+   * one fails. Text that the user writes meanwhile is not sent, and stays. `fields` are added to the body.
    */
   submit(fields?: object): Promise<void>;
 }

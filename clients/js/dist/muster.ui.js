@@ -104,6 +104,13 @@ const composer = {
 	searchEmoji: "Search emoji",
 	skinTone: "Change skin tone",
 	everyone: "Notify everyone here",
+	original: "Original",
+	originalHint: "An original keeps its full size and its metadata, such as where it was taken.",
+	recordVoice: "Record a voice message",
+	recording: "Recording…",
+	voiceMessage: "Voice message",
+	microphoneRefused: "The microphone is blocked. Allow it for this site in your browser’s settings.",
+	microphoneUnavailable: "No microphone is available. Connect one, or close other apps that use it.",
 	cannotSend: {
 		closed: "This chat is closed.",
 		muted: "You are muted here.",
@@ -1126,6 +1133,82 @@ function EmojiButton({ label, onPick }) {
 		onClick: (e) => open(e.currentTarget)
 	});
 }
+// src/ui/membersearch.ts
+const DEBOUNCE_MS$1 = 120;
+const MAX_RESULTS = 20;
+const MAX_UNFILTERED = 1e3;
+const NOBODY = "zq9x7kvj2w5hf8";
+const NONE = {
+	query: "",
+	users: []
+};
+const searchSupport = /* @__PURE__ */ new WeakMap();
+const fold = (text) => text.normalize("NFD").replace(/[\p{M}\p{Cf}]/gu, "").toLowerCase();
+function matchesMember(query, name, user) {
+	return fold(query).split(/\s+/).every((word) => fold(name).includes(word) || fold(user).startsWith(word));
+}
+function canSearch(muster, room) {
+	const probe = async () => {
+		try {
+			return !(await muster.commands.roomMembers({
+				room,
+				query: NOBODY,
+				limit: 1
+			})).members?.length;
+		} catch (error) {
+			if (error.name === "IGNORED_FIELD") return false;
+			searchSupport.delete(muster);
+			throw error;
+		}
+	};
+	const result = searchSupport.get(muster) ?? probe();
+	searchSupport.set(muster, result);
+	return result;
+}
+async function findMembers(muster, room, query, signal) {
+	const isFiltered = !query || await canSearch(muster, room);
+	const params = isFiltered ? {
+		query: query || void 0,
+		limit: MAX_RESULTS
+	} : { limit: MAX_UNFILTERED };
+	const { members = [] } = await muster.commands.roomMembers({
+		room,
+		...params
+	}, { signal });
+	return {
+		room,
+		query: isFiltered ? query : void 0,
+		users: members.map(({ user }) => user)
+	};
+}
+function useMemberSearch(room, query) {
+	const muster = useMuster();
+	const [result, setResult] = useState(NONE);
+	const found = query !== void 0 && result.room === room ? result : NONE;
+	const isHopeless = !!found.query && !found.users.length && !!query?.startsWith(found.query);
+	const isSettled = found.query === void 0 || isHopeless;
+	useEffect(() => {
+		if (query === void 0) return setResult(NONE);
+		if (!room || isSettled) return;
+		const controller = new AbortController();
+		const { signal } = controller;
+		const search = async () => {
+			const next = await findMembers(muster, room, query, signal).catch(() => NONE);
+			if (!signal.aborted) setResult(next);
+		};
+		const timer = setTimeout(search, query ? DEBOUNCE_MS$1 : 0);
+		return () => {
+			clearTimeout(timer);
+			controller.abort();
+		};
+	}, [
+		muster,
+		room,
+		query,
+		isSettled
+	]);
+	return found;
+}
 // src/ui/presence.tsx
 const MAX_FACES = 3;
 function hueOf(id = "") {
@@ -1202,42 +1285,43 @@ const WhoIsHere = /* @__PURE__ */ replaceable("WhoIsHere", ({ room }) => {
 });
 // src/ui/mentions.tsx
 const MAX_CHOICES = 6;
-const MAX_MEMBERS = 1e3;
+const MAX_WORDS = 4;
 const EVERYONE$1 = {
 	user: "room",
 	name: "room"
 };
-function useMentionPicker(room, beforeCaret, onPick) {
+function queryOf(beforeCaret, picked) {
+	const typed = /(?<![A-Za-z0-9])@((?:[^\s@][^\n@]{0,39})?)$/.exec(beforeCaret.slice(-50))?.[1];
+	if (typed === void 0 || picked.some(({ name }) => typed.startsWith(`${name} `))) return void 0;
+	const words = typed.trim().split(/\s+/);
+	return words.length > MAX_WORDS ? void 0 : words.join(" ");
+}
+function useMentionPicker(room, beforeCaret, picked, onPick) {
 	const muster = useMuster();
 	const { strings } = useKit();
 	const id = useId();
 	const [cursor, setCursor] = useState({
 		text: "",
-		index: 0,
-		dismissed: false
+		index: 0
 	});
-	const { index, dismissed } = cursor.text === beforeCaret ? cursor : {
-		index: 0,
-		dismissed: false
-	};
-	const query = dismissed ? void 0 : /(?<![A-Za-z0-9])@([^\s@]{0,40})$/.exec(beforeCaret.slice(-50))?.[1];
+	const index = cursor.text === beforeCaret ? cursor.index : 0;
+	const start = beforeCaret.lastIndexOf("@");
+	const [dismissedText, setDismissedText] = useState();
+	const dismissed = !!dismissedText && beforeCaret.startsWith(dismissedText) && start < dismissedText.length;
+	if (dismissedText && !dismissed) setDismissedText(void 0);
+	const query = dismissed ? void 0 : queryOf(beforeCaret, picked);
 	const active = query === void 0 ? void 0 : room;
 	const { mentionAll } = useStoreOf(permissionsStore, room);
-	const { items, more, loadMore } = useStoreOf(membersStore, room);
-	const members = items.slice(0, MAX_MEMBERS).map(({ user }) => user);
-	useEffect(() => void (query && more && items.length < MAX_MEMBERS && loadMore()), [
-		query,
-		more,
-		items,
-		loadMore
-	]);
+	const found = useMemberSearch(room, query);
 	const authors = active ? muster.messages(active).slice(-100).flatMap(({ from }) => from ?? []).reverse() : [];
-	const users = active ? [.../* @__PURE__ */ new Set([...authors, ...members])].filter((user) => user !== muster.user) : [];
+	const users = active ? [.../* @__PURE__ */ new Set([...authors, ...found.users])].filter((user) => user !== muster.user) : [];
+	const isFound = ({ user, name }) => found.query === query && found.users.includes(user) || matchesMember(query ?? "", name, user);
+	const startsWord = ({ user, name }) => Number(matches(query ?? "", name, user));
 	const choices = useNames(users).map((name, i) => ({
 		user: users[i],
 		name
-	})).concat(active && mentionAll ? EVERYONE$1 : []).filter(({ user, name }) => matches(query ?? "", name, user)).slice(0, MAX_CHOICES);
-	const pick = (mention) => onPick(mention, beforeCaret.lastIndexOf("@"));
+	})).filter(isFound).concat(active && mentionAll && startsWord(EVERYONE$1) ? EVERYONE$1 : []).sort((a, b) => startsWord(b) - startsWord(a)).slice(0, MAX_CHOICES);
+	const pick = (mention) => onPick(mention, start);
 	const chosen = choices[index] ?? choices[0];
 	if (!chosen) return {
 		list: null,
@@ -1246,8 +1330,7 @@ function useMentionPicker(room, beforeCaret, onPick) {
 	};
 	const move = (by) => setCursor({
 		text: beforeCaret,
-		index: (index + by + choices.length) % choices.length,
-		dismissed: !by
+		index: (index + by + choices.length) % choices.length
 	});
 	return {
 		attributes: {
@@ -1257,10 +1340,10 @@ function useMentionPicker(room, beforeCaret, onPick) {
 		handleKey({ key }) {
 			const by = {
 				ArrowDown: 1,
-				ArrowUp: -1,
-				Escape: 0
+				ArrowUp: -1
 			}[key];
-			if (by !== void 0) move(by);
+			if (by) move(by);
+			else if (key === "Escape") setDismissedText(beforeCaret);
 			else if (key === "Enter" || key === "Tab") pick(chosen);
 			else return false;
 			return true;
@@ -1598,7 +1681,146 @@ const Message = /* @__PURE__ */ replaceable("Message", ({ message, continued, pr
 		})]
 	});
 });
+// src/ui/voice.tsx
+const MAX_MS = 6e5;
+const BITS_PER_SECOND = 48e3;
+const TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/webm;codecs=opus"];
+const MICROPHONE = "M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM5.5 11a6.5 6.5 0 0 0 13 0M12 17.5V21";
+function record(stream) {
+	const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
+	const recorder = new MediaRecorder(stream, {
+		mimeType,
+		audioBitsPerSecond: BITS_PER_SECOND
+	});
+	const chunks = [];
+	recorder.ondataavailable = ({ data }) => chunks.push(data);
+	recorder.start();
+	const sound = new Promise((resolve) => {
+		recorder.onstop = () => {
+			clearTimeout(timer);
+			release(stream);
+			recording.endedAt = Date.now();
+			resolve(new Blob(chunks, { type: (chunks[0]?.type || mimeType)?.split(";")[0] }));
+		};
+	});
+	const stop = () => {
+		if (recorder.state !== "inactive") recorder.stop();
+		return sound;
+	};
+	const timer = setTimeout(stop, MAX_MS);
+	const recording = {
+		startedAt: Date.now(),
+		stop
+	};
+	return recording;
+}
+function release(stream) {
+	for (const track of stream.getTracks()) track.stop();
+}
+function useRecorder(subject) {
+	const { strings, notify } = useKit();
+	const [supported, setSupported] = useState(false);
+	const [recording, setRecording] = useState();
+	const request = useRef(void 0);
+	useEffect(() => setSupported(!!globalThis.MediaRecorder && !!navigator.mediaDevices), []);
+	useEffect(() => () => void recording?.stop(), [recording]);
+	useEffect(() => {
+		return () => {
+			request.current = void 0;
+			setRecording(void 0);
+		};
+	}, [subject]);
+	const start = async () => {
+		const current = {};
+		let stream;
+		request.current = current;
+		try {
+			stream = await navigator.mediaDevices.getUserMedia({ audio: true });
+			if (request.current === current) setRecording(record(stream));
+			else release(stream);
+		} catch (error) {
+			if (stream) release(stream);
+			const isRefused = ["NotAllowedError", "SecurityError"].includes(error.name);
+			notify(isRefused ? strings.microphoneRefused : strings.microphoneUnavailable);
+		}
+	};
+	const finish = async () => {
+		setRecording(void 0);
+		const sound = await recording?.stop();
+		if (!sound?.size) return void 0;
+		const extension = sound.type.replace("audio/", "").replace("mp4", "m4a");
+		return new File([sound], `${strings.voiceMessage}.${extension}`, { type: sound.type });
+	};
+	return {
+		supported,
+		recording,
+		start,
+		finish,
+		cancel: () => setRecording(void 0)
+	};
+}
+function RecordButton({ onClick }) {
+	const { recordVoice } = useKit().strings;
+	return /* @__PURE__ */ jsx("button", {
+		type: "button",
+		className: "mu-icon-button",
+		"aria-label": recordVoice,
+		title: recordVoice,
+		onClick,
+		children: /* @__PURE__ */ jsx("svg", {
+			className: "mu-icon",
+			viewBox: "0 0 24 24",
+			"aria-hidden": "true",
+			children: /* @__PURE__ */ jsx("path", { d: MICROPHONE })
+		})
+	});
+}
+function RecordingBar({ recording, onCancel, onSend }) {
+	const { strings, format } = useKit();
+	const now = useNow(250);
+	const bar = useRef(null);
+	useEffect(() => bar.current?.querySelector(".mu-send")?.focus(), []);
+	const seconds = Math.max(0, Math.floor(((recording.endedAt ?? now) - recording.startedAt) / 1e3));
+	const [minutes, tens, ones] = [
+		seconds / 60,
+		seconds % 60 / 10,
+		seconds % 10
+	].map(Math.floor).map(format.number);
+	return /* @__PURE__ */ jsxs("fieldset", {
+		ref: bar,
+		className: "mu-field mu-recording",
+		"aria-label": strings.voiceMessage,
+		onKeyDown: (event) => {
+			if (event.key !== "Escape") return;
+			event.preventDefault();
+			onCancel();
+		},
+		children: [
+			/* @__PURE__ */ jsx(IconButton, {
+				icon: "close",
+				label: strings.cancel,
+				onClick: onCancel
+			}),
+			/* @__PURE__ */ jsx("span", {
+				role: "status",
+				"data-live": !recording.endedAt || void 0,
+				children: recording.endedAt ? strings.voiceMessage : strings.recording
+			}),
+			/* @__PURE__ */ jsx("span", {
+				role: "timer",
+				children: `${minutes}:${tens}${ones}`
+			}),
+			/* @__PURE__ */ jsx(IconButton, {
+				className: "mu-send",
+				icon: "send",
+				label: strings.send,
+				onClick: onSend
+			})
+		]
+	});
+}
 // src/ui/composer.tsx
+const LEAVING_MS = 200;
 const FINAL_ERRORS = [
 	"EMPTY_FILE",
 	"UNREADABLE_PICTURE",
@@ -1637,7 +1859,7 @@ const BotStatus = /* @__PURE__ */ replaceable("BotStatus", ({ room }) => {
 });
 function PendingUpload({ upload, store }) {
 	const { strings, format } = useKit();
-	const { id, file, width, progress, attachment, error } = upload;
+	const { id, file, width, progress, attachment, error, original } = upload;
 	const [thumbnail, setThumbnail] = useState();
 	useEffect(() => {
 		if (!width) return;
@@ -1669,6 +1891,15 @@ function PendingUpload({ upload, store }) {
 					})
 				]
 			}),
+			original !== void 0 && /* @__PURE__ */ jsxs("label", {
+				className: "mu-original",
+				title: strings.originalHint,
+				children: [/* @__PURE__ */ jsx("input", {
+					type: "checkbox",
+					checked: original,
+					onChange: () => store.setOriginal(id, !original)
+				}), strings.original]
+			}),
 			error && !FINAL_ERRORS.includes(error.name) && /* @__PURE__ */ jsx(Button, {
 				onClick: () => store.retryUpload(id),
 				children: strings.retry
@@ -1681,27 +1912,52 @@ function PendingUpload({ upload, store }) {
 		]
 	});
 }
+function Leaving({ drafts }) {
+	const { strings } = useKit();
+	const [late, setLate] = useState(false);
+	useEffect(() => {
+		const timer = setTimeout(() => setLate(true), LEAVING_MS);
+		return () => clearTimeout(timer);
+	}, []);
+	const texts = drafts.map(({ text, uploads }) => displayText(text || uploads[0]?.file.name));
+	return late && /* @__PURE__ */ jsxs("div", {
+		className: "mu-leaving mu-line",
+		role: "status",
+		children: [/* @__PURE__ */ jsx(Icon, {
+			name: "clock",
+			label: strings.sending
+		}), /* @__PURE__ */ jsx("small", { children: texts.join(" · ") })]
+	});
+}
 function DraftDetails({ draft, store }) {
 	const subject = useCurrent(draft.editing ?? draft.replyTo, () => store.cancel());
 	const { strings } = useKit();
 	const author = useAuthor(subject);
-	return /* @__PURE__ */ jsxs(Fragment$1, { children: [subject && /* @__PURE__ */ jsxs("div", {
-		className: "mu-line",
-		children: [/* @__PURE__ */ jsxs("span", {
-			className: "mu-quote mu-stack",
-			children: [/* @__PURE__ */ jsx("b", { children: draft.editing ? strings.editing : strings.replyingTo(author) }), /* @__PURE__ */ jsx("span", { children: excerptOf(subject, strings) })]
-		}), /* @__PURE__ */ jsx(IconButton, {
-			icon: "close",
-			label: strings.cancel,
-			onClick: () => store.cancel()
-		})]
-	}), draft.uploads.length > 0 && /* @__PURE__ */ jsx("ul", {
-		className: "mu-uploads",
-		children: draft.uploads.map((upload) => /* @__PURE__ */ jsx(PendingUpload, {
-			upload,
-			store
-		}, upload.id))
-	})] });
+	return /* @__PURE__ */ jsxs(Fragment$1, { children: [
+		draft.leaving && /* @__PURE__ */ jsx(Leaving, { drafts: draft.leaving }),
+		subject && /* @__PURE__ */ jsxs("div", {
+			className: "mu-line",
+			children: [/* @__PURE__ */ jsxs("span", {
+				className: "mu-quote mu-stack",
+				children: [/* @__PURE__ */ jsx("b", { children: draft.editing ? strings.editing : strings.replyingTo(author) }), /* @__PURE__ */ jsx("span", { children: excerptOf(subject, strings) })]
+			}), /* @__PURE__ */ jsx(IconButton, {
+				icon: "close",
+				label: strings.cancel,
+				onClick: () => store.cancel()
+			})]
+		}),
+		draft.uploads.length > 0 && /* @__PURE__ */ jsx("ul", {
+			className: "mu-uploads",
+			children: draft.uploads.map((upload) => /* @__PURE__ */ jsx(PendingUpload, {
+				upload,
+				store
+			}, upload.id))
+		}),
+		draft.uploads.some(({ original }) => original) && /* @__PURE__ */ jsx("small", {
+			className: "mu-faint",
+			children: strings.originalHint
+		})
+	] });
 }
 function useDrop(form, store, enabled) {
 	const [over, setOver] = useState(false);
@@ -1768,7 +2024,7 @@ function AttachButton({ onFiles }) {
 		onChange: (event) => chosen(event.currentTarget)
 	})] });
 }
-function Editor({ room, thread, store }) {
+function Editor({ room, thread, store, beforeSend, buttons, voice = true }) {
 	const muster = useMuster();
 	const { strings, attempt } = useKit();
 	const draft = useStore(store);
@@ -1777,9 +2033,22 @@ function Editor({ room, thread, store }) {
 	const caret = useCaret(draft.editing ?? draft.replyTo);
 	const canAttach = can.upload && !draft.editing;
 	const dropping = useDrop(form, store, canAttach);
-	const picker = useMentionPicker(room, draft.text.slice(0, caret.at), (mention, start) => caret.place(store.mention(mention, start, caret.at)));
+	const picker = useMentionPicker(room, draft.text.slice(0, caret.at), draft.mentions, (mention, start) => caret.place(store.mention(mention, start, caret.at)));
 	const attach = (files) => attempt(() => store.attach(files));
-	const submit = () => attempt(() => store.submit());
+	const submit = () => attempt(() => store.send({ beforeSend }));
+	const recorder = useRecorder(store);
+	const cancelRecording = () => {
+		recorder.cancel();
+		caret.place(draft.text.length);
+	};
+	const sendRecording = () => attempt(async () => {
+		caret.place(draft.text.length);
+		const file = await recorder.finish();
+		if (file) await store.send({
+			beforeSend,
+			file
+		});
+	});
 	const lastOwn = () => muster.messages(room ?? "").findLast((m) => m.from === muster.user && isEditable(m));
 	const onKeyDown = (event) => {
 		if (event.nativeEvent.isComposing || event.keyCode === 229) return;
@@ -1817,8 +2086,14 @@ function Editor({ room, thread, store }) {
 				draft,
 				store
 			}),
+			recorder.recording && /* @__PURE__ */ jsx(RecordingBar, {
+				recording: recorder.recording,
+				onCancel: cancelRecording,
+				onSend: sendRecording
+			}),
 			/* @__PURE__ */ jsxs("div", {
 				className: "mu-field",
+				hidden: !!recorder.recording,
 				children: [
 					canAttach && /* @__PURE__ */ jsx(AttachButton, { onFiles: attach }),
 					/* @__PURE__ */ jsx("div", {
@@ -1840,10 +2115,12 @@ function Editor({ room, thread, store }) {
 							onPaste
 						})
 					}),
+					buttons,
 					/* @__PURE__ */ jsx(EmojiButton, {
 						label: strings.emoji,
 						onPick: insert
 					}),
+					voice && canAttach && recorder.supported && !draft.text && /* @__PURE__ */ jsx(RecordButton, { onClick: recorder.start }),
 					/* @__PURE__ */ jsx(IconButton, {
 						className: "mu-send",
 						type: "submit",
@@ -1857,7 +2134,7 @@ function Editor({ room, thread, store }) {
 		]
 	});
 }
-const Composer = /* @__PURE__ */ replaceable("Composer", ({ room: place, thread }) => {
+const Composer = /* @__PURE__ */ replaceable("Composer", ({ room: place, ...props }) => {
 	const muster = useMuster();
 	const { strings, attempt } = useKit();
 	const room = useRoomId(place);
@@ -1867,9 +2144,9 @@ const Composer = /* @__PURE__ */ replaceable("Composer", ({ room: place, thread 
 	const orphaned = useIsOrphaned(room);
 	const reason = useIsBlocked(user) ? "blocked" : orphaned ? "erased" : can.reason;
 	if (!reason) return /* @__PURE__ */ jsx(Editor, {
+		...props,
 		room,
-		thread,
-		store: composerStore(muster, place, thread)
+		store: composerStore(muster, place, props.thread)
 	});
 	return /* @__PURE__ */ jsxs("div", {
 		className: "mu-composer mu-readonly",

@@ -11,6 +11,16 @@ export interface CacheStore {
   getItem(key: string): string | null | undefined | Promise<string | null | undefined>;
   setItem(key: string, value: string): unknown;
   removeItem(key: string): unknown;
+  /** Keeps the files of unsent messages across a reload. {@link indexedDbStore} has it. */
+  blobs?: BlobStore;
+}
+
+/** A store for files. */
+export interface BlobStore {
+  get(key: string): Promise<Blob | null | undefined>;
+  set(key: string, value: Blob): Promise<unknown>;
+  remove(key: string): Promise<unknown>;
+  keys(): Promise<string[]>;
 }
 
 /** The `cache` option. */

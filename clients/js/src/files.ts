@@ -35,6 +35,14 @@ export interface FileUrl {
   readonly expires_at: number;
 }
 
+interface RunningUpload {
+  place: Place;
+  result: Promise<wire.Attachment>;
+  /** Receive the progress. */
+  listeners: Set<UploadOptions["onProgress"]>;
+  abort(reason: unknown): void;
+}
+
 interface CachedUrls {
   room: string;
   urls: Promise<readonly FileUrl[]>;
@@ -47,6 +55,7 @@ export class Files {
   #session: Session;
   #stallMs: number;
   #uploads = new Set<(reason: unknown) => void>(); // each function aborts one
+  #running = new WeakMap<Blob, RunningUpload>();
   #cache = new Map<string, CachedUrls>(); // oldest first
 
   constructor(session: Session, stallMs = STALL_MS) {
@@ -75,14 +84,34 @@ export class Files {
     const cancel = () => signal && abort(reasonOf(signal));
     signal?.addEventListener("abort", cancel);
     this.#uploads.add(abort);
-    try {
-      return await this.#upload(place, data, { ...options, signal: controller.signal });
-    } catch (error) {
+    const listeners = new Set([options.onProgress]);
+    const onProgress = (sent: number, total: number) => {
+      for (const listener of listeners) listener?.(sent, total);
+    };
+    const result = this.#upload(place, data, { ...options, onProgress, signal: controller.signal }).catch((error) => {
       throw controller.signal.aborted ? reason : error;
+    });
+    this.#running.set(data, { place, result, listeners, abort });
+    try {
+      return await result;
     } finally {
       signal?.removeEventListener("abort", cancel);
       this.#uploads.delete(abort);
+      if (this.#running.get(data)?.result === result) this.#running.delete(data);
     }
+  }
+  /** Uploads a message's file. If it is already on its way to the same place, the message takes that upload over. */
+  takeOver(place: Place, data: Blob, options: UploadOptions & { signal: AbortSignal }): Promise<wire.Attachment> {
+    const running = this.#running.get(data);
+    const { signal, onProgress } = options;
+    const isSame = running && running.place.room === place.room && running.place.user === place.user;
+    const result = isSame ? running.result : this.upload(place, data, options);
+    this.#running.delete(data); // an upload belongs to one message
+    if (isSame) {
+      running.listeners.add(onProgress);
+      signal.addEventListener("abort", () => running.abort(reasonOf(signal)));
+    }
+    return result;
   }
   async #upload(place: Place, data: Blob, options: UploadOptions & { signal: AbortSignal }): Promise<wire.Attachment> {
     const session = this.#session;

@@ -3,7 +3,7 @@ import { Casts } from "./casts.js";
 import { Chat, type ChatObserver } from "./chat.js";
 import { Client, type Declaration, type Facade } from "./client.js";
 import type { Answer, Conn, Method, Params } from "./conn.js";
-import { type DurableHost, type DurableOptions, DurableQueue } from "./durable.js";
+import type { DurableHost, DurableOptions } from "./durable.js";
 import { MusterError, asError, fault } from "./error.js";
 import type { Host, LobbyChat } from "./host.js";
 import { Lobbies } from "./lobbies.js";
@@ -18,6 +18,7 @@ import { namesOffset } from "./queuerules.js";
 import { AutoReader } from "./reading.js";
 import { abandonRequests } from "./requests.js";
 import type { Room } from "./room.js";
+import { SavedFiles } from "./savedfiles.js";
 import type { Connection } from "./session.js";
 import { SignOuts } from "./signouts.js";
 import { type Progress, type StatusChange, type StatusHost, Statuses } from "./statuses.js";
@@ -26,7 +27,8 @@ import type { RoomEvent, RoomOptions } from "./subscriptions.js";
 import { Threads } from "./threads.js";
 import { claimsNaming, otherUserOf, userOf } from "./token.js";
 import { Transports } from "./transports.js";
-import type { Message, Place } from "./unsent.js";
+import type { Place } from "./unsent.js";
+import { UploadQueue, splitFiles } from "./uploadqueue.js";
 import type * as wire from "./wire.js";
 import type { Departure, Fields, Write, WriteData } from "./writes.js";
 
@@ -38,19 +40,9 @@ const REGISTER_AGAIN_MS = 60_000; // the retry delay if the server had no disk s
 const notAllowed = (command: string) =>
   new MusterError({ code: 103, name: "PERMISSION_DENIED", message: `the token does not allow ${command}` });
 
-/** Splits the files of a message into IDs to send and attachments to display. A retry keeps those of `failed`. */
-function splitFiles(given: SendOptions["files"], failed: Message | undefined) {
-  const files = given ?? failed?.file_ids;
-  if (!Array.isArray(files)) return { files }; // the server rejects any other value
-  const describe = (file: wire.Attachment | string) =>
-    typeof file === "string" ? failed?.files?.find(({ id }) => id === file) : file;
-  const attachments = files.flatMap((file) => describe(file) ?? []);
-  return { files: files.map((file) => file?.id ?? file), attachments: attachments.length ? attachments : undefined };
-}
-
 /** @internal Adds chat, lobbies, the outbox, Web Push, server-sent events and a persistent queue to the client. */
 export class FullClient extends Client implements DurableHost, ChatObserver, ProfileHost, Host, CacheHost, StatusHost {
-  declare writes: DurableQueue;
+  declare writes: UploadQueue;
   #facade: Facade;
   #options: MusterOptions;
   #outbox: Outbox | undefined;
@@ -88,7 +80,9 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     super(facade, options, new Transports(options.transport ?? (options.WebSocket ? "websocket" : "auto")));
     this.#facade = facade;
     this.#options = options;
-    this.writes = new DurableQueue(this, !!options.storage);
+    const prefix = options.storagePrefix ?? "muster.";
+    const savedFiles = new SavedFiles(options.cache?.store.blobs, prefix, (error) => this.error(error));
+    this.writes = new UploadQueue(this, !!options.storage, savedFiles);
     this.chat = new Chat(this, this.writes, options);
     this.threads = new Threads(this, (room, body, how) => facade.send(room, body, how));
     this.queries = new Queries(this.session, this.chat.blocks);
@@ -102,7 +96,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
       error: (error) => this.error(error),
     });
     if (options.cache) {
-      this.#cache = new DeviceCache(options.cache, options.storagePrefix ?? "muster.", this);
+      this.#cache = new DeviceCache(options.cache, prefix, this);
       // Tabs share the cache, so a tab that stayed signed in would fill it again.
       this.signOuts ??= globalThis.document && new SignOuts(this.openStore(() => globalThis.localStorage));
     }
@@ -120,11 +114,11 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     const fields = params as Fields & Pick<SendOptions, "reply_to" | "files" | "forward" | "only">;
     const epoch = namesOffset(method, fields) ? this.#epochOf(fields) : undefined;
     const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : undefined;
-    const { files, attachments } = splitFiles(fields.files, failed);
+    const { files, ...contents } = splitFiles(fields.files, failed);
     const source = fields.forward ?? failed?.forward;
     const forward = source && { ...source, epoch: source.epoch ?? this.#epochOf(source) };
     const only = fields.only ?? failed?.only; // a retry must not publish a private message
-    const result = this.writes.add(method, { ...params, files, forward, only }, { epoch, attachments, ...options });
+    const result = this.writes.add(method, { ...params, files, forward, only }, { epoch, ...contents, ...options });
     if ((method === "send" && !fields.due) || method === "publish") this.#stopTyping(fields);
     if (method === "send" && !fields.due) this.chat.wrote(fields);
     return result;
@@ -142,6 +136,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     if (user) this.typing({ user, stop: true });
   }
   queueChanged(write: WriteData): void {
+    this.writes.updateJobs();
     this.chat.queueChanged(write);
   }
   lobbyIds(): string[] {

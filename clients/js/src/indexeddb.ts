@@ -38,5 +38,11 @@ export function indexedDbStore(database = "muster"): CacheStore {
     getItem: async (key) => (await run("readonly", (items) => items.get(key))) ?? null,
     setItem: (key, value) => run("readwrite", (items) => items.put(value, key)),
     removeItem: (key) => run("readwrite", (items) => items.delete(key)),
+    blobs: {
+      get: (key) => run("readonly", (items) => items.get(key)),
+      set: (key, value) => run("readwrite", (items) => items.put(value, key)),
+      remove: (key) => run("readwrite", (items) => items.delete(key)),
+      keys: async () => (await run("readonly", (items) => items.getAllKeys())).map(String),
+    },
   };
 }

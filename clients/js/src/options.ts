@@ -93,8 +93,12 @@ export interface PublishOptions extends Omit<wire.Publish, "user" | "body" | "cl
 
 /** Options for {@link Muster#send}. See Send in docs/reference/protocol/messages.md. */
 export interface SendOptions extends Omit<wire.Send, "room" | "user" | "body" | "client_id" | "files" | "to"> {
-  /** Up to 10 results of {@link Muster#upload}, or their IDs. */
-  files?: readonly (wire.Attachment | string)[];
+  /**
+   * Up to 10 files: results of {@link Muster#upload}, their IDs, or a `File` or `Blob`, which the client uploads first.
+   * Later messages to the room wait for that. With the `cache` option, the file survives a reload. Add `data` to a
+   * result to have it in {@link Message#uploads} too.
+   */
+  files?: readonly ((wire.Attachment & { data?: Blob }) | string | Blob)[];
   /** The idempotency key, a UUIDv7 or ULID. Sending the same ID twice stores one message. Default: a new ID. */
   client_id?: string;
   /** Cancels the message, like {@link Muster#cancel}. */

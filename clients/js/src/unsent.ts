@@ -12,6 +12,14 @@ export interface Entry<Body = unknown> extends Omit<wire.RoomMessage, "body"> {
   body?: Body;
 }
 
+/** A file of an unsent message, on this device. */
+export interface MessageUpload {
+  /** The contents, for a preview. They are missing if another page has attached the file and no cache has it. */
+  readonly data?: Blob | undefined;
+  /** The part that has been uploaded, from 0 to 1. */
+  readonly progress: number;
+}
+
 /** A message to display: either a log entry, or one of this user's messages that is not in the log yet. */
 export interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {
   /**
@@ -25,6 +33,8 @@ export interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {
   user?: string;
   /** The IDs of the attachments, until the message is in the log. */
   file_ids?: string[];
+  /** If you passed a `Blob` to {@link Muster#send}, one entry for each of `files`, until the message is in the log. */
+  uploads?: readonly MessageUpload[];
   /** The message that this one forwards, until it is in the log. */
   forward?: wire.Forward;
   state: "sending" | "sent" | "failed";
@@ -63,16 +73,18 @@ export class Unsent {
     if (from !== this.#writes.user || !client_id) return String(offset);
     return `own ${this.#firstIds.get(client_id) ?? client_id}`;
   }
-  #messageOf({ data: write, firstId = "" }: DurableWrite): Message {
+  #messageOf({ data: write, firstId = "", uploads }: DurableWrite): Message {
     let message = this.#sending.get(write);
     const from = this.#writes.user;
-    if (!message || message.client_id !== write.params.client_id || message.from !== from) {
+    const isCurrent = message?.client_id === write.params.client_id && message?.uploads === uploads;
+    if (!message || !isCurrent || message.from !== from) {
       const { files, ...content } = write.params as wire.Send;
       if (content.client_id !== firstId) this.#firstIds.set(content.client_id, this.#firstIds.get(firstId) ?? firstId);
       if (this.#firstIds.size > MAX_FIRST_IDS) this.#firstIds.delete(this.#firstIds.keys().next().value as string);
       message = { ...content, key: this.keyOf({ ...content, from }), at: write.at, from, state: "sending" };
       if (Array.isArray(files)) message.file_ids = files;
       if (write.attachments?.length) message.files = write.attachments;
+      if (uploads) message.uploads = uploads;
       this.#sending.set(write, message);
     }
     return message;

@@ -6,6 +6,7 @@ import { backoff } from "./retry.js";
 import { REMOVES_IF } from "./rules.js";
 import type { Session } from "./session.js";
 import { messageId } from "./tab.js";
+import type { MessageUpload } from "./unsent.js";
 import type * as wire from "./wire.js";
 
 const UNKNOWN_TARGET = 102;
@@ -40,6 +41,8 @@ export interface WriteOptions {
   epoch?: string | undefined;
   /** The files of a message, to display until it is in the log. The command has only their IDs. */
   attachments?: wire.Attachment[] | undefined;
+  /** The IDs under which the files that a message has to upload are saved. */
+  localIds?: string[] | undefined;
 }
 
 /** @internal The part of a write that is saved. Later releases read these fields, so don't rename them. */
@@ -69,6 +72,8 @@ export interface Write {
   current?: unknown;
   failures: number;
   unreadable: number;
+  /** See {@link Message#uploads}. Every change replaces the array. */
+  uploads?: readonly MessageUpload[] | undefined;
 }
 
 /**

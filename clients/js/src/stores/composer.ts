@@ -14,6 +14,47 @@ export interface Upload extends Readonly<PreparedFile> {
   /** Set once the upload has ended. */
   readonly attachment?: wire.Attachment | undefined;
   readonly error?: Error | undefined;
+  /** Set for a photo: whether it is sent unchanged. See {@link ComposerStore#setOriginal}. */
+  readonly original?: boolean | undefined;
+}
+
+/** A message that is about to be sent, or an edit that is about to be saved. */
+export interface OutgoingMessage {
+  readonly room: Place;
+  readonly thread?: number | undefined;
+  readonly body: MessageBody & Record<string, unknown>;
+  readonly files: readonly File[];
+  /** The message whose body is replaced. */
+  readonly editing?: Message | undefined;
+}
+
+/**
+ * Returns another body for a message, nothing to send it unchanged, or `false` to cancel it. If it cancels or throws,
+ * the draft returns to the composer.
+ */
+export type BeforeSend = (message: OutgoingMessage) => Verdict | Promise<Verdict>;
+// biome-ignore lint/suspicious/noConfusingVoidType: a hook need not return anything
+type Verdict = (MessageBody & Record<string, unknown>) | false | undefined | void;
+
+/** Options for {@link ComposerStore#send}. */
+export interface ComposerSendOptions {
+  /** Added to the body. */
+  fields?: object | undefined;
+  beforeSend?: BeforeSend | undefined;
+  /** Sends this file instead of the draft's text and files, such as a voice message. */
+  file?: File | undefined;
+}
+
+/** The work on an upload. It continues when its draft is set aside for an edit, or is being sent. */
+interface UploadTask {
+  /** The file as the user has attached it. */
+  source: File;
+  /** The latest state. */
+  upload: Upload;
+  controller: AbortController;
+  prepared?: Promise<unknown>;
+  /** Set while it is running. */
+  done?: Promise<void> | undefined;
 }
 
 /** What the user is writing. */
@@ -27,11 +68,45 @@ export interface Draft {
   readonly editing?: Message | undefined;
   /** Whether the user has submitted the draft, which is waiting for its uploads. */
   readonly waiting?: boolean;
+  /** The drafts that the user has sent, and that wait for `beforeSend` or for their photos to be encoded. */
+  readonly leaving?: readonly Draft[];
 }
 
 const EMPTY: Draft = { text: "", mentions: [], uploads: [] };
 
 const failure = (name: string, message: string) => Object.assign(new Error(message), { name });
+
+function checkSize<Body>(body: Body): Body {
+  if (new Blob([JSON.stringify(body)]).size > MAX_BODY) throw failure("TOO_LONG", "the message is too long");
+  return body;
+}
+
+function bodyOf(draft: Draft, fields: object): OutgoingMessage["body"] {
+  const text = draft.text.replace(/^\s*\n/, "").trimEnd();
+  const mentions = mentionsIn(text, draft.mentions);
+  const { uploads } = draft;
+  const pictures = uploads.flatMap(({ width, height }, index) => (width && height ? { index, width, height } : []));
+  return checkSize({
+    ...fields,
+    ...(pictures.length > 0 && { pictures }),
+    text,
+    mentions: mentions.length ? mentions : undefined,
+  });
+}
+
+/** Joins drafts into one, in which each starts a line. */
+function join(drafts: readonly Draft[]): Draft {
+  return {
+    text: drafts.flatMap(({ text }) => text || []).join("\n"),
+    mentions: drafts.flatMap(({ mentions }) => mentions),
+    uploads: drafts.flatMap(({ uploads }) => uploads),
+    replyTo: drafts.find(({ replyTo }) => replyTo)?.replyTo,
+  };
+}
+
+function assertNoneFailed(uploads: readonly Upload[]): void {
+  for (const { error } of uploads) if (error) throw error;
+}
 
 /** The draft of one room or thread, and the actions on it. Get one from {@link composerStore}. */
 export class ComposerStore implements Store<Draft> {
@@ -42,7 +117,10 @@ export class ComposerStore implements Store<Draft> {
   #draft = EMPTY;
   #beforeEdit = EMPTY;
   #listeners = new Set<(draft: Draft) => void>();
-  #running = new Map<number, { abort(): void; done: Promise<void> }>(); // by upload ID
+  #tasks = new Map<number, UploadTask>(); // by upload ID
+  #leaving: readonly Draft[] = [];
+  #lastSend: Promise<unknown> = Promise.resolve();
+  #resets = 0;
   #lastId = 0;
   readonly initial: Draft = EMPTY;
 
@@ -62,7 +140,8 @@ export class ComposerStore implements Store<Draft> {
     return () => void this.#listeners.delete(call);
   };
   #set(change: Partial<Draft>): void {
-    this.#draft = { ...this.#draft, ...change };
+    const { leaving: _, ...draft } = { ...this.#draft, ...change };
+    this.#draft = this.#leaving.length ? { ...draft, leaving: this.#leaving } : draft;
     for (const listener of [...this.#listeners]) listener(this.#draft);
     this.#changed();
   }
@@ -72,12 +151,16 @@ export class ComposerStore implements Store<Draft> {
   }
   /** @internal The part of the draft that survives a reload. */
   get saved(): Pick<Draft, "text" | "mentions"> {
-    const { text, mentions } = this.#draft.editing ? this.#beforeEdit : this.#draft;
+    const { text, mentions } = join([...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
     return { text, mentions };
   }
   /** @internal Discards everything, and starts again with a saved draft. */
   reset(saved?: unknown): void {
-    for (const { abort } of this.#running.values()) abort();
+    for (const { controller } of this.#tasks.values()) controller.abort();
+    this.#tasks.clear();
+    this.#leaving = [];
+    this.#lastSend = Promise.resolve();
+    this.#resets++;
     const { text, mentions } = readBody({ body: saved });
     this.#beforeEdit = EMPTY;
     this.#replace({ ...EMPTY, text, mentions });
@@ -125,90 +208,173 @@ export class ComposerStore implements Store<Draft> {
     const uploads = [...this.#draft.uploads, ...added];
     if (uploads.length > MAX_FILES) throw failure("TOO_MANY_FILES", `a message can have at most ${MAX_FILES} files`);
     this.#set({ uploads });
-    for (const upload of added) this.#start(upload);
+    for (const upload of added) this.#start(upload, upload.file);
   }
   /** Starts a failed upload again. */
   retryUpload(id: number): void {
-    const upload = this.#draft.uploads.find((one) => one.id === id);
-    if (upload?.error) this.#start(upload);
+    const task = this.#tasks.get(id);
+    if (task?.upload.error) this.#start(task.upload, task.source);
+  }
+  /** Chooses whether a photo is sent unchanged, at its full size and with its metadata, such as its location. */
+  setOriginal(id: number, original: boolean): void {
+    const task = this.#tasks.get(id);
+    if (!task || !!task.upload.original === original) return;
+    task.controller.abort();
+    this.#start({ ...task.upload, original }, task.source);
   }
   /** Removes a file from the draft, and cancels its upload. */
   removeUpload(id: number): void {
-    this.#running.get(id)?.abort();
+    this.#tasks.get(id)?.controller.abort();
+    this.#tasks.delete(id);
     this.#set({ uploads: this.#draft.uploads.filter((one) => one.id !== id), waiting: false });
   }
-  #start({ id, file, width }: Upload): void {
-    const controller = new AbortController();
+  #start(upload: Upload, source: File): void {
+    const task: UploadTask = { source, upload, controller: new AbortController() };
+    const { signal } = task.controller;
+    const { original } = upload;
     const update = (change: Partial<Upload>) => {
-      const changed = ({ uploads }: Draft) => uploads.map((one) => (one.id === id ? { ...one, ...change } : one));
-      if (this.#draft.editing) this.#beforeEdit = { ...this.#beforeEdit, uploads: changed(this.#beforeEdit) };
-      else this.#set({ uploads: changed(this.#draft) });
+      task.upload = { ...task.upload, ...change };
+      if (this.#tasks.get(upload.id) !== task) return;
+      if (this.#draft.editing) this.#beforeEdit = this.#refresh(this.#beforeEdit);
+      else this.#set(this.#refresh(this.#draft));
+    };
+    const prepare = async () => {
+      if (!source.size) throw failure("EMPTY_FILE", "the file is empty");
+      const prepared = await prepareFile(source, { original });
+      update({ ...prepared, ...(prepared.file !== source && { original: false }) });
     };
     const run = async () => {
-      update({ error: undefined, progress: 0 });
-      if (!file.size) throw failure("EMPTY_FILE", "the file is empty");
-      const prepared = width ? { file } : await prepareFile(file);
-      update(prepared);
+      update({ error: undefined, attachment: undefined, progress: 0 });
+      task.prepared = prepare();
+      await task.prepared;
       const onProgress = (sent: number, total: number) => update({ progress: sent / (total || 1) });
-      const options = { onProgress, signal: controller.signal };
-      update({ attachment: await this.#muster.upload(this.#place, prepared.file, options) });
+      update({ attachment: await this.#muster.upload(this.#place, task.upload.file, { onProgress, signal }) });
     };
-    const done = run().catch((error) => update({ error })).finally(() => void this.#running.delete(id));
-    this.#running.set(id, { abort: () => controller.abort(), done });
+    this.#tasks.set(upload.id, task);
+    task.done = run()
+      .catch((error) => update({ error }))
+      .finally(() => (task.done = undefined));
+  }
+  /** Returns a draft with the latest state of its uploads. */
+  #refresh(draft: Draft): Draft {
+    return { ...draft, uploads: draft.uploads.map((upload) => this.#tasks.get(upload.id)?.upload ?? upload) };
   }
 
   /**
-   * Sends the draft once its uploads have ended, or saves the edit. `fields` are added to the body. If an upload has
-   * failed or the text is too long, it rejects and keeps the draft. If the server rejects the message, it appears in
-   * the timeline as failed.
+   * Empties the composer at once, and moves the draft into the timeline, where its files go on uploading. Messages keep
+   * their order. While editing, it saves the edit. If an upload has already failed or the text is too long, it rejects
+   * and keeps the draft. Later failures appear in the timeline.
+   */
+  async send({ fields = {}, beforeSend, file }: ComposerSendOptions = {}): Promise<void> {
+    const { editing, waiting, replyTo } = this.#draft;
+    if (waiting) return;
+    if (editing && !file) return this.#saveEdit(editing, fields, beforeSend);
+    const draft = file ? { ...EMPTY, replyTo, uploads: [{ id: ++this.#lastId, file, progress: 0 }] } : this.#draft;
+    assertNoneFailed(draft.uploads);
+    const body = bodyOf(draft, fields);
+    if (!body.text && !draft.uploads.length) return;
+    if (file) this.#start(draft.uploads[0] as Upload, file);
+    const rest = file ? { ...this.#draft, replyTo: undefined } : EMPTY;
+    if (!beforeSend && !draft.uploads.length && !this.#leaving.length) {
+      this.#post(draft, body);
+      return this.#replace(rest);
+    }
+    const leaving = join([draft]);
+    this.#leaving = [...this.#leaving, leaving];
+    const sent = this.#lastSend.then(() => this.#sendLeaving(leaving, fields, beforeSend));
+    this.#lastSend = sent.catch(() => {});
+    this.#replace(rest);
+    return sent;
+  }
+  /** Hands a draft over to the client, or else puts it back in front of what the user has written since. */
+  async #sendLeaving(draft: Draft, fields: object, beforeSend: BeforeSend | undefined): Promise<void> {
+    const isWanted = () => this.#leaving.includes(draft); // false after the user has signed out
+    let returning: Draft | undefined = draft;
+    try {
+      await Promise.all(draft.uploads.map(({ id }) => this.#tasks.get(id)?.prepared));
+      const body = isWanted() && (await this.#review(this.#refresh(draft), fields, beforeSend));
+      if (!body || !isWanted()) return;
+      this.#post(this.#refresh(draft), body);
+      returning = undefined;
+    } finally {
+      if (isWanted()) this.#endLeaving(draft, returning);
+    }
+  }
+  #endLeaving(draft: Draft, returning: Draft | undefined): void {
+    this.#leaving = this.#leaving.filter((other) => other !== draft);
+    if (!returning) return this.#set({});
+    if (this.#draft.editing) this.#beforeEdit = this.#refresh(join([returning, this.#beforeEdit]));
+    this.#replace(this.#draft.editing ? this.#draft : this.#refresh(join([returning, this.#draft])));
+  }
+  /** Returns the body to send, or false if the hook cancels it. */
+  async #review(draft: Draft, fields: object, beforeSend: BeforeSend | undefined): Promise<MessageBody | false> {
+    const body = bodyOf(draft, fields);
+    const files = draft.uploads.map(({ file }) => file);
+    const message = { room: this.#place, thread: this.#thread, body, files, editing: draft.editing };
+    const verdict = await Promise.resolve(beforeSend?.(message));
+    return verdict !== false && checkSize(typeof verdict === "object" && verdict ? verdict : body);
+  }
+  #post({ uploads, replyTo }: Draft, body: MessageBody, withData = true): void {
+    const { text, mentions } = readBody({ body });
+    const files = uploads.map(({ file, attachment }) =>
+      attachment ? { ...attachment, ...(withData && { data: file }) } : file);
+    const sent = this.#muster.send(this.#place, body, {
+      preview: previewOf(text || uploads.map(({ file }) => file.name).join(", ")),
+      mentions: mentions.length ? mentions.map(({ user }) => user) : undefined,
+      files: files.length ? files : undefined,
+      reply_to: this.#thread ?? replyTo?.offset,
+      in_room: (!this.#thread && !!replyTo) || undefined,
+    });
+    sent.catch(() => {}); // the timeline shows the failure
+    for (const { id } of uploads) this.#tasks.delete(id); // the client has taken them over
+  }
+
+  /**
+   * Like {@link ComposerStore#send}, but the draft stays in the composer until its uploads have ended. It rejects if
+   * one fails. Text that the user writes meanwhile is not sent, and stays. `fields` are added to the body.
    */
   async submit(fields: object = {}): Promise<void> {
     if (this.#draft.waiting) return;
     if (this.#draft.editing) return this.#saveEdit(this.#draft.editing, fields);
-    while (this.#draft.uploads.some(({ id }) => this.#running.has(id))) {
+    const { text, mentions } = this.#draft;
+    const running = () => this.#draft.uploads.flatMap(({ id }) => this.#tasks.get(id)?.done ?? []);
+    while (running().length) {
       this.#set({ waiting: true });
-      await Promise.all([...this.#running.values()].map(({ done }) => done));
+      await Promise.all(running());
       if (!this.#draft.waiting) return; // the user has removed a file or signed out
       this.#set({ waiting: false });
     }
-    const { uploads, replyTo } = this.#draft;
-    for (const { error } of uploads) if (error) throw error;
-    const pictures = uploads.flatMap(({ width, height }, index) => (width && height ? { index, width, height } : []));
-    const body = this.#bodyWith({ ...fields, ...(pictures.length > 0 && { pictures }) });
-    if (!body.text && !uploads.length) return;
-    const sent = this.#muster.send(this.#place, body, {
-      preview: previewOf(body.text || uploads.map(({ file }) => file.name).join(", ")),
-      mentions: body.mentions?.map(({ user }) => user),
-      files: uploads.length ? uploads.flatMap(({ attachment }) => attachment ?? []) : undefined,
-      reply_to: this.#thread ?? replyTo?.offset,
-      in_room: (!this.#thread && !!replyTo) || undefined,
-    });
-    this.#replace(EMPTY);
-    sent.catch(() => {}); // the timeline shows the failure
+    const current = this.#draft;
+    assertNoneFailed(current.uploads);
+    const body = bodyOf({ ...current, text, mentions }, fields);
+    if (!body.text && !current.uploads.length) return;
+    this.#post(current, body, false);
+    const rest = current.text.startsWith(text) ? current.text.slice(text.length) : current.text;
+    this.#replace({ ...EMPTY, text: rest, mentions: mentionsIn(rest, current.mentions) });
   }
-  async #saveEdit(message: Message, fields: object): Promise<void> {
+  async #saveEdit(message: Message, fields: object, beforeSend?: BeforeSend): Promise<void> {
     const [draft, kept] = [this.#draft, typeof message.body === "object" ? message.body : {}];
-    const body = this.#bodyWith({ ...kept, ...fields });
-    if (!body.text && !message.files?.length) return;
+    const typed = bodyOf(draft, { ...kept, ...fields });
+    if (!typed.text && !message.files?.length) return;
     this.cancel();
     const isChanged = ([name, value]: [string, unknown]) =>
       JSON.stringify(value) !== JSON.stringify(Object(kept)[name]);
-    if (body.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
-    const user = this.#muster.user;
-    await this.#muster.edit(message, body, { preview: previewOf(body.text) || message.preview }).catch((error) => {
-      if (!this.#draft.editing && user === this.#muster.user && this.#muster.me) {
-        this.edit(message); // don't lose the new text
-        this.#replace(draft);
-      }
+    if (typed.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
+    const [user, resets] = [this.#muster.user, this.#resets];
+    const resume = () => {
+      if (this.#draft.editing || user !== this.#muster.user || !this.#muster.me) return;
+      this.edit(message); // don't lose the new text
+      this.#replace(draft);
+    };
+    try {
+      const body = beforeSend ? await this.#review(draft, { ...kept, ...fields }, beforeSend) : typed;
+      if (resets !== this.#resets) return;
+      if (!body) return resume();
+      await this.#muster.edit(message, body, { preview: previewOf(readBody({ body }).text) || message.preview });
+    } catch (error) {
+      resume();
       throw error;
-    });
-  }
-  #bodyWith(fields: object): MessageBody {
-    const text = this.#draft.text.replace(/^\s*\n/, "").trimEnd();
-    const mentions = mentionsIn(text, this.#draft.mentions);
-    const body = { ...fields, text, mentions: mentions.length ? mentions : undefined };
-    if (new Blob([JSON.stringify(body)]).size > MAX_BODY) throw failure("TOO_LONG", "the message is too long");
-    return body;
+    }
   }
 }
 

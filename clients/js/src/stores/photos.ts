@@ -1,4 +1,5 @@
-const MAX_SIDE = 2_048; // pixels
+const MAX_AREA = 2_048 * 2_048; // pixels
+const MAX_SIDE = 16_383; // WebP's limit
 const QUALITY = 0.85;
 const PHOTO_TYPE = /^image\/(jpeg|png|webp|avif|hei[cf])$/;
 const PHOTO_NAME = /\.(jpe?g|png|webp|avif|hei[cf])$/i; // some systems report no type for HEIC
@@ -13,19 +14,22 @@ export interface PreparedFile {
 }
 
 /**
- * Encodes a JPEG, PNG, WebP, AVIF or HEIC picture again, at most 2,048 pixels wide and high, which removes its location
- * and all other metadata. Other files stay as they are. It rejects with UNREADABLE_PICTURE rather than pass on a photo
- * that it cannot decode.
+ * Encodes a JPEG, PNG, WebP, AVIF or HEIC picture again, with at most 4.2 megapixels, which removes its location and
+ * all other metadata. Other files stay as they are. It rejects with UNREADABLE_PICTURE rather than pass on a photo that
+ * it cannot decode. With `original`, it only measures the picture.
  */
-export async function prepareFile(file: File): Promise<PreparedFile> {
+export async function prepareFile(file: File, options?: { original?: boolean }): Promise<PreparedFile> {
   const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 12).arrayBuffer()));
   const isPhoto = PHOTO_START.test(start) || PHOTO_TYPE.test(file.type) || PHOTO_NAME.test(file.name);
   if (!isPhoto && file.type !== "image/gif") return { file };
   const bitmap = await createImageBitmap(file).catch(() => undefined); // it applies the EXIF orientation
+  if (!bitmap && options?.original) return { file };
   if (!bitmap) throw Object.assign(new Error(`cannot read the picture ${file.name}`), { name: "UNREADABLE_PICTURE" });
   try {
-    if (!isPhoto) return { file, width: bitmap.width, height: bitmap.height }; // a GIF keeps its animation
-    const scale = Math.min(1, MAX_SIDE / Math.max(bitmap.width, bitmap.height));
+    const size = { width: bitmap.width, height: bitmap.height };
+    if (!isPhoto || options?.original) return { file, ...size }; // a GIF keeps its animation
+    const longerSide = Math.max(size.width, size.height);
+    const scale = Math.min(1, Math.sqrt(MAX_AREA / (size.width * size.height)), MAX_SIDE / longerSide);
     const scaled = (side: number) => Math.max(1, Math.round(side * scale));
     const [width, height] = [scaled(bitmap.width), scaled(bitmap.height)];
     const canvas = new OffscreenCanvas(width, height);

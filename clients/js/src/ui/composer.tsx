@@ -1,6 +1,7 @@
 import { type ClipboardEvent, type KeyboardEvent, type ReactNode, type RefObject, useEffect } from "react";
 import { useRef, useState } from "react";
 import { useMuster } from "../react/index.js";
+import type { BeforeSend } from "../stores/composer.js";
 import { type ComposerStore, type Draft, type Place, type Upload, composerStore } from "../stores/index.js";
 import { conversationsStore, permissionsStore, roomStore } from "../stores/index.js";
 import { replaceable, useAuthor, useCurrent, useIsBlocked, useIsOrphaned, useKit, useName } from "./context.js";
@@ -10,7 +11,9 @@ import { EmojiButton } from "./emoji.js";
 import { displayText } from "./format.js";
 import { useMentionPicker } from "./mentions.js";
 import { excerptOf, isEditable } from "./message.js";
+import { RecordButton, RecordingBar, useRecorder } from "./voice.js";
 
+const LEAVING_MS = 200;
 const FINAL_ERRORS = ["EMPTY_FILE", "UNREADABLE_PICTURE", "TOO_LARGE"]; // of an upload, which a retry cannot fix
 
 /** Returns the ID of a place's room. A direct room has none until its first message. */
@@ -47,7 +50,7 @@ export const BotStatus = replaceable<{ room: string }>("BotStatus", ({ room }) =
 
 function PendingUpload({ upload, store }: { upload: Upload; store: ComposerStore }) {
   const { strings, format } = useKit();
-  const { id, file, width, progress, attachment, error } = upload;
+  const { id, file, width, progress, attachment, error, original } = upload;
   const [thumbnail, setThumbnail] = useState<string>();
   useEffect(() => {
     if (!width) return;
@@ -65,10 +68,32 @@ function PendingUpload({ upload, store }: { upload: Upload; store: ComposerStore
         {attachment && <small>{format.bytes(file.size)}</small>}
         {!attachment && !error && <progress value={progress} aria-label={name} />}
       </span>
+      {original !== undefined && (
+        <label className="mu-original" title={strings.originalHint}>
+          <input type="checkbox" checked={original} onChange={() => store.setOriginal(id, !original)} />
+          {strings.original}
+        </label>
+      )}
       {error && !FINAL_ERRORS.includes(error.name) &&
         <Button onClick={() => store.retryUpload(id)}>{strings.retry}</Button>}
       <IconButton icon="close" label={strings.removeNamed(name)} onClick={() => store.removeUpload(id)} />
     </li>
+  );
+}
+
+/** The messages that are not in the timeline yet. Most get there at once, so it appears after a delay. */
+function Leaving({ drafts }: { drafts: readonly Draft[] }) {
+  const { strings } = useKit();
+  const [late, setLate] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setLate(true), LEAVING_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  const texts = drafts.map(({ text, uploads }) => displayText(text || uploads[0]?.file.name));
+  return late && (
+    <div className="mu-leaving mu-line" role="status">
+      <Icon name="clock" label={strings.sending} /><small>{texts.join(" · ")}</small>
+    </div>
   );
 }
 
@@ -79,6 +104,7 @@ function DraftDetails({ draft, store }: { draft: Draft; store: ComposerStore }) 
   const author = useAuthor(subject);
   return (
     <>
+      {draft.leaving && <Leaving drafts={draft.leaving} />}
       {subject && (
         <div className="mu-line">
           <span className="mu-quote mu-stack">
@@ -93,6 +119,7 @@ function DraftDetails({ draft, store }: { draft: Draft; store: ComposerStore }) 
           {draft.uploads.map((upload) => <PendingUpload key={upload.id} upload={upload} store={store} />)}
         </ul>
       )}
+      {draft.uploads.some(({ original }) => original) && <small className="mu-faint">{strings.originalHint}</small>}
     </>
   );
 }
@@ -153,9 +180,17 @@ export interface ComposerProps {
   room: Place;
   /** The offset of the message whose thread it writes to. */
   thread?: number | undefined;
+  /** Called before a message is sent or an edit is saved. It can change or cancel it, and may be async. */
+  beforeSend?: BeforeSend | undefined;
+  /** Your own buttons, which appear before the emoji button. `composerStore` lets them change the draft. */
+  buttons?: ReactNode;
+  /** Whether to offer voice messages to a user who may upload. Default: true. */
+  voice?: boolean | undefined;
 }
 
-function Editor({ room, thread, store }: { room?: string; thread?: number; store: ComposerStore }) {
+type EditorProps = Omit<ComposerProps, "room"> & { room: string | undefined; store: ComposerStore };
+
+function Editor({ room, thread, store, beforeSend, buttons, voice = true }: EditorProps) {
   const muster = useMuster();
   const { strings, attempt } = useKit();
   const draft = useStore(store);
@@ -164,10 +199,20 @@ function Editor({ room, thread, store }: { room?: string; thread?: number; store
   const caret = useCaret(draft.editing ?? draft.replyTo);
   const canAttach = can.upload && !draft.editing;
   const dropping = useDrop(form, store, canAttach);
-  const picker = useMentionPicker(room, draft.text.slice(0, caret.at), (mention, start) =>
+  const picker = useMentionPicker(room, draft.text.slice(0, caret.at), draft.mentions, (mention, start) =>
     caret.place(store.mention(mention, start, caret.at)));
   const attach = (files: Iterable<File>) => attempt(() => store.attach(files));
-  const submit = () => attempt(() => store.submit());
+  const submit = () => attempt(() => store.send({ beforeSend }));
+  const recorder = useRecorder(store);
+  const cancelRecording = () => {
+    recorder.cancel();
+    caret.place(draft.text.length);
+  };
+  const sendRecording = () => attempt(async () => {
+    caret.place(draft.text.length);
+    const file = await recorder.finish();
+    if (file) await store.send({ beforeSend, file });
+  });
   const lastOwn = () => muster.messages(room ?? "").findLast((m) => m.from === muster.user && isEditable(m));
   const onKeyDown = (event: KeyboardEvent) => {
     // These keys belong to an input method. Safari ends the composition before its Enter, which has the code 229.
@@ -198,7 +243,9 @@ function Editor({ room, thread, store }: { room?: string; thread?: number; store
       {dropping && <p className="mu-drop">{strings.dropFiles}</p>}
       {picker.list}
       <DraftDetails draft={draft} store={store} />
-      <div className="mu-field">
+      {recorder.recording &&
+        <RecordingBar recording={recorder.recording} onCancel={cancelRecording} onSend={sendRecording} />}
+      <div className="mu-field" hidden={!!recorder.recording}>
         {canAttach && <AttachButton onFiles={attach} />}
         <div className="mu-text" data-text={draft.text}>
           <textarea ref={caret.ref} rows={1} dir={draft.text ? "auto" : undefined} value={draft.text}
@@ -206,7 +253,9 @@ function Editor({ room, thread, store }: { room?: string; thread?: number; store
             onChange={(event) => (store.setText(event.currentTarget.value), caret.track())}
             onKeyDown={onKeyDown} onKeyUp={caret.track} onClick={caret.track} onPaste={onPaste} />
         </div>
+        {buttons}
         <EmojiButton label={strings.emoji} onPick={insert} />
+        {voice && canAttach && recorder.supported && !draft.text && <RecordButton onClick={recorder.start} />}
         <IconButton className="mu-send" type="submit" icon={draft.waiting ? "clock" : draft.editing ? "check" : "send"}
           label={draft.editing ? strings.save : strings.send} disabled={!draft.text.trim() && !draft.uploads.length}
           onMouseDown={(event) => event.preventDefault()} /* keeps a phone's keyboard open */ />
@@ -216,7 +265,7 @@ function Editor({ room, thread, store }: { room?: string; thread?: number; store
 }
 
 /** The field in which the user writes, with mentions, emoji and files. If they may not write, it says why. */
-export const Composer = replaceable<ComposerProps>("Composer", ({ room: place, thread }): ReactNode => {
+export const Composer = replaceable<ComposerProps>("Composer", ({ room: place, ...props }): ReactNode => {
   const muster = useMuster();
   const { strings, attempt } = useKit();
   const room = useRoomId(place);
@@ -225,7 +274,7 @@ export const Composer = replaceable<ComposerProps>("Composer", ({ room: place, t
   const name = useName(user || undefined);
   const orphaned = useIsOrphaned(room);
   const reason = useIsBlocked(user) ? "blocked" : orphaned ? "erased" : can.reason;
-  if (!reason) return <Editor room={room} thread={thread} store={composerStore(muster, place, thread)} />;
+  if (!reason) return <Editor {...props} room={room} store={composerStore(muster, place, props.thread)} />;
   return (
     <div className="mu-composer mu-readonly">
       {strings.cannotSend[reason]}

@@ -1,12 +1,13 @@
-import { type KeyboardEvent, type ReactNode, useEffect, useId, useState } from "react";
+import { type KeyboardEvent, type ReactNode, useId, useState } from "react";
 import { useMuster } from "../react/index.js";
-import { type Mention, membersStore, permissionsStore } from "../stores/index.js";
+import { type Mention, permissionsStore } from "../stores/index.js";
 import { useKit, useNames, useStoreOf } from "./context.js";
 import { matches } from "./format.js";
+import { matchesMember, useMemberSearch } from "./membersearch.js";
 import { Avatar } from "./presence.js";
 
 const MAX_CHOICES = 6;
-const MAX_MEMBERS = 1_000; // that a query loads; each costs a watched profile
+const MAX_WORDS = 4; // of a query
 const RECENT = 100; // messages whose authors come first
 const EVERYONE = { user: "room", name: "room" };
 
@@ -18,40 +19,55 @@ export interface MentionPicker {
   handleKey(event: KeyboardEvent): boolean;
 }
 
-/** Offers the members of a room while the text before the caret ends with `@` and the start of a name. */
+/** Returns what follows the last `@`, if it can be part of a name and the user has not picked that name already. */
+function queryOf(beforeCaret: string, picked: readonly Mention[]): string | undefined {
+  const typed = /(?<![A-Za-z0-9])@((?:[^\s@][^\n@]{0,39})?)$/.exec(beforeCaret.slice(-50))?.[1];
+  if (typed === undefined || picked.some(({ name }) => typed.startsWith(`${name} `))) return undefined;
+  const words = typed.trim().split(/\s+/);
+  return words.length > MAX_WORDS ? undefined : words.join(" ");
+}
+
+/** Offers the members of a room while the text before the caret ends with `@` and any part of a name. */
 export function useMentionPicker(
   room: string | undefined,
   beforeCaret: string,
+  picked: readonly Mention[],
   onPick: (mention: Mention, start: number) => void,
 ): MentionPicker {
   const muster = useMuster();
   const { strings } = useKit();
   const id = useId();
-  const [cursor, setCursor] = useState({ text: "", index: 0, dismissed: false });
-  const { index, dismissed } = cursor.text === beforeCaret ? cursor : { index: 0, dismissed: false };
-  const query = dismissed ? undefined : /(?<![A-Za-z0-9])@([^\s@]{0,40})$/.exec(beforeCaret.slice(-50))?.[1];
+  const [cursor, setCursor] = useState({ text: "", index: 0 });
+  const index = cursor.text === beforeCaret ? cursor.index : 0;
+  const start = beforeCaret.lastIndexOf("@");
+  const [dismissedText, setDismissedText] = useState<string>(); // Escape holds for the rest of that sentence
+  const dismissed = !!dismissedText && beforeCaret.startsWith(dismissedText) && start < dismissedText.length;
+  if (dismissedText && !dismissed) setDismissedText(undefined);
+  const query = dismissed ? undefined : queryOf(beforeCaret, picked);
   const active = query === undefined ? undefined : room;
   const { mentionAll } = useStoreOf(permissionsStore, room);
-  const { items, more, loadMore } = useStoreOf(membersStore, room);
-  const members = items.slice(0, MAX_MEMBERS).map(({ user }) => user);
-  useEffect(() => void (query && more && items.length < MAX_MEMBERS && loadMore()), [query, more, items, loadMore]);
+  const found = useMemberSearch(room, query);
   const authors = active ? muster.messages(active).slice(-RECENT).flatMap(({ from }) => from ?? []).reverse() : [];
-  const users = active ? [...new Set([...authors, ...members])].filter((user) => user !== muster.user) : [];
+  const users = active ? [...new Set([...authors, ...found.users])].filter((user) => user !== muster.user) : [];
+  const isFound = ({ user, name }: Mention) =>
+    (found.query === query && found.users.includes(user)) || matchesMember(query ?? "", name, user);
+  const startsWord = ({ user, name }: Mention) => Number(matches(query ?? "", name, user));
   const choices = useNames(users)
     .map((name, i) => ({ user: users[i] as string, name }))
-    .concat(active && mentionAll ? EVERYONE : [])
-    .filter(({ user, name }) => matches(query ?? "", name, user))
+    .filter(isFound)
+    .concat(active && mentionAll && startsWord(EVERYONE) ? EVERYONE : [])
+    .sort((a, b) => startsWord(b) - startsWord(a))
     .slice(0, MAX_CHOICES);
-  const pick = (mention: Mention) => onPick(mention, beforeCaret.lastIndexOf("@"));
+  const pick = (mention: Mention) => onPick(mention, start);
   const chosen = choices[index] ?? choices[0];
   if (!chosen) return { list: null, attributes: {}, handleKey: () => false };
-  const move = (by: number) =>
-    setCursor({ text: beforeCaret, index: (index + by + choices.length) % choices.length, dismissed: !by });
+  const move = (by: number) => setCursor({ text: beforeCaret, index: (index + by + choices.length) % choices.length });
   return {
     attributes: { "aria-controls": id, "aria-activedescendant": `${id}-${choices.indexOf(chosen)}` },
     handleKey({ key }) {
-      const by = { ArrowDown: 1, ArrowUp: -1, Escape: 0 }[key];
-      if (by !== undefined) move(by);
+      const by = { ArrowDown: 1, ArrowUp: -1 }[key];
+      if (by) move(by);
+      else if (key === "Escape") setDismissedText(beforeCaret);
       else if (key === "Enter" || key === "Tab") pick(chosen);
       else return false;
       return true;

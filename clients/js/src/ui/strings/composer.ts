@@ -12,6 +12,14 @@ export const composer = {
   searchEmoji: "Search emoji",
   skinTone: "Change skin tone",
   everyone: "Notify everyone here",
+  original: "Original",
+  originalHint: "An original keeps its full size and its metadata, such as where it was taken.",
+  recordVoice: "Record a voice message",
+  recording: "Recording…",
+  /** It is also the name of the file, so it cannot contain slashes. */
+  voiceMessage: "Voice message",
+  microphoneRefused: "The microphone is blocked. Allow it for this site in your browser’s settings.",
+  microphoneUnavailable: "No microphone is available. Connect one, or close other apps that use it.",
   cannotSend: {
     closed: "This chat is closed.",
     muted: "You are muted here.",

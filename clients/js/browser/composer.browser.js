@@ -1,0 +1,292 @@
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { after, before, test } from "node:test";
+import { Site, assertAccessible, until } from "./harness.js";
+import { PHONE, act, button, field, gone, row, say, see } from "./steps.js";
+
+const site = new Site({ fixtures: "composer.jsx" });
+before(() => site.start());
+after(() => site.stop());
+
+const CONTRACT = { name: "contract.txt", mimeType: "text/plain", buffer: Buffer.from("Sign here") };
+
+function deferred() {
+  let resolve;
+  const promise = new Promise((settle) => (resolve = settle));
+  return { promise, resolve };
+}
+
+/** Creates a room, and opens it as a new user. `prepare` can set up the page before it loads. */
+async function openRoom(t, { query = "", others = [], options, prepare } = {}) {
+  const [user, room] = [randomUUID(), `team:${randomUUID()}`];
+  await site.api("rooms", { room, members: [user, ...others] });
+  const page = await site.open(t, "/token", options);
+  await prepare?.(page);
+  await page.goto(`${site.origin}/fixtures.html?as=${user}&room=${room}&${query}`);
+  await page.waitForFunction((room) => window.muster?.viewState("messages", room).status === "ready", room);
+  const stored = async () => (await site.api(`rooms/${room}/messages`)).messages.filter(({ body }) => body);
+  const texts = async () => (await stored()).map(({ body }) => body.text).join("|");
+  return { page, stored, texts };
+}
+
+/** Holds the uploads of a page and its sibling tabs until `release` is called, with a status to make them fail. */
+async function holdUploads(page) {
+  const gate = deferred();
+  const line = { requests: 0, status: 0 };
+  line.release = (status = 0) => {
+    line.status = status;
+    gate.resolve();
+  };
+  await page.context().route(`http://${site.address}/**`, async (route) => {
+    if (route.request().method() !== "PUT") return route.continue();
+    line.requests++;
+    await gate.promise;
+    const headers = { "Access-Control-Allow-Origin": "*" };
+    await (line.status ? route.fulfill({ status: line.status, headers }) : route.continue()).catch(() => {});
+  });
+  return line;
+}
+
+const attach = (page, file) => page.locator("input[type=file]").setInputFiles(file);
+const attachPicture = (page, width, height) =>
+  field(page).evaluate(
+    async (textarea, [width, height]) => {
+      const context = new OffscreenCanvas(width, height).getContext("2d");
+      context.fillStyle = "teal";
+      context.fillRect(0, 0, width, height);
+      const clipboardData = new DataTransfer();
+      const file = new File([await context.canvas.convertToBlob(), "GPS"], "shot.png", { type: "image/png" });
+      clipboardData.items.add(file);
+      textarea.dispatchEvent(new ClipboardEvent("paste", { bubbles: true, clipboardData }));
+      return file.size;
+    },
+    [width, height],
+  );
+const download = async (page, message) => {
+  const [{ url }] = await page.evaluate((message) => window.muster.fileUrls(message), message);
+  return (await fetch(url)).text();
+};
+const savedFiles = (page) =>
+  page.evaluate(async () => {
+    const result = (request) => new Promise((resolve) => request.addEventListener("success", resolve));
+    const db = (await result(indexedDB.open("muster"))).target.result;
+    const keys = (await result(db.transaction("items").objectStore("items").getAllKeys())).target.result;
+    return keys.filter((key) => key.startsWith("muster.file.")).length;
+  });
+
+test("Enter moves a message and its files into the timeline, and later messages wait for it", async (t) => {
+  const { page, stored, texts } = await openRoom(t);
+  const line = await holdUploads(page);
+  await attach(page, CONTRACT);
+  await until(() => line.requests, 1);
+  await say(page, "Here is the contract");
+  await page.keyboard.type("Please do not sign\nAnd th");
+  await see(row(page, "Here is the contract").getByText("contract.txt"));
+  await see(row(page, "Please do not sign").getByRole("img", { name: "Sending" }));
+  await assertAccessible(page);
+  assert.equal(await texts(), "");
+  line.release();
+  await until(texts, "Here is the contract|Please do not sign");
+  assert.equal(await field(page).inputValue(), "And th");
+  assert.equal(await download(page, (await stored())[0]), "Sign here");
+  assert.equal(line.requests, 1, "the message takes over the running upload");
+});
+
+test("a message whose upload fails can be retried, and one that is uploading can be discarded", async (t) => {
+  const { page, stored, texts } = await openRoom(t);
+  const line = await holdUploads(page);
+  for (const text of ["discarded", "retried"]) {
+    await attach(page, CONTRACT);
+    await say(page, text);
+    await see(row(page, text));
+  }
+  await until(() => line.requests, 2);
+  const aborted = page.waitForEvent("requestfailed", (request) => request.method() === "PUT");
+  await act(row(page, "discarded"), "Discard");
+  await aborted;
+  line.release(413);
+  await see(row(page, "retried").getByText("The upload failed."));
+  line.release();
+  await button(row(page, "retried"), "Retry").click();
+  await until(texts, "retried");
+  assert.equal(await download(page, (await stored())[0]), "Sign here");
+});
+
+test("with a cache, a message that was written offline survives a reload with its files", async (t) => {
+  let online = true;
+  const sockets = [];
+  const prepare = (page) =>
+    page.routeWebSocket(/v1\/ws/, (socket) =>
+      online ? sockets.push(socket) && socket.connectToServer() : socket.close(),
+    );
+  const { page, stored, texts } = await openRoom(t, { query: "cache", prepare });
+  await page.route(`http://${site.address}/**`, (route) => (online ? route.continue() : route.abort()));
+  online = false;
+  await sockets[0].close();
+  await page.waitForFunction(() => !window.muster.connected);
+  await attach(page, CONTRACT);
+  await say(page, "first");
+  await say(page, "second");
+  await see(row(page, "second"));
+  await until(() => savedFiles(page), 1);
+  await page.reload();
+  await see(row(page, "first").getByText("contract.txt"));
+  online = true;
+  await page.reload();
+  await until(texts, "first|second");
+  assert.equal(await download(page, (await stored())[0]), "Sign here");
+  await until(() => savedFiles(page), 0);
+
+  await page.unrouteAll();
+  await holdUploads(page);
+  await attach(page, CONTRACT);
+  await say(page, "third");
+  await until(() => savedFiles(page), 1);
+  await page.evaluate(() => window.muster.bye());
+  await until(() => savedFiles(page), 0);
+});
+
+test("another tab leaves an upload alone, and without a cache reports the file as lost", async (t) => {
+  const { page, texts } = await openRoom(t);
+  const line = await holdUploads(page);
+  await attach(page, CONTRACT);
+  await say(page, "first");
+  await see(row(page, "first"));
+  const other = await page.context().newPage();
+  await other.goto(page.url());
+  await say(other, "second");
+  await until(() =>
+    other.evaluate(async () => (await navigator.locks.query()).pending.some(({ name }) => /upload/.test(name))),
+  );
+  assert.equal(await texts(), "");
+  assert.equal(line.requests, 1);
+  await page.close();
+  await see(button(row(other, "first"), "Discard").and(other.locator(".mu-button")));
+  await until(texts, "second");
+});
+
+test("a long screenshot keeps its proportions within an area, or is sent as the original", async (t) => {
+  const { page, stored, texts } = await openRoom(t);
+  await attachPicture(page, 1280, 8000);
+  await say(page, "scaled");
+  await until(texts, "scaled");
+  const size = await attachPicture(page, 1280, 8000);
+  await page.getByRole("checkbox", { name: "Original" }).check();
+  await see(page.getByText("An original keeps"));
+  await assertAccessible(page);
+  await say(page, "original");
+  await until(texts, "scaled|original");
+  const [scaled, original] = await stored();
+  assert.deepEqual(scaled.body.pictures, [{ index: 0, width: 819, height: 5120 }]);
+  assert.doesNotMatch(await download(page, scaled), /GPS$/);
+  assert.deepEqual(original.body.pictures, [{ index: 0, width: 1280, height: 8000 }]);
+  assert.equal(original.files[0].size, size);
+});
+
+for (const searches of [true, false]) {
+  test(`mentions find any part of a name, on a server ${searches ? "with" : "without"} member search`, async (t) => {
+    const crowd = Array.from({ length: 30 }, () => `0${randomUUID().slice(1)}`);
+    const [silva, lopez] = [`f${randomUUID().slice(1)}`, `f${randomUUID().slice(1)}`];
+    await site.api(`users/${silva}/profile`, { name: "María Silva" }, "PUT");
+    await site.api(`users/${lopez}/profile`, { name: "Maria Lopez" }, "PUT");
+    const limits = [];
+    const forward = (server, line) => {
+      const command = JSON.parse(line);
+      const members = command["room.members"];
+      if (members) limits.push(members.limit ?? 0);
+      if (members && !searches) members.query = undefined;
+      server.send(JSON.stringify(command));
+    };
+    const prepare = (page) =>
+      page.routeWebSocket(/v1\/ws/, (socket) => {
+        const server = socket.connectToServer();
+        socket.onMessage((frame) => {
+          for (const line of frame.split("\n")) forward(server, line);
+        });
+      });
+    const { page, stored, texts } = await openRoom(t, { others: [...crowd, silva, lopez], prepare });
+    const options = async () => (await page.getByRole("option").allTextContents()).join();
+    await field(page).pressSequentially("@Maria Si");
+    await until(options, "María Silva");
+    await assertAccessible(page);
+    await page.keyboard.type("\nand @ope");
+    await until(options, "Maria Lopez");
+    await page.keyboard.press("Escape");
+    await page.keyboard.type("z\n");
+    await until(texts, "@María Silva and @opez");
+    assert.deepEqual((await stored())[0].mentions, [silva]);
+    assert.equal(Math.max(...limits), searches ? 20 : 1000);
+  });
+}
+
+test("an app adds a button, and a hook that adds link previews or cancels", async (t) => {
+  const { page, stored, texts } = await openRoom(t, { query: "hooks" });
+  const backend = deferred();
+  await page.route("**/preview?*", async (route) => route.fulfill({ json: await backend.promise }));
+  await say(page, "See https://example.com/hike");
+  await say(page, "my password");
+  await button(page, "Greet").click();
+  await field(page).press("Enter");
+  await field(page).fill("typing");
+  await see(page.getByRole("status").filter({ hasText: "See https://example.com/hike" }));
+  await assertAccessible(page);
+  backend.resolve({ title: "A hike in the Alps" });
+  await until(texts, "See https://example.com/hike|Hello!");
+  await see(row(page, "See").getByText("A hike in the Alps"));
+  assert.equal(await field(page).inputValue(), "my password\ntyping");
+
+  await say(page, "crash");
+  await see(page.locator(".mu-toast p"));
+  assert.equal(await field(page).inputValue(), "crash");
+  await field(page).fill("");
+  await field(page).press("ArrowUp");
+  await say(page, "Hello https://example.com");
+  await until(async () => (await stored()).some(({ body }) => body.text.startsWith("Hello h") && body.link));
+});
+
+test("a voice message is recorded, cancelled and sent, and a refused microphone is explained", async (t) => {
+  const prepare = (page) =>
+    page.addInitScript(() => {
+      window.streams = [];
+      navigator.mediaDevices.getUserMedia = async () => {
+        if (!window.allowed) throw new DOMException("Permission denied", "NotAllowedError");
+        const audio = new AudioContext();
+        const [tone, microphone] = [audio.createOscillator(), audio.createMediaStreamDestination()];
+        tone.connect(microphone);
+        tone.start();
+        Object.assign(window, { audio }).streams.push(microphone.stream);
+        return microphone.stream;
+      };
+    });
+  const { page, stored } = await openRoom(t, { options: PHONE, prepare });
+  const live = () => page.evaluate(() => window.streams.filter((stream) => stream.active).length);
+  const record = async () => {
+    await button(page, "Record a voice message").tap();
+    await see(page.getByRole("timer"));
+  };
+  await button(page, "Record a voice message").tap();
+  await see(page.getByText("The microphone is blocked."));
+  await page.evaluate(() => Object.assign(window, { allowed: true }).allowed);
+  await record();
+  await assertAccessible(page);
+  await page.keyboard.press("Escape");
+  await gone(page.getByRole("timer"));
+  await until(live, 0);
+
+  await record();
+  const from = await page.evaluate(() => window.audio.currentTime);
+  await page.waitForFunction((from) => window.audio.currentTime > from + 0.6, from);
+  await page.keyboard.press("Enter");
+  const message = await until(async () => (await stored())[0]);
+  assert.match(message.files[0].type, /^audio\//);
+  const seconds = await page.evaluate(async (message) => {
+    const [{ url }] = await window.muster.fileUrls(message);
+    return (await window.audio.decodeAudioData(await (await fetch(url)).arrayBuffer())).duration;
+  }, message);
+  assert.ok(seconds > 0.1, `${seconds} s`);
+
+  await record();
+  await button(page, "Back").tap();
+  await until(live, 0);
+  assert.equal((await stored()).length, 1);
+});

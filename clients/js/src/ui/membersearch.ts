@@ -1,0 +1,80 @@
+import { useEffect, useState } from "react";
+import type { Muster } from "../index.js";
+import { useMuster } from "../react/index.js";
+
+const DEBOUNCE_MS = 120;
+const MAX_RESULTS = 20;
+const MAX_UNFILTERED = 1_000; // members from a server that cannot search; each costs a watched profile
+const NOBODY = "zq9x7kvj2w5hf8"; // a query without results
+
+/** The members that the server has returned for a query. */
+export interface FoundMembers {
+  room?: string;
+  /** Undefined if the server cannot search, so that the members are not filtered. */
+  query?: string;
+  users: readonly string[];
+}
+
+const NONE: FoundMembers = { query: "", users: [] };
+const searchSupport = new WeakMap<Muster, Promise<boolean>>();
+
+const fold = (text: string) =>
+  text
+    .normalize("NFD")
+    .replace(/[\p{M}\p{Cf}]/gu, "")
+    .toLowerCase();
+
+/** Returns whether each word of a query is part of a name or starts an ID, like the server's member search. */
+export function matchesMember(query: string, name: string, user: string): boolean {
+  const words = fold(query).split(/\s+/);
+  return words.every((word) => fold(name).includes(word) || fold(user).startsWith(word));
+}
+
+/** Returns whether the server searches members. Servers before 0.5 ignore the query, and return everybody. */
+function canSearch(muster: Muster, room: string): Promise<boolean> {
+  const probe = async () => {
+    try {
+      return !(await muster.commands.roomMembers({ room, query: NOBODY, limit: 1 })).members?.length;
+    } catch (error) {
+      if ((error as Error).name === "IGNORED_FIELD") return false; // the client has the option `strict`
+      searchSupport.delete(muster);
+      throw error;
+    }
+  };
+  const result = searchSupport.get(muster) ?? probe();
+  searchSupport.set(muster, result);
+  return result;
+}
+
+async function findMembers(muster: Muster, room: string, query: string, signal: AbortSignal): Promise<FoundMembers> {
+  const isFiltered = !query || (await canSearch(muster, room));
+  const params = isFiltered ? { query: query || undefined, limit: MAX_RESULTS } : { limit: MAX_UNFILTERED };
+  const { members = [] } = await muster.commands.roomMembers({ room, ...params }, { signal });
+  return { room, query: isFiltered ? query : undefined, users: members.map(({ user }) => user) };
+}
+
+/** Searches a room's members while `query` is set. The previous result stays until the next one arrives. */
+export function useMemberSearch(room: string | undefined, query: string | undefined): FoundMembers {
+  const muster = useMuster();
+  const [result, setResult] = useState(NONE);
+  const found = query !== undefined && result.room === room ? result : NONE;
+  // After a query without results, the user is probably writing a sentence. More text cannot find anybody.
+  const isHopeless = !!found.query && !found.users.length && !!query?.startsWith(found.query);
+  const isSettled = found.query === undefined || isHopeless;
+  useEffect(() => {
+    if (query === undefined) return setResult(NONE);
+    if (!room || isSettled) return;
+    const controller = new AbortController();
+    const { signal } = controller;
+    const search = async () => {
+      const next = await findMembers(muster, room, query, signal).catch(() => NONE); // recent authors remain
+      if (!signal.aborted) setResult(next);
+    };
+    const timer = setTimeout(search, query ? DEBOUNCE_MS : 0);
+    return () => {
+      clearTimeout(timer);
+      controller.abort();
+    };
+  }, [muster, room, query, isSettled]);
+  return found;
+}

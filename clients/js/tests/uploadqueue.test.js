@@ -1,0 +1,86 @@
+// Messages whose files are not uploaded yet. browser/composer.browser.js covers reloads and tabs.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { composerStore } from "../dist/muster.stores.js";
+import { client, ROOM, turn, up } from "./harness.js";
+
+const FILE = { id: "f1", name: "a.txt", type: "text/plain", size: 1 };
+const newFile = () => new File(["a"], "a.txt", { type: "text/plain" });
+const bodies = (socket) => socket.of("send").map(({ send }) => send.body);
+
+async function finishUpload(t, socket) {
+  t.mock.method(globalThis, "fetch", async () => ({ status: 200 }));
+  await turn();
+  socket.say({ id: socket.of("upload").at(-1).id, upload: { file: FILE, url: "/f1", expires_at: Date.now() + 1e6 } });
+  await turn();
+  await turn();
+}
+
+test("a message with a file holds back only its own room", async (t) => {
+  const muster = client();
+  const socket = await up(muster);
+  const data = newFile();
+  muster.send(ROOM, "file", { files: [data] }).catch(() => {});
+  muster.send(ROOM, "later").catch(() => {});
+  muster.send("team:b", "elsewhere").catch(() => {});
+  await turn();
+  assert.deepEqual(bodies(socket), ["elsewhere"]);
+  assert.equal(muster.messages(ROOM)[0].uploads[0].data, data);
+  await finishUpload(t, socket);
+  assert.deepEqual(bodies(socket), ["elsewhere", "file"]);
+  assert.deepEqual(socket.of("send")[1].send.files, ["f1"]);
+});
+
+test("an upload starts again after the client has closed and connected", async (t) => {
+  const muster = client();
+  muster.send(ROOM, "file", { files: [newFile()] }).catch(() => {});
+  await up(muster);
+  muster.close();
+  const socket = await up(muster);
+  await finishUpload(t, socket);
+  assert.deepEqual(bodies(socket), ["file"]);
+});
+
+test("a rejected upload fails its message, and the next one is sent", async () => {
+  const muster = client();
+  const socket = await up(muster);
+  const failed = assert.rejects(muster.send(ROOM, "file", { files: [newFile()] }), { name: "TOO_LARGE" });
+  muster.send(ROOM, "later").catch(() => {});
+  await turn();
+  socket.say({ id: socket.of("upload")[0].id, error: { code: 108, name: "TOO_LARGE" } });
+  await failed;
+  await turn();
+  assert.deepEqual(bodies(socket), ["later"]);
+});
+
+test("submit does not send what is typed while it waits for an upload", async (t) => {
+  const muster = client();
+  const socket = await up(muster, { self: {} });
+  t.mock.method(muster, "upload", async () => FILE);
+  const composer = composerStore(muster, ROOM);
+  composer.attach([newFile()]);
+  composer.setText("Here is the contract");
+  const submitted = composer.submit();
+  composer.setText("Here is the contractPlease do not si");
+  await submitted;
+  await turn();
+  assert.deepEqual(bodies(socket), [{ text: "Here is the contract" }]);
+  assert.equal(composer.get().text, "Please do not si");
+});
+
+test("a message that waits for its hook is not sent for the next user", async () => {
+  const muster = client();
+  await up(muster, { self: {} });
+  const composer = composerStore(muster, ROOM);
+  let allow;
+  composer.setText("secret");
+  const sent = composer.send({ beforeSend: () => new Promise((resolve) => (allow = resolve)) });
+  await turn();
+  muster.bye();
+  const socket = await up(muster, { user: "eve", self: {} });
+  allow();
+  await sent;
+  await turn();
+  assert.deepEqual(bodies(socket), []);
+  assert.deepEqual(composer.get(), composer.initial);
+});
