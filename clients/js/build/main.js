@@ -3,12 +3,13 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { bundleElement, bundleEntry, bundleMinifiedClient, bundlePicker } from "./bundles.js";
 import { bundleDeclarations } from "./declarations.js";
 import { emojiModule } from "./emoji.js";
+import { bundleLocales } from "./locales.js";
 import { ENTRIES, pathOf, readText } from "./project.js";
 
 const STYLES = ["base", "layout", "messages", "composer"];
 const css = STYLES.map((name) => readText(`src/ui/styles/${name}.css`)).join("\n");
 
-const built = await bundleDeclarations();
+const built = new Map([...(await bundleDeclarations()), ...(await bundleLocales())]);
 for (const entry of ENTRIES) {
   built.set(`${entry.name}.js`, await bundleEntry(entry, "esm"));
   built.set(`${entry.name}.cjs`, await bundleEntry(entry, "cjs"));

@@ -126,7 +126,9 @@ import { renderToString } from "react-dom/server";
 import { Muster } from "muster-client";
 import { type MessageBody, composerStore } from "muster-client/stores";
 import { Avatar, Chat, ChatProvider } from "muster-client/ui";
+import { strings } from "muster-client/ui/locales/pt-BR";
 const client = new Muster<MessageBody>({ token: "t" });
+createElement(ChatProvider, { client, strings });
 // @ts-expect-error: a user ID is a string
 createElement(Avatar, { user: 1 });
 const draft: string = composerStore(client, "a:b").get().text;

@@ -1,0 +1,313 @@
+Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
+// src/ui/strings/errors.ts
+const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
+const TECHNICAL = /^[A-Z_]+$|.Error$/;
+const SYNONYMS = {
+	REFUSED: "CLOSED",
+	NOT_CONNECTED: "CLOSED",
+	DISCONNECTED: "CLOSED",
+	TIMEOUT: "UNREACHABLE",
+	BAD_TOKEN: "UNAUTHORIZED",
+	TOKEN_EXPIRED: "UNAUTHORIZED"
+};
+function formatWait(ms, locale) {
+	const format = new Intl.RelativeTimeFormat(locale);
+	const minutes = Math.ceil(ms / 6e4);
+	if (minutes < 120) return format.format(minutes, "minute");
+	const hours = Math.ceil(minutes / 60);
+	return hours < 48 ? format.format(hours, "hour") : format.format(Math.ceil(hours / 24), "day");
+}
+function describeError(texts, name, message = "") {
+	const known = texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
+	if (known) return known;
+	const muted = MUTED.exec(message);
+	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
+	const reason = INTERNALS.test(message) ? "" : message;
+	const prefix = {
+		PERMISSION_DENIED: texts.notAllowed,
+		LIMIT_EXCEEDED: texts.limitReached
+	}[name];
+	if (prefix) return reason ? `${prefix}: ${reason}` : prefix;
+	return !TECHNICAL.test(name) && reason || texts.unknown;
+}
+// src/ui/strings/translation.ts
+function pluralsOf(locale) {
+	const rules = new Intl.PluralRules(locale);
+	return (forms) => (count) => (forms[rules.select(count)] ?? forms.other).replace("#", count.toLocaleString(locale));
+}
+// src/ui/locales/fr.ts
+const plural = pluralsOf("fr");
+const reactions = plural({
+	one: "# réaction",
+	other: "# réactions"
+});
+const errors = {
+	locale: "fr",
+	byName: {
+		UNKNOWN_TARGET: "Cet élément n’existe pas ou vous n’y avez pas accès.",
+		EXPIRED: "C’est terminé.",
+		RATE_LIMITED: "Trop rapide. Patientez un instant, puis réessayez.",
+		TOO_LARGE: "C’est trop volumineux.",
+		NOT_AVAILABLE: "Ce n’est pas disponible ici.",
+		BANNED: "L’accès vous est interdit.",
+		FULL: "Il n’y a plus de place.",
+		LOCKED: "Les nouveaux joueurs ne sont pas acceptés.",
+		ELSEWHERE: "Vous avez déjà une place ailleurs.",
+		UNREACHABLE: "Le serveur est injoignable.",
+		UNAUTHORIZED: "L’authentification a échoué.",
+		DEVICE_LIMIT: "Votre session est ouverte sur trop d’appareils.",
+		CONFLICT: "Quelque chose a changé. Réessayez.",
+		WRONG_BUILD: "Une autre version du jeu est nécessaire.",
+		UPLOAD_FAILED: "L’envoi du fichier a échoué.",
+		UNREADABLE_PICTURE: "Ce navigateur ne peut pas lire cette image.",
+		EMPTY_FILE: "Le fichier est vide.",
+		TOO_MANY_FILES: "Un message peut contenir 10 fichiers au maximum.",
+		TOO_LONG: "Le message est trop long.",
+		BLOCKED: "Vous avez bloqué cet utilisateur.",
+		CLOSED: "La connexion est interrompue."
+	},
+	unknown: "Une erreur s’est produite.",
+	notAllowed: "Non autorisé",
+	limitReached: "Limite atteinte",
+	mutedUntil: (when) => `Vous êtes en sourdine. Vous pourrez de nouveau écrire ${when}.`,
+	muted: "Vous êtes en sourdine ici."
+};
+const strings = {
+	error: (name, message) => describeError(errors, name, message),
+	back: "Retour",
+	cancel: "Annuler",
+	close: "Fermer",
+	loading: "Chargement…",
+	showMore: "Afficher plus",
+	retry: "Réessayer",
+	you: "Vous",
+	app: "Application",
+	erasedUser: "Utilisateur supprimé",
+	someone: "Quelqu’un",
+	cannotShow: "Affichage impossible",
+	connecting: "Connexion…",
+	disconnected: "La connexion est interrompue.",
+	signedOut: "Votre session est fermée.",
+	online: "En ligne",
+	away: "Absent",
+	dnd: "Occupé",
+	offline: "Hors ligne",
+	lastSeen: (when) => `En ligne ${when}`,
+	lastSeenRoughly: (bucket) => ({
+		recently: "En ligne récemment",
+		week: "En ligne cette semaine",
+		month: "En ligne ce mois-ci",
+		long_ago: "En ligne il y a longtemps"
+	})[bucket],
+	typing: (names, count) => count > 3 ? "Plusieurs personnes écrivent" : count === 1 ? `${names} écrit` : `${names} écrivent`,
+	here: plural({ other: "# ici" }),
+	chats: "Discussions",
+	noChats: "Aucune discussion",
+	chooseChat: "Choisissez une discussion pour commencer",
+	unread: plural({
+		one: "# non lu",
+		other: "# non lus"
+	}),
+	mentioned: "Vous mentionne",
+	draft: "Brouillon\xA0:",
+	chatOptions: "Options de la discussion",
+	mute: "Mettre en sourdine",
+	unmute: "Réactiver les notifications",
+	muted: "En sourdine",
+	pinChat: "Épingler la discussion",
+	unpinChat: "Désépingler la discussion",
+	pinned: "Épinglée",
+	archive: "Archiver",
+	unarchive: "Désarchiver",
+	archived: plural({ other: "Archivées (#)" }),
+	leave: "Quitter",
+	confirmLeave: "Quitter ce groupe\xA0?",
+	join: "Rejoindre",
+	newChat: "Nouvelle discussion",
+	findPeople: "Nom ou identifiant",
+	unknownId: "Identifiant sans profil. Il n’existe peut-être pas.",
+	groupName: "Nom du groupe",
+	startChat: "Démarrer la discussion",
+	createGroup: "Créer le groupe",
+	settings: "Paramètres",
+	chatSettings: "Paramètres de la discussion",
+	anyoneCanJoin: "Tout le monde peut rejoindre",
+	notificationSettings: "Paramètres de notification",
+	notifyAbout: "M’avertir pour",
+	notifyDefault: "Mon réglage par défaut",
+	notifyAll: "Tous les messages",
+	notifyMentions: "Mentions",
+	notifyMentionsAndDirect: "Mentions et messages privés",
+	notifyNone: "Rien",
+	quietHours: "Heures de silence",
+	quietFrom: "De",
+	quietUntil: "À",
+	quietPeriod: (start, end) => `de ${start} à ${end}`,
+	noQuietHours: "pas d’heures de silence",
+	weekdays: {
+		monday: "Le lundi",
+		tuesday: "Le mardi",
+		wednesday: "Le mercredi",
+		thursday: "Le jeudi",
+		friday: "Le vendredi",
+		saturday: "Le samedi",
+		sunday: "Le dimanche"
+	},
+	saveSettings: "Enregistrer",
+	thread: "Fil",
+	threads: "Fils",
+	noThreads: "Aucun fil. Répondez à un message pour en créer un.",
+	follow: "Suivre",
+	unfollow: "Ne plus suivre",
+	search: "Rechercher",
+	searchChat: "Rechercher dans cette discussion",
+	noResults: "Aucun résultat",
+	results: (count, more) => more ? `Au moins ${count} résultats` : plural({
+		one: "# résultat",
+		other: "# résultats"
+	})(count),
+	members: "Membres",
+	memberCount: plural({
+		one: "# membre",
+		other: "# membres"
+	}),
+	memberOptions: (name) => `Options pour ${name}`,
+	addMembers: "Ajouter des membres",
+	owner: "Propriétaire",
+	moderator: "Modérateur",
+	promote: "Nommer modérateur",
+	demote: "Retirer le rôle de modérateur",
+	remove: "Retirer",
+	confirmRemove: (name) => `Retirer ${name} ?`,
+	messages: "Messages",
+	noMessages: "Aucun message",
+	newMessages: "Nouveaux messages",
+	toLatest: "Aller au dernier message",
+	earlierMessage: "Un message précédent",
+	deleted: "Ce message a été supprimé",
+	unsupported: "Ce message ne peut pas être affiché",
+	edited: "modifié",
+	sending: "Envoi en cours",
+	sent: "Envoyé",
+	delivered: "Distribué",
+	read: "Lu",
+	notSent: "Non envoyé.",
+	discard: "Abandonner",
+	messageActions: "Actions du message",
+	react: "Ajouter une réaction",
+	reaction: (emoji, count) => `${emoji} ${reactions(count)}`,
+	reply: "Répondre",
+	replyInThread: "Répondre dans le fil",
+	unreadReplies: plural({
+		one: "# réponse non lue",
+		other: "# réponses non lues"
+	}),
+	replies: plural({
+		one: "# réponse",
+		other: "# réponses"
+	}),
+	threadMentions: plural({
+		one: "# mention dans un fil",
+		other: "# mentions dans des fils"
+	}),
+	whoReacted: "Voir qui a réagi",
+	reactions: "Réactions",
+	markUnread: "Marquer comme non lu",
+	forward: "Transférer",
+	forwardTo: "Transférer à",
+	findChat: "Rechercher une discussion",
+	forwarded: "Transféré",
+	copy: "Copier le texte",
+	copied: "Copié",
+	edit: "Modifier",
+	pin: "Épingler",
+	unpin: "Désépingler",
+	pinnedMessage: (position, count) => count > 1 ? `Message épinglé ${position} sur ${count}` : "Message épinglé",
+	delete: "Supprimer",
+	confirmDelete: "Supprimer ce message pour tout le monde\xA0?",
+	joined: (names, by) => by ? `Ajout par ${by} : ${names}` : `Arrivée : ${names}`,
+	left: (names, by) => by ? `Retrait par ${by} : ${names}` : `Départ : ${names}`,
+	others: plural({
+		one: "# autre",
+		other: "# autres"
+	}),
+	renamed: (title) => `Le groupe s’appelle désormais « ${title} »`,
+	answering: (names, count) => count === 1 ? `${names} répond` : `${names} répondent`,
+	stop: "Arrêter",
+	answerStopped: "Arrêtée",
+	answerIncomplete: "Cette réponse est incomplète",
+	report: "Signaler",
+	reportReaction: (emoji) => `Signaler ${emoji}`,
+	reportReason: "Motif",
+	reportReasons: {
+		spam: "Spam",
+		abuse: "Harcèlement ou abus",
+		other: "Autre"
+	},
+	reportComment: "Commentaire (facultatif)",
+	reported: "Merci. Votre signalement a été envoyé.",
+	block: (name) => `Bloquer ${name}`,
+	unblock: (name) => `Débloquer ${name}`,
+	confirmBlock: (name) => `Bloquer ${name} ? Cette personne n’en sera pas informée.`,
+	message: "Message",
+	send: "Envoyer",
+	save: "Enregistrer",
+	attach: "Joindre des fichiers",
+	dropFiles: "Déposez des fichiers pour les joindre",
+	removeNamed: (name) => `Retirer ${name}`,
+	replyingTo: (name) => `Répondre à ${name}`,
+	editing: "Modifier le message",
+	people: "Personnes",
+	emoji: "Émojis",
+	searchEmoji: "Rechercher un émoji",
+	skinTone: "Changer la couleur de peau",
+	everyone: "Avertir tout le monde",
+	cannotSend: {
+		closed: "Cette discussion est fermée.",
+		muted: "Vous êtes en sourdine ici.",
+		restricted: "Vous ne pouvez pas écrire ici.",
+		unavailable: "Cette discussion n’est pas disponible.",
+		erased: "Le compte de cet utilisateur a été supprimé.",
+		blocked: "Vous avez bloqué cet utilisateur."
+	},
+	original: "Original",
+	originalHint: "Un original conserve sa taille et ses métadonnées, comme le lieu de la prise de vue.",
+	recordVoice: "Enregistrer un message vocal",
+	recording: "Enregistrement…",
+	voiceMessage: "Message vocal",
+	microphoneRefused: "Le micro est bloqué. Autorisez-le pour ce site dans les paramètres du navigateur.",
+	microphoneUnavailable: "Aucun micro n’est disponible. Branchez-en un ou fermez les applications qui l’utilisent.",
+	lobby: "Salon",
+	joinCode: "Code d’accès",
+	copyCode: "Copier le code d’accès",
+	team: (type) => type === "spectator" ? "Spectateurs" : type || "Joueurs",
+	joinTeam: (team) => `Rejoindre ${team}`,
+	freeSeats: plural({
+		one: "# place libre",
+		other: "# places libres"
+	}),
+	ready: "Prêt",
+	notReady: "Pas prêt",
+	seatDisconnected: "Déconnecté",
+	seatReserved: "Réservée",
+	imReady: "Je suis prêt",
+	start: "Démarrer",
+	waitingForPlayers: plural({
+		one: "En attente de # autre joueur",
+		other: "En attente de # autres joueurs"
+	}),
+	waitingToStart: "En attente du lancement",
+	readyCheck: "Confirmation des joueurs",
+	starting: "Lancement",
+	inGame: "Partie en cours",
+	waitlisted: (place) => place ? `Vous êtes numéro ${place} sur la liste d’attente` : "En attente de l’hôte",
+	leftLobby: "Vous n’êtes plus dans ce salon.",
+	support: "Assistance",
+	supportPrompt: "Comment pouvons-nous vous aider\xA0?",
+	waitingForAgent: "En attente d’un conseiller…",
+	noCase: "Aucune conversation en cours",
+	caseClosed: "Cette conversation est terminée.",
+	endChat: "Terminer la discussion"
+};
+exports.strings = strings;

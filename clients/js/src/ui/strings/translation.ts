@@ -1,0 +1,15 @@
+import type { Strings } from "../strings.js";
+
+type Text<T> = T extends Record<string, string> ? Record<string, string> : T;
+
+/** The text of one language. A key that it lacks stays English, and one that the kit lacks is ignored. */
+export type Translation = { [Key in keyof Strings]?: Text<Strings[Key]> } & Record<string, unknown>;
+
+/** A text for each of a language's plural categories, with `#` for the number. A missing one is like `other`. */
+type Forms = Partial<Record<Intl.LDMLPluralRule, string>> & { other: string };
+
+/** Returns a function that turns the forms of a text into a function of the count. */
+export function pluralsOf(locale: string): (forms: Forms) => (count: number) => string {
+  const rules = new Intl.PluralRules(locale);
+  return (forms) => (count) => (forms[rules.select(count)] ?? forms.other).replace("#", count.toLocaleString(locale));
+}
