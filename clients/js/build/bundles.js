@@ -7,6 +7,7 @@ import { keepImports, licenseBanner, otherEntries, pathOf } from "./project.js";
 const SOURCE = pathOf("src");
 const EMOJI = { "ui/emojidata": "muster.emoji.js" };
 const ELEMENT_LIBRARIES = ["marked", "virtua", "preact"];
+const LAZY_PICKER = redirectImport("ui/emoji.tsx", "frimousse", "ui/picker.tsx");
 const MINIFIED = { minify: true, comments: false };
 
 /**
@@ -18,7 +19,7 @@ export function bundleEntry(entry, format) {
   const isCommonJs = format === "cjs";
   const contained = isCommonJs ? (entry.esmOnly ?? []) : [];
   const files = { ...otherEntries(entry, isCommonJs ? "cjs" : "js"), ...EMOJI };
-  const plugins = [keepImports(SOURCE, files, contained)];
+  const plugins = [LAZY_PICKER, keepImports(SOURCE, files, contained)];
   if (entry.name === "muster.presence") {
     plugins.unshift(replaceModule("./edition.js", "export const FULL = false;"));
     return bundle(entry.module, { plugins }, { format, ...MINIFIED });
@@ -38,11 +39,12 @@ export function bundleElement(css) {
   const files = { index: "muster.js", "embed/pickerlibrary": "muster.picker.js", ...EMOJI };
   const plugins = [
     replaceModule("./styles.js", `export default ${JSON.stringify(minifiedCss)};`),
-    keepImports(SOURCE, files, [...ELEMENT_LIBRARIES, "frimousse", "react", "react-dom"]),
+    LAZY_PICKER,
+    redirectImport("ui/picker.tsx", "./loadpicker.js", "embed/loadpicker.ts"),
+    keepImports(SOURCE, files, [...ELEMENT_LIBRARIES, "react", "react-dom"]),
     dropMarkedInstance(),
   ];
   const alias = {
-    frimousse: pathOf("src/embed/picker.tsx"),
     "react-dom/client": "preact/compat/client",
     "react-dom": "preact/compat",
     react: "preact/compat",
@@ -119,5 +121,23 @@ function replaceModule(specifier, code) {
     name: `replace ${specifier}`,
     resolveId: (imported) => (imported === specifier ? virtualId : null),
     load: (id) => (id === virtualId ? code : null),
+  };
+}
+
+/**
+ * Returns a plugin that gives one module another in place of an import. The paths are in src.
+ * @param {string} importer
+ * @param {string} specifier
+ * @param {string} target
+ * @returns {Plugin}
+ */
+function redirectImport(importer, specifier, target) {
+  return {
+    name: `redirect ${specifier}`,
+    resolveId: {
+      order: "pre",
+      handler: (imported, by) =>
+        imported === specifier && by === pathOf("src", importer) ? pathOf("src", target) : null,
+    },
   };
 }

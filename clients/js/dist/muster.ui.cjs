@@ -51,7 +51,6 @@ let react = require("react");
 let __muster_react_cjs = require("./muster.react.cjs");
 let __muster_stores_cjs = require("./muster.stores.cjs");
 let react_jsx_runtime = require("react/jsx-runtime");
-let frimousse = require("frimousse");
 let virtua = require("virtua");
 // src/ui/boundary.tsx
 var Boundary = class extends react.Component {
@@ -3445,6 +3444,40 @@ const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => 
 		}, url))]
 	});
 });
+// src/ui/loadpicker.ts
+const loadPicker = async () => (await import("frimousse")).EmojiPicker;
+// src/ui/picker.tsx
+let library;
+async function loadLibrary() {
+	const loaded = await loadPicker();
+	library ??= loaded;
+	return library;
+}
+function Root(props) {
+	const { attempt } = useKit();
+	const [loaded, setLoaded] = (0, react.useState)(library);
+	const root = (0, react.useRef)(null);
+	(0, react.useLayoutEffect)(() => {
+		if (!loaded) attempt(() => loadLibrary().then(setLoaded));
+		else if (root.current?.closest("dialog[open]")) root.current.querySelector("input")?.focus();
+	}, [loaded, attempt]);
+	return loaded ? /* @__PURE__ */ (0, react_jsx_runtime.jsx)(loaded.Root, {
+		...props,
+		ref: root
+	}) : /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
+		className: props.className,
+		"aria-busy": "true"
+	});
+}
+const EmojiPicker$1 = /* @__PURE__ */ Object.fromEntries([["Root", Root], .../* @__PURE__ */ [
+	"Search",
+	"SkinToneSelector",
+	"Viewport",
+	"Loading",
+	"Empty",
+	"List",
+	"ActiveEmoji"
+].map((name) => [name, (props) => (0, react.createElement)(library?.[name], props)])]);
 // src/ui/emoji.tsx
 const FREQUENT = [
 	"👍",
@@ -3483,7 +3516,7 @@ const EmojiPicker = /* @__PURE__ */ replaceable("EmojiPicker", ({ onPick }) => {
 		emojibaseUrl: emoji.url,
 		locale: emoji.locale
 	} : { resolveEmojiData: loadEnglish };
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(frimousse.EmojiPicker.Root, {
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(EmojiPicker$1.Root, {
 		className: "mu-emoji",
 		columns: FREQUENT.length,
 		onEmojiSelect: (one) => onPick(one.emoji),
@@ -3492,12 +3525,12 @@ const EmojiPicker = /* @__PURE__ */ replaceable("EmojiPicker", ({ onPick }) => {
 		children: [
 			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 				className: "mu-line",
-				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.Search, {
+				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(EmojiPicker$1.Search, {
 					className: "mu-input",
 					placeholder: strings.searchEmoji,
 					"aria-label": strings.searchEmoji,
 					onChange: (event) => setWanted(event.currentTarget.value.trim().toLowerCase())
-				}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.SkinToneSelector, {
+				}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(EmojiPicker$1.SkinToneSelector, {
 					"aria-label": strings.skinTone,
 					title: strings.skinTone
 				})]
@@ -3510,23 +3543,23 @@ const EmojiPicker = /* @__PURE__ */ replaceable("EmojiPicker", ({ onPick }) => {
 					children: one
 				}, one))
 			}),
-			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)(frimousse.EmojiPicker.Viewport, {
+			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)(EmojiPicker$1.Viewport, {
 				tabIndex: 0,
 				role: "group",
 				"aria-label": strings.emoji,
 				onPointerMove: () => setWanted(""),
 				children: [
-					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.Loading, {
+					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(EmojiPicker$1.Loading, {
 						className: "mu-placeholder",
 						children: strings.loading
 					}),
-					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.Empty, {
+					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(EmojiPicker$1.Empty, {
 						className: "mu-placeholder",
 						children: strings.noResults
 					}),
 					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(WantedName.Provider, {
 						value: wanted,
-						children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.List, {
+						children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(EmojiPicker$1.List, {
 							components: GRID,
 							"aria-label": strings.emoji
 						})

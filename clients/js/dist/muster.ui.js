@@ -3,7 +3,6 @@ import { Component, Fragment, createContext, createElement, isValidElement, memo
 import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom, useSearch } from "./muster.react.js";
 import { allows, composerStore, conversationsStore, lastMessageStore, membersStore, messageStore, parseTyped, permissionsStore, pinsStore, previewOf, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore } from "./muster.stores.js";
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
-import { EmojiPicker as EmojiPicker$1 } from "frimousse";
 import { Lexer, Tokenizer } from "marked";
 import { Virtualizer } from "virtua";
 // src/ui/boundary.tsx
@@ -1024,6 +1023,40 @@ const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => 
 		}, url))]
 	});
 });
+// src/ui/loadpicker.ts
+const loadPicker = async () => (await import("frimousse")).EmojiPicker;
+// src/ui/picker.tsx
+let library;
+async function loadLibrary() {
+	const loaded = await loadPicker();
+	library ??= loaded;
+	return library;
+}
+function Root(props) {
+	const { attempt } = useKit();
+	const [loaded, setLoaded] = useState(library);
+	const root = useRef(null);
+	useLayoutEffect(() => {
+		if (!loaded) attempt(() => loadLibrary().then(setLoaded));
+		else if (root.current?.closest("dialog[open]")) root.current.querySelector("input")?.focus();
+	}, [loaded, attempt]);
+	return loaded ? /* @__PURE__ */ jsx(loaded.Root, {
+		...props,
+		ref: root
+	}) : /* @__PURE__ */ jsx("div", {
+		className: props.className,
+		"aria-busy": "true"
+	});
+}
+const EmojiPicker$1 = /* @__PURE__ */ Object.fromEntries([["Root", Root], .../* @__PURE__ */ [
+	"Search",
+	"SkinToneSelector",
+	"Viewport",
+	"Loading",
+	"Empty",
+	"List",
+	"ActiveEmoji"
+].map((name) => [name, (props) => createElement(library?.[name], props)])]);
 // src/ui/emoji.tsx
 const FREQUENT = [
 	"👍",
