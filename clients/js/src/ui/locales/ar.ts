@@ -219,6 +219,12 @@ export const strings: Translation = {
   unblock: (name: string) => `إلغاء حظر ${name}`,
   confirmBlock: (name: string) => `هل تريد حظر ${name}؟ لن يتم إخباره بذلك.`,
 
+  previousPicture: "الصورة السابقة",
+  nextPicture: "الصورة التالية",
+  zoomIn: "تكبير",
+  zoomOut: "تصغير",
+  openFile: "فتح الملف",
+
   message: "رسالة",
   send: "إرسال",
   save: "حفظ",

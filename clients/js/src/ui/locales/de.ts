@@ -200,6 +200,12 @@ export const strings: Translation = {
   unblock: (name: string) => `${name} nicht mehr blockieren`,
   confirmBlock: (name: string) => `${name} blockieren? Die Person wird nicht benachrichtigt.`,
 
+  previousPicture: "Vorheriges Bild",
+  nextPicture: "Nächstes Bild",
+  zoomIn: "Vergrößern",
+  zoomOut: "Verkleinern",
+  openFile: "Datei öffnen",
+
   message: "Nachricht",
   send: "Senden",
   save: "Speichern",

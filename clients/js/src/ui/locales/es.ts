@@ -203,6 +203,12 @@ export const strings: Translation = {
   unblock: (name: string) => `Desbloquear a ${name}`,
   confirmBlock: (name: string) => `¿Bloquear a ${name}? No se le avisará.`,
 
+  previousPicture: "Imagen anterior",
+  nextPicture: "Imagen siguiente",
+  zoomIn: "Acercar",
+  zoomOut: "Alejar",
+  openFile: "Abrir el archivo",
+
   message: "Mensaje",
   send: "Enviar",
   save: "Guardar",

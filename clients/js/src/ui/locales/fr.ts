@@ -199,6 +199,12 @@ export const strings: Translation = {
   unblock: (name: string) => `Débloquer ${name}`,
   confirmBlock: (name: string) => `Bloquer ${name} ? Cette personne n’en sera pas informée.`,
 
+  previousPicture: "Image précédente",
+  nextPicture: "Image suivante",
+  zoomIn: "Zoom avant",
+  zoomOut: "Zoom arrière",
+  openFile: "Ouvrir le fichier",
+
   message: "Message",
   send: "Envoyer",
   save: "Enregistrer",

@@ -199,6 +199,12 @@ export const strings: Translation = {
   unblock: (name: string) => `Sblocca ${name}`,
   confirmBlock: (name: string) => `Bloccare ${name}? Non riceverà alcun avviso.`,
 
+  previousPicture: "Immagine precedente",
+  nextPicture: "Immagine successiva",
+  zoomIn: "Ingrandisci",
+  zoomOut: "Riduci",
+  openFile: "Apri il file",
+
   message: "Messaggio",
   send: "Invia",
   save: "Salva",

@@ -198,6 +198,12 @@ export const strings: Translation = {
   unblock: (name: string) => `${name}のブロックを解除`,
   confirmBlock: (name: string) => `${name}をブロックしますか？相手には通知されません。`,
 
+  previousPicture: "前の画像",
+  nextPicture: "次の画像",
+  zoomIn: "拡大",
+  zoomOut: "縮小",
+  openFile: "ファイルを開く",
+
   message: "メッセージ",
   send: "送信",
   save: "保存",

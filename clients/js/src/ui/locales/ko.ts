@@ -197,6 +197,12 @@ export const strings: Translation = {
   unblock: (name: string) => `${name} 님 차단 해제`,
   confirmBlock: (name: string) => `${name} 님을 차단할까요? 상대방에게는 알리지 않습니다.`,
 
+  previousPicture: "이전 사진",
+  nextPicture: "다음 사진",
+  zoomIn: "확대",
+  zoomOut: "축소",
+  openFile: "파일 열기",
+
   message: "메시지",
   send: "보내기",
   save: "저장",

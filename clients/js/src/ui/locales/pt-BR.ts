@@ -199,6 +199,12 @@ export const strings: Translation = {
   unblock: (name: string) => `Desbloquear ${name}`,
   confirmBlock: (name: string) => `Bloquear ${name}? A pessoa não será avisada.`,
 
+  previousPicture: "Imagem anterior",
+  nextPicture: "Próxima imagem",
+  zoomIn: "Ampliar",
+  zoomOut: "Reduzir",
+  openFile: "Abrir o arquivo",
+
   message: "Mensagem",
   send: "Enviar",
   save: "Salvar",

@@ -210,6 +210,12 @@ export const strings: Translation = {
   unblock: (name: string) => `Разблокировать: ${name}`,
   confirmBlock: (name: string) => `Заблокировать пользователя ${name}? Уведомления об этом не будет.`,
 
+  previousPicture: "Предыдущее изображение",
+  nextPicture: "Следующее изображение",
+  zoomIn: "Увеличить",
+  zoomOut: "Уменьшить",
+  openFile: "Открыть файл",
+
   message: "Сообщение",
   send: "Отправить",
   save: "Сохранить",

@@ -192,6 +192,12 @@ export const strings: Translation = {
   unblock: (name: string) => `取消屏蔽${name}`,
   confirmBlock: (name: string) => `屏蔽${name}？对方不会收到通知。`,
 
+  previousPicture: "上一张图片",
+  nextPicture: "下一张图片",
+  zoomIn: "放大",
+  zoomOut: "缩小",
+  openFile: "打开文件",
+
   message: "消息",
   send: "发送",
   save: "保存",
