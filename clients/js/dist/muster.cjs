@@ -7609,13 +7609,18 @@ var AutoReader = class {
 		this.#chat = chat;
 	}
 	add(place, options) {
-		return this.#watch(options, () => {
+		return this.#watch(options, (seen) => {
 			const room = this.#chat.roomOf(place);
 			const log = this.#chat.logs.get(room);
 			const last = log?.view?.window.last;
 			if (!log || last === void 0 || log.standIn) return void 0;
-			const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last);
-			return [`${room} ${log.epoch} ${offset}`, () => this.#chat.conversations.read(room, offset, log.epoch)];
+			const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
+			const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
+			return {
+				log: `${room} ${log.epoch}`,
+				offset,
+				mark
+			};
 		});
 	}
 	addThread(thread, read, options) {
@@ -7624,33 +7629,55 @@ var AutoReader = class {
 			running = false;
 			this.check();
 		};
-		return this.#watch(options, () => {
-			const offset = thread.lastUnread;
-			if (!offset || running || !this.#client.session.begun) return void 0;
+		return this.#watch(options, (seen) => {
+			const offset = Math.min(thread.lastUnread ?? 0, this.#endOfSeen(thread.log, seen));
+			if (!(offset > Math.max(thread.offset, thread.state.read)) || running || !this.#client.session.begun) return void 0;
 			const mark = () => {
 				running = true;
 				read(offset).then(ended, ended);
 			};
-			return [`${thread.log.epoch} ${offset}`, mark];
+			return {
+				log: thread.log.epoch,
+				offset,
+				mark
+			};
 		});
 	}
-	#watch({ idleMs = IDLE_MS, when }, loaded) {
+	#endOfSeen({ id, view }, seen) {
+		const { blocks } = this.#chat;
+		return ((view?.window.messages.find((m) => m.offset > seen && isMessage(m) && !blocks.hides(id, m)))?.offset ?? 1e400) - 1;
+	}
+	#watch({ idleMs = IDLE_MS, when, upTo }, find) {
 		const { input } = this.#client;
-		let done = "";
-		const check = () => {
-			const [loadedTo, mark] = loaded() ?? [];
-			if (!mark || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
-			const position = `${this.#client.writes.user} ${loadedTo}`;
-			if (position === done || when?.() === false) return;
-			done = position;
-			mark();
+		let done = {
+			log: "",
+			offset: 0
 		};
-		const timer = when && setInterval(check, POLL_MS$1);
-		this.#checks.add(check);
-		check();
+		const check = () => {
+			const seen = upTo ? upTo() : 1e400;
+			const readable = seen === void 0 ? void 0 : find(seen);
+			if (!readable || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
+			const { offset } = readable;
+			const log = `${this.#client.writes.user} ${readable.log}`;
+			if (log === done.log && (upTo ? offset <= done.offset : offset === done.offset) || when?.() === false) return;
+			done = {
+				log,
+				offset
+			};
+			readable.mark();
+		};
+		let afterRender;
+		const changed = () => {
+			check();
+			if (upTo) afterRender ??= setTimeout(() => (afterRender = void 0, check()));
+		};
+		const timer = (when || upTo) && setInterval(check, POLL_MS$1);
+		this.#checks.add(changed);
+		changed();
 		return () => {
 			clearInterval(timer);
-			this.#checks.delete(check);
+			clearTimeout(afterRender);
+			this.#checks.delete(changed);
 		};
 	}
 	check() {

@@ -4771,6 +4771,11 @@ interface ReadOptions {
   idleMs?: number;
   /** An additional condition, such as that the list is scrolled to its end. It is checked twice per second. */
   when?: () => boolean;
+  /**
+   * Returns the offset of the last message that is on screen, or undefined if none is. Later messages stay unread. It
+   * is checked twice per second. By default, all loaded messages count as seen.
+   */
+  upTo?: () => number | undefined;
 }
 /** What an open thread shows. */
 interface ThreadState<Body = unknown> extends ViewState {

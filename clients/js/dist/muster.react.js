@@ -803,25 +803,32 @@ function useUnreadThreads() {
 }
 function useReadWhileVisible(of, options = {}) {
 	const muster = useMuster();
-	const latest = useRef(options.when);
+	const latest = useRef(options);
 	useEffect(() => {
-		latest.current = options.when;
+		latest.current = options;
 	});
 	const [place, user] = typeof of === "object" && "user" in of ? [void 0, of.user] : [of];
-	const [idleMs, conditional] = [options.idleMs, !!options.when];
+	const [idleMs, conditional, limited] = [
+		options.idleMs,
+		!!options.when,
+		!!options.upTo
+	];
 	useEffect(() => {
 		const target = user ? { user } : place;
-		const when = conditional ? () => latest.current?.() ?? true : void 0;
+		const when = conditional ? () => latest.current.when?.() ?? true : void 0;
+		const upTo = limited ? () => latest.current.upTo?.() : void 0;
 		return target ? muster.readWhileVisible(target, {
 			idleMs,
-			when
+			when,
+			upTo
 		}) : void 0;
 	}, [
 		muster,
 		place,
 		user,
 		idleMs,
-		conditional
+		conditional,
+		limited
 	]);
 }
 function useConversations() {

@@ -195,6 +195,8 @@ interface HeaderProps {
   onBack?: (() => void) | undefined;
   onSearch?: (() => void) | undefined;
   onMembers?: (() => void) | undefined;
+  /** Adds an item to the menu. */
+  onThreads?: (() => void) | undefined;
   /** Your own items for the menu. */
   menu?: readonly (MenuItem | false | undefined)[] | undefined;
   /** Your own buttons. */
@@ -475,12 +477,17 @@ export declare const Message: (props: MessageProps) => import("react").ReactNode
 interface MessageListProps {
   /** A room ID, or `{ user }` for a direct room. */
   room: Place$1;
-  /** A message to scroll to. Pass a new object to scroll again. By default it opens at the first unread message. */
+  /**
+   * A message to scroll to. Pass a new object to scroll again. By default it opens where the user left it, or else at
+   * the first unread message.
+   */
   show?: {
     offset: number;
   } | undefined;
-  /** Called with a message's offset when the user wants to see its replies. */
-  onThread?: ((offset: number) => void) | undefined;
+  /** Called with a message's offset when the user wants to see its replies. `at` leads to the first unread one. */
+  onThread?: ((offset: number, at?: number) => void) | undefined;
+  /** Called when the user has marked a message as unread, so that you can close the room. */
+  onMarkUnread?: (() => void) | undefined;
 }
 /** The messages of a room. It enters the room, loads pages as the user scrolls, and marks what they see as read. */
 export declare const MessageList: (props: MessageListProps) => ReactNode;
@@ -639,6 +646,7 @@ export declare const useName: (user: string | undefined) => string;
 declare const ICONS: {
   attach: string;
   back: string;
+  bell: string;
   chat: string;
   check: string;
   checks: string;
@@ -680,6 +688,11 @@ export declare function Placeholder({ view, empty }: {
 export declare function ShowMore({ list }: {
   list: ListView;
 }): ReactNode;
+interface ForwardDialogProps {
+  message: Message$1;
+}
+/** Sends copies of a message, with its files, to some of the user's chats. Show it with {@link Kit#showDialog}. */
+export declare const ForwardDialog: (props: ForwardDialogProps) => import("react").ReactNode;
 /** Your own components, by the name of the one that each replaces. It receives the same props. */
 type Components = { [Name in keyof typeof parts_d_exports]?: ComponentType<ComponentProps<(typeof parts_d_exports)[Name]>>; };
 interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins"> {
@@ -698,4 +711,31 @@ interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOr
 }
 /** Connects a client, and provides the theme, text and dialogs to the components. The hooks work below it too. */
 export declare function ChatProvider(props: ChatProviderProps): ReactNode;
-export type { AttachmentProps, AvatarProps, ChatProps, ChatProviderProps, Components, ComposerProps, ConversationItemProps, ConversationListProps, ConversationProps, HeaderProps, Kit, LobbyPanelProps, MarkdownProps, MemberProps, MembersPanelProps, MenuItem, MessageActionsProps, MessageListProps, MessageProps, MessageRef, NewChatDialogProps, ReportDialogProps, SearchProps, SearchResultProps, SidebarProps, Strings, SupportChatProps, ThreadPanelProps };
+interface ReactorsDialogProps {
+  message: Pick<Message$1, "room" | "offset">;
+}
+/** Lists who has reacted to a message. Show it with {@link Kit#showDialog}. */
+export declare const ReactorsDialog: (props: ReactorsDialogProps) => import("react").ReactNode;
+interface ChatSettingsDialogProps {
+  room: string;
+  /** Your own content, below the fields. */
+  children?: ReactNode;
+}
+/** Sets a conversation's notifications, and renames or opens a group. Show it with {@link Kit#showDialog}. */
+export declare const ChatSettingsDialog: (props: ChatSettingsDialogProps) => ReactNode;
+/** Sets the user's default notification level and quiet hours. Show it with {@link Kit#showDialog}. */
+export declare const NotificationsDialog: (props: object) => ReactNode;
+/** A thread to open, and the reply to open it at. */
+interface ThreadRef {
+  offset: number;
+  at?: number;
+}
+interface ThreadListProps {
+  room: string;
+  /** Called with the props for a `ThreadPanel`. */
+  onOpen(thread: ThreadRef): void;
+  onClose?: (() => void) | undefined;
+}
+/** A panel with a room's threads, most recent reply first. */
+export declare const ThreadList: (props: ThreadListProps) => import("react").ReactNode;
+export type { AttachmentProps, AvatarProps, ChatProps, ChatProviderProps, ChatSettingsDialogProps, Components, ComposerProps, ConversationItemProps, ConversationListProps, ConversationProps, ForwardDialogProps, HeaderProps, Kit, LobbyPanelProps, MarkdownProps, MemberProps, MembersPanelProps, MenuItem, MessageActionsProps, MessageListProps, MessageProps, MessageRef, NewChatDialogProps, ReactorsDialogProps, ReportDialogProps, SearchProps, SearchResultProps, SidebarProps, Strings, SupportChatProps, ThreadListProps, ThreadPanelProps, ThreadRef };

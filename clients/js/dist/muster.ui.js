@@ -1,6 +1,6 @@
 "use client";
 import { Component, Fragment, createContext, createElement, isValidElement, memo, useCallback, useContext, useEffect, useId, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
-import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom, useSearch } from "./muster.react.js";
+import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, useNotificationSettings, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom, useSearch, useThreads, useViewState } from "./muster.react.js";
 import { allows, composerStore, conversationsStore, lastMessageStore, membersStore, messageStore, parseTyped, permissionsStore, pinsStore, previewOf, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore } from "./muster.stores.js";
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
 import { Lexer, Tokenizer } from "marked";
@@ -527,6 +527,7 @@ function useNow(intervalMs) {
 const ICONS = {
 	attach: "M20 11.5l-8 8a5 5 0 0 1-7-7l8.3-8.3a3.3 3.3 0 0 1 4.7 4.7l-8.3 8.3a1.7 1.7 0 0 1-2.4-2.4L15 7",
 	back: "M15 5l-7 7 7 7",
+	bell: "M5 17h14l-1.5-2.5V10a5.5 5.5 0 0 0-11 0v4.5zM10 20a2.2 2.2 0 0 0 4 0",
 	chat: "M6 4h12a3 3 0 0 1 3 3v7a3 3 0 0 1-3 3h-7l-5 4v-4a3 3 0 0 1-3-3V7a3 3 0 0 1 3-3z",
 	check: "M5 12.5l4.5 4.5L19 7.5",
 	checks: "M2 12.5L6.5 17 16 7.5M12 16.5l.5.5L22 7.5",
@@ -586,6 +587,20 @@ const Dots = () => /* @__PURE__ */ jsxs("span", {
 		/* @__PURE__ */ jsx("i", {})
 	]
 });
+function Badges({ unread = 0, mentions = 0 }) {
+	const { strings, format } = useKit();
+	return /* @__PURE__ */ jsxs(Fragment$1, { children: [mentions > 0 && /* @__PURE__ */ jsx("span", {
+		className: "mu-badge",
+		role: "img",
+		"aria-label": strings.mentioned,
+		children: "@"
+	}), unread > 0 && /* @__PURE__ */ jsx("span", {
+		className: "mu-badge",
+		role: "img",
+		"aria-label": strings.unread(unread),
+		children: format.number(unread)
+	})] });
+}
 function Placeholder({ view, empty }) {
 	const { strings } = useKit();
 	const { status, error } = view;
@@ -1023,6 +1038,12 @@ const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => 
 		}, url))]
 	});
 });
+// src/ui/caps.ts
+const allowsByWildcard = ({ caps }, command) => [
+	command,
+	"*",
+	command.replace(/\..*/, ".*")
+].some((name) => allows(caps, name));
 // src/ui/loadpicker.ts
 const loadPicker = async () => (await import("frimousse")).EmojiPicker;
 // src/ui/picker.tsx
@@ -1171,7 +1192,7 @@ const DEBOUNCE_MS$1 = 120;
 const MAX_RESULTS = 20;
 const MAX_UNFILTERED = 1e3;
 const NOBODY = "zq9x7kvj2w5hf8";
-const NONE = {
+const NONE$1 = {
 	query: "",
 	users: []
 };
@@ -1216,17 +1237,17 @@ async function findMembers(muster, room, query, signal) {
 }
 function useMemberSearch(room, query) {
 	const muster = useMuster();
-	const [result, setResult] = useState(NONE);
-	const found = query !== void 0 && result.room === room ? result : NONE;
+	const [result, setResult] = useState(NONE$1);
+	const found = query !== void 0 && result.room === room ? result : NONE$1;
 	const isHopeless = !!found.query && !found.users.length && !!query?.startsWith(found.query);
 	const isSettled = found.query === void 0 || isHopeless;
 	useEffect(() => {
-		if (query === void 0) return setResult(NONE);
+		if (query === void 0) return setResult(NONE$1);
 		if (!room || isSettled) return;
 		const controller = new AbortController();
 		const { signal } = controller;
 		const search = async () => {
-			const next = await findMembers(muster, room, query, signal).catch(() => NONE);
+			const next = await findMembers(muster, room, query, signal).catch(() => NONE$1);
 			if (!signal.aborted) setResult(next);
 		};
 		const timer = setTimeout(search, query ? DEBOUNCE_MS$1 : 0);
@@ -1405,6 +1426,217 @@ function useMentionPicker(room, beforeCaret, picked, onPick) {
 		})
 	};
 }
+// src/ui/lastmessage.ts
+function useLast({ room, last }) {
+	return useStoreOf(lastMessageStore, room) ?? last;
+}
+// src/ui/conversations.tsx
+const PAGE$1 = 50;
+const placeOf = ({ room, user }) => user ? { user } : room;
+const groupTitle = ({ room, title }) => displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
+function useTitle({ room = "", user, title }) {
+	const { strings } = useKit();
+	const name = useName(user);
+	return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({
+		room,
+		title
+	});
+}
+function LastMessage({ conversation }) {
+	const { strings } = useKit();
+	const me = useMe();
+	const { user, head } = conversation;
+	const last = useLast(conversation);
+	const author = useAuthor(last);
+	if (!last) return head > 1 ? "\xA0" : strings.noMessages;
+	const prefix = last.from === me ? strings.you : !user && last.from && author;
+	return `${prefix ? `${prefix}: ` : ""}${excerptOf(last, strings)}`;
+}
+const ConversationItem = /* @__PURE__ */ replaceable("ConversationItem", (props) => {
+	const { conversation, selected, onSelect } = props;
+	const { strings, format } = useKit();
+	const { room, user, at, marked, muted_until, pinned_at } = conversation;
+	const unread = conversation.unread_visible + conversation.unread_replies;
+	const mentions = conversation.mentions + conversation.reply_mentions;
+	const draft = useStore(composerStore(useMuster(), placeOf(conversation))).text.trim();
+	const muted = muted_until > Date.now();
+	return /* @__PURE__ */ jsxs("button", {
+		type: "button",
+		className: "mu-item",
+		"aria-current": selected || void 0,
+		onClick: onSelect,
+		children: [/* @__PURE__ */ jsx(Avatar, {
+			user,
+			room,
+			status: true
+		}), /* @__PURE__ */ jsxs("span", {
+			className: "mu-stack",
+			children: [/* @__PURE__ */ jsxs("span", {
+				className: "mu-line",
+				children: [
+					/* @__PURE__ */ jsx("b", { children: useTitle(conversation) }),
+					muted && /* @__PURE__ */ jsx(Icon, {
+						name: "muted",
+						label: strings.muted
+					}),
+					at > 0 && /* @__PURE__ */ jsx("time", { children: format.brief(at) })
+				]
+			}), /* @__PURE__ */ jsxs("span", {
+				className: "mu-line",
+				children: [
+					/* @__PURE__ */ jsx("small", {
+						className: "mu-grow",
+						children: /* @__PURE__ */ jsx(Typing, {
+							room: selected ? room : void 0,
+							children: draft && !selected ? /* @__PURE__ */ jsxs(Fragment$1, { children: [
+								/* @__PURE__ */ jsx("span", {
+									className: "mu-error",
+									children: strings.draft
+								}),
+								" ",
+								displayText(previewOf(draft))
+							] }) : /* @__PURE__ */ jsx(LastMessage, { conversation })
+						})
+					}),
+					pinned_at > 0 && /* @__PURE__ */ jsx(Icon, {
+						name: "pin",
+						label: strings.pinned
+					}),
+					mentions > 0 && /* @__PURE__ */ jsx("span", {
+						className: "mu-badge",
+						role: "img",
+						"aria-label": strings.mentioned,
+						children: "@"
+					}),
+					(unread > 0 || marked) && /* @__PURE__ */ jsx("span", {
+						className: "mu-badge",
+						"data-muted": muted || void 0,
+						role: "img",
+						"aria-label": strings.unread(unread || 1),
+						children: unread > 0 && format.number(unread)
+					})
+				]
+			})]
+		})]
+	});
+});
+function useMatching(conversations, query) {
+	const users = query ? conversations.flatMap(({ user }) => user ?? []) : [];
+	const names = new Map(useNames(users).map((name, i) => [users[i], name]));
+	return query ? conversations.filter((one) => matches(query, names.get(one.user) ?? groupTitle(one))) : conversations;
+}
+const ConversationList = /* @__PURE__ */ replaceable("ConversationList", (props) => {
+	const { selected, onSelect, query, filter = () => true } = props;
+	const { strings } = useKit();
+	const view = useStoreOf(conversationsStore);
+	const [limit, setLimit] = useState(PAGE$1);
+	const [archive, setArchive] = useState(false);
+	const all = useMatching(view.items.filter(filter), query);
+	const archived = all.filter(({ hidden }) => hidden);
+	const listed = [...all.filter(({ hidden }) => !hidden), ...archive ? archived : []];
+	const isSelected = ({ room, user }) => typeof selected === "object" ? selected.user === user : selected === room;
+	return /* @__PURE__ */ jsxs("nav", {
+		className: "mu-items",
+		"aria-label": strings.chats,
+		children: [
+			/* @__PURE__ */ jsx("ul", { children: listed.slice(0, limit).map((one) => /* @__PURE__ */ jsx("li", { children: /* @__PURE__ */ jsx(ConversationItem, {
+				conversation: one,
+				selected: isSelected(one),
+				onSelect: () => onSelect(placeOf(one))
+			}) }, one.room)) }),
+			!all.length && !query && /* @__PURE__ */ jsx(Placeholder, {
+				view,
+				empty: strings.noChats
+			}),
+			listed.length > limit && /* @__PURE__ */ jsx(Button, {
+				onClick: () => setLimit(limit + PAGE$1),
+				children: strings.showMore
+			}),
+			archived.length > 0 && /* @__PURE__ */ jsx(Button, {
+				"aria-expanded": archive,
+				onClick: () => setArchive(!archive),
+				children: strings.archived(archived.length)
+			})
+		]
+	});
+});
+// src/ui/forward.tsx
+const MAX_OFFERED$1 = 50;
+function labelAsForwarded(message) {
+	const { body } = message;
+	if (!(message.text !== void 0 || typeof (Object(body).text ?? body) === "string")) return message;
+	const { text } = readBody(message);
+	const fields = typeof body === "object" ? body : void 0;
+	return {
+		...message,
+		body: {
+			...fields,
+			text,
+			forwarded: true
+		},
+		preview: message.preview || previewOf(text)
+	};
+}
+function Choice({ conversation, checked, onChange }) {
+	return /* @__PURE__ */ jsxs("label", {
+		className: "mu-item",
+		children: [
+			/* @__PURE__ */ jsx(Avatar, {
+				user: conversation.user,
+				room: conversation.room
+			}),
+			/* @__PURE__ */ jsx("span", {
+				className: "mu-stack",
+				children: /* @__PURE__ */ jsx("b", { children: useTitle(conversation) })
+			}),
+			/* @__PURE__ */ jsx("input", {
+				type: "checkbox",
+				checked,
+				onChange
+			})
+		]
+	});
+}
+const ForwardDialog = /* @__PURE__ */ replaceable("ForwardDialog", ({ message }) => {
+	const muster = useMuster();
+	const { strings, attempt, notify } = useKit();
+	const view = useStoreOf(conversationsStore);
+	const [query, setQuery] = useState("");
+	const [chosen, setChosen] = useState([]);
+	const matching = useMatching(view.items, query.trim()).slice(0, MAX_OFFERED$1);
+	const offered = [...view.items.filter((one) => chosen.includes(one.room) && !matching.includes(one)), ...matching];
+	const toggle = (room) => setChosen(chosen.includes(room) ? chosen.filter((one) => one !== room) : [...chosen, room]);
+	const forward = async () => {
+		const copy = labelAsForwarded(message);
+		await Promise.all(chosen.map((room) => muster.forward(copy, room)));
+		notify(strings.forwarded);
+	};
+	return /* @__PURE__ */ jsxs(FormDialog, {
+		title: strings.forwardTo,
+		action: strings.forward,
+		disabled: !chosen.length,
+		onSubmit: () => attempt(forward),
+		children: [/* @__PURE__ */ jsx("input", {
+			className: "mu-input",
+			type: "search",
+			value: query,
+			placeholder: strings.findChat,
+			"aria-label": strings.findChat,
+			onChange: (event) => setQuery(event.currentTarget.value)
+		}), /* @__PURE__ */ jsxs("fieldset", {
+			className: "mu-people",
+			"aria-label": strings.chats,
+			children: [offered.map((one) => /* @__PURE__ */ jsx(Choice, {
+				conversation: one,
+				checked: chosen.includes(one.room),
+				onChange: () => toggle(one.room)
+			}, one.room)), !offered.length && /* @__PURE__ */ jsx(Placeholder, {
+				view,
+				empty: strings.noResults
+			})]
+		})]
+	});
+});
 // src/ui/moderation.tsx
 const ReportDialog = /* @__PURE__ */ replaceable("ReportDialog", (subject) => {
 	const muster = useMuster();
@@ -1464,6 +1696,205 @@ function useSafetyItems(user, message) {
 		return [allows(muster.caps, "report") && report, allows(muster.caps, "block") && block];
 	};
 }
+// src/ui/reactors.tsx
+const PAGE = 50;
+function Reactor({ message, reactor: { user, keys } }) {
+	const muster = useMuster();
+	const { strings, showDialog } = useKit();
+	const canReport = user !== useMe() && allows(muster.caps, "report");
+	const report = (key) => showDialog(/* @__PURE__ */ jsx(ReportDialog, {
+		message,
+		reaction: key,
+		reactor: user
+	}));
+	return /* @__PURE__ */ jsxs("li", {
+		className: "mu-item",
+		children: [
+			/* @__PURE__ */ jsx(Avatar, { user }),
+			/* @__PURE__ */ jsxs("span", {
+				className: "mu-stack",
+				children: [/* @__PURE__ */ jsx("b", { children: useName(user) }), /* @__PURE__ */ jsx("span", { children: keys.map(displayText).join(" ") })]
+			}),
+			canReport && keys.map((key) => /* @__PURE__ */ jsx(Button, {
+				onClick: () => report(key),
+				children: strings.reportReaction(displayText(key))
+			}, key))
+		]
+	});
+}
+const ReactorsDialog = /* @__PURE__ */ replaceable("ReactorsDialog", ({ message }) => {
+	const muster = useMuster();
+	const { strings, showDialog } = useKit();
+	const { room, offset } = message;
+	const [view, setView] = useState({
+		status: "loading",
+		error: void 0
+	});
+	const [limit, setLimit] = useState(PAGE);
+	useEffect(() => {
+		muster.reactors({
+			room,
+			offset
+		}).then((all) => setView({
+			all,
+			status: "ready",
+			error: void 0
+		}), (error) => setView({
+			status: "failed",
+			error
+		}));
+	}, [
+		muster,
+		room,
+		offset
+	]);
+	const reactors = view.all?.filter(({ user }) => !muster.isBlocked(user)) ?? [];
+	return /* @__PURE__ */ jsx(Dialog, {
+		label: strings.reactions,
+		children: /* @__PURE__ */ jsxs("div", {
+			className: "mu-form mu-reactors",
+			children: [
+				/* @__PURE__ */ jsxs("div", {
+					className: "mu-line",
+					children: [/* @__PURE__ */ jsx("h2", {
+						className: "mu-grow",
+						children: strings.reactions
+					}), /* @__PURE__ */ jsx(IconButton, {
+						icon: "close",
+						label: strings.close,
+						onClick: () => showDialog(void 0)
+					})]
+				}),
+				/* @__PURE__ */ jsx("ul", { children: reactors.slice(0, limit).map((reactor) => /* @__PURE__ */ jsx(Reactor, {
+					message,
+					reactor
+				}, reactor.user)) }),
+				!reactors.length && /* @__PURE__ */ jsx(Placeholder, {
+					view,
+					empty: strings.noResults
+				}),
+				reactors.length > limit && /* @__PURE__ */ jsx(Button, {
+					onClick: () => setLimit(limit + PAGE),
+					children: strings.showMore
+				})
+			]
+		})
+	});
+});
+// src/ui/threads.tsx
+const NONE = [];
+const UnreadThreadsContext = /* @__PURE__ */ createContext(NONE);
+const refOf = ({ offset, read = 0, unread }) => unread ? {
+	offset,
+	at: Math.max(read, offset) + 1
+} : { offset };
+function useReplyCounts(room) {
+	const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+	return {
+		unread: listed?.unread_replies ?? 0,
+		mentions: listed?.reply_mentions ?? 0
+	};
+}
+function useUnreadThreadsIn(room) {
+	const muster = useMuster();
+	const { unread, mentions } = useReplyCounts(room);
+	const [threads, setThreads] = useState(NONE);
+	useEffect(() => {
+		if (!unread && !mentions) return setThreads(NONE);
+		const cancel = new AbortController();
+		const { signal } = cancel;
+		muster.commands.threads({
+			room,
+			unread: true
+		}, { signal }).then((page) => signal.aborted || setThreads(page.threads ?? NONE), () => {});
+		return () => cancel.abort();
+	}, [
+		muster,
+		room,
+		unread,
+		mentions
+	]);
+	return threads;
+}
+function UnreadRepliesBar({ room, onOpen }) {
+	const muster = useMuster();
+	const { strings, attempt } = useKit();
+	const { unread, mentions } = useReplyCounts(room);
+	const open = async () => {
+		let first;
+		let before;
+		do {
+			const { threads = [], next } = await muster.commands.threads({
+				room,
+				unread: true,
+				before
+			});
+			const mentioning = threads.find((thread) => thread.mentions);
+			if (mentioning) return onOpen(refOf(mentioning));
+			first ??= threads[0];
+			before = next;
+		} while (mentions && before);
+		if (first) onOpen(refOf(first));
+	};
+	if (!unread && !mentions) return null;
+	return /* @__PURE__ */ jsxs("button", {
+		type: "button",
+		className: "mu-pinned",
+		onClick: () => attempt(open),
+		children: [
+			mentions ? /* @__PURE__ */ jsx("span", {
+				className: "mu-badge",
+				"aria-hidden": "true",
+				children: "@"
+			}) : /* @__PURE__ */ jsx(Icon, { name: "chat" }),
+			/* @__PURE__ */ jsx("b", { children: mentions ? strings.threadMentions(mentions) : strings.unreadReplies(unread) }),
+			unread > mentions && mentions > 0 && /* @__PURE__ */ jsx("span", { children: strings.unreadReplies(unread) })
+		]
+	});
+}
+function ThreadItem({ thread, onOpen }) {
+	const { strings, format } = useKit();
+	const { replies = 0, deleted_replies = 0, last } = thread;
+	const message = useIsBlocked(thread.message?.from) ? void 0 : thread.message;
+	return /* @__PURE__ */ jsxs("button", {
+		type: "button",
+		className: "mu-item",
+		onClick: () => onOpen(refOf(thread)),
+		children: [
+			/* @__PURE__ */ jsx(Avatar, { user: message?.from }),
+			/* @__PURE__ */ jsxs("span", {
+				className: "mu-stack",
+				children: [/* @__PURE__ */ jsx("b", { children: message ? excerptOf(message, strings) : strings.earlierMessage }), /* @__PURE__ */ jsxs("small", { children: [strings.replies(replies - deleted_replies), last && ` · ${format.brief(last.at)}`] })]
+			}),
+			/* @__PURE__ */ jsx(Badges, {
+				unread: thread.unread,
+				mentions: thread.mentions
+			})
+		]
+	});
+}
+const ThreadList = /* @__PURE__ */ replaceable("ThreadList", ({ room, onOpen, onClose }) => {
+	const { strings } = useKit();
+	const view = useThreads(room);
+	return /* @__PURE__ */ jsx(Panel, {
+		title: strings.threads,
+		onClose,
+		children: /* @__PURE__ */ jsxs("div", {
+			className: "mu-items",
+			children: [
+				/* @__PURE__ */ jsx("ul", { children: view.threads.map((thread) => /* @__PURE__ */ jsx("li", { children: /* @__PURE__ */ jsx(ThreadItem, {
+					thread,
+					onOpen
+				}) }, thread.offset)) }),
+				!view.threads.length && /* @__PURE__ */ jsx(Placeholder, {
+					view,
+					empty: strings.noThreads
+				}),
+				/* @__PURE__ */ jsx(ShowMore, { list: view })
+			]
+		})
+	});
+});
 // src/ui/message.tsx
 const EVERYONE = [
 	"room",
@@ -1519,24 +1950,32 @@ const Reactions = /* @__PURE__ */ replaceable("Reactions", ({ message }) => {
 	const can = useStoreOf(permissionsStore, message.room || void 0);
 	const { reactions = [], offset = 0 } = message;
 	const replies = (message.replies ?? 0) - (message.deleted_replies ?? 0);
+	const thread = useContext(UnreadThreadsContext).find((one) => one.offset === offset);
 	return (reactions.length > 0 || replies > 0 && !!openThread) && /* @__PURE__ */ jsxs("div", {
 		className: "mu-reactions",
-		children: [reactions.map(({ key, count, mine }) => /* @__PURE__ */ jsxs("button", {
-			type: "button",
-			"aria-pressed": !!mine,
-			"aria-label": strings.reaction(key, count),
-			disabled: !can.react,
-			onClick: () => attempt(() => muster.react(message, key, !mine)),
-			children: [
-				displayText(key),
-				" ",
-				format.number(count)
-			]
-		}, key)), replies > 0 && openThread && /* @__PURE__ */ jsxs("button", {
-			type: "button",
-			onClick: () => openThread(offset),
-			children: [/* @__PURE__ */ jsx(Icon, { name: "chat" }), strings.replies(replies)]
-		})]
+		children: [
+			reactions.map(({ key, count, mine }) => /* @__PURE__ */ jsxs("button", {
+				type: "button",
+				"aria-pressed": !!mine,
+				"aria-label": strings.reaction(key, count),
+				disabled: !can.react,
+				onClick: () => attempt(() => muster.react(message, key, !mine)),
+				children: [
+					displayText(key),
+					" ",
+					format.number(count)
+				]
+			}, key)),
+			replies > 0 && openThread && /* @__PURE__ */ jsxs("button", {
+				type: "button",
+				onClick: () => openThread(offset),
+				children: [/* @__PURE__ */ jsx(Icon, { name: "chat" }), strings.replies(replies)]
+			}),
+			replies > 0 && openThread && /* @__PURE__ */ jsx(Badges, {
+				unread: thread?.unread,
+				mentions: thread?.mentions
+			})
+		]
 	});
 });
 const MessageActions = /* @__PURE__ */ replaceable("MessageActions", ({ message, menu = [] }) => {
@@ -1550,6 +1989,7 @@ const MessageActions = /* @__PURE__ */ replaceable("MessageActions", ({ message,
 	const mine = from === useMe();
 	const { text } = readBody(message);
 	const root = message.reply_to ?? offset;
+	const canForward = () => !message.open && allows(muster.caps, "send") && muster.conversations.some((one) => one.room !== room);
 	const items = () => [
 		list.openThread && {
 			label: strings.replyInThread,
@@ -1558,6 +1998,10 @@ const MessageActions = /* @__PURE__ */ replaceable("MessageActions", ({ message,
 		!!text && {
 			label: strings.copy,
 			run: () => navigator.clipboard.writeText(text)
+		},
+		canForward() && {
+			label: strings.forward,
+			run: () => showDialog(/* @__PURE__ */ jsx(ForwardDialog, { message }))
 		},
 		mine && can.editOwn && isEditable(message) && list.edit && {
 			label: strings.edit,
@@ -1569,6 +2013,14 @@ const MessageActions = /* @__PURE__ */ replaceable("MessageActions", ({ message,
 				room,
 				offset
 			})
+		},
+		!!message.reactions?.length && allowsByWildcard(muster, "reactions") && {
+			label: strings.whoReacted,
+			run: () => showDialog(/* @__PURE__ */ jsx(ReactorsDialog, { message }))
+		},
+		!mine && list.markUnread && allowsByWildcard(muster, "conversation") && {
+			label: strings.markUnread,
+			run: () => list.markUnread?.(message)
 		},
 		...menu,
 		...safetyItems(),
@@ -1667,6 +2119,10 @@ const Message = /* @__PURE__ */ replaceable("Message", ({ message, continued, pr
 							className: named ? "mu-author" : "mu-hidden",
 							style: hueOf(from),
 							children: mine ? strings.you : author
+						}),
+						Object(message.body).forwarded === true && /* @__PURE__ */ jsx("i", {
+							className: "mu-forwarded",
+							children: strings.forwarded
 						}),
 						quote && reply_to && !deleted && /* @__PURE__ */ jsx(Quote, {
 							offset: reply_to,
@@ -2197,143 +2653,166 @@ const Composer = /* @__PURE__ */ replaceable("Composer", ({ room: place, ...prop
 		]
 	});
 });
-// src/ui/lastmessage.ts
-function useLast({ room, last }) {
-	return useStoreOf(lastMessageStore, room) ?? last;
-}
-// src/ui/conversations.tsx
-const PAGE = 50;
-const placeOf = ({ room, user }) => user ? { user } : room;
-const groupTitle = ({ room, title }) => displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
-function useTitle({ room = "", user, title }) {
+// src/ui/settings.tsx
+const DAYS = [
+	"monday",
+	"tuesday",
+	"wednesday",
+	"thursday",
+	"friday",
+	"saturday",
+	"sunday"
+];
+function LevelField({ level, choices }) {
 	const { strings } = useKit();
-	const name = useName(user);
-	return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({
-		room,
-		title
-	});
+	return /* @__PURE__ */ jsxs("label", { children: [strings.notifyAbout, /* @__PURE__ */ jsx("select", {
+		className: "mu-input",
+		name: "level",
+		defaultValue: level,
+		children: Object.entries(choices).map(([value, text]) => /* @__PURE__ */ jsx("option", {
+			value,
+			children: text
+		}, value))
+	})] });
 }
-function LastMessage({ conversation }) {
+const ChatSettingsDialog = /* @__PURE__ */ replaceable("ChatSettingsDialog", ({ room, children }) => {
+	const muster = useMuster();
 	const { strings } = useKit();
-	const me = useMe();
-	const { user, head } = conversation;
-	const last = useLast(conversation);
-	const author = useAuthor(last);
-	if (!last) return head > 1 ? "\xA0" : strings.noMessages;
-	const prefix = last.from === me ? strings.you : !user && last.from && author;
-	return `${prefix ? `${prefix}: ` : ""}${excerptOf(last, strings)}`;
-}
-const ConversationItem = /* @__PURE__ */ replaceable("ConversationItem", (props) => {
-	const { conversation, selected, onSelect } = props;
-	const { strings, format } = useKit();
-	const { room, user, at, marked, muted_until, pinned_at } = conversation;
-	const unread = conversation.unread_visible + conversation.unread_replies;
-	const mentions = conversation.mentions + conversation.reply_mentions;
-	const draft = useStore(composerStore(useMuster(), placeOf(conversation))).text.trim();
-	const muted = muted_until > Date.now();
-	return /* @__PURE__ */ jsxs("button", {
-		type: "button",
-		className: "mu-item",
-		"aria-current": selected || void 0,
-		onClick: onSelect,
-		children: [/* @__PURE__ */ jsx(Avatar, {
-			user,
+	const state = useStoreOf(roomStore, room);
+	const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+	const [{ title = "", level = "default" }] = useState(listed ?? {});
+	const [open, setOpen] = useState();
+	const canSet = !room.startsWith("direct:") && allows(muster.caps, "room.set");
+	const owns = canSet && state?.role === "owner";
+	const canRename = owns || canSet && state?.role === "moderator";
+	const isOpen = state?.settings?.join === "everyone";
+	const save = async (data) => {
+		const name = String(data.get("title") ?? "").trim();
+		const chosen = data.get("level");
+		if (name && name !== title) await muster.commands.roomSet({
 			room,
-			status: true
-		}), /* @__PURE__ */ jsxs("span", {
-			className: "mu-stack",
-			children: [/* @__PURE__ */ jsxs("span", {
-				className: "mu-line",
-				children: [
-					/* @__PURE__ */ jsx("b", { children: useTitle(conversation) }),
-					muted && /* @__PURE__ */ jsx(Icon, {
-						name: "muted",
-						label: strings.muted
-					}),
-					at > 0 && /* @__PURE__ */ jsx("time", { children: format.brief(at) })
-				]
-			}), /* @__PURE__ */ jsxs("span", {
-				className: "mu-line",
-				children: [
-					/* @__PURE__ */ jsx("small", {
-						className: "mu-grow",
-						children: /* @__PURE__ */ jsx(Typing, {
-							room: selected ? room : void 0,
-							children: draft && !selected ? /* @__PURE__ */ jsxs(Fragment$1, { children: [
-								/* @__PURE__ */ jsx("span", {
-									className: "mu-error",
-									children: strings.draft
-								}),
-								" ",
-								displayText(previewOf(draft))
-							] }) : /* @__PURE__ */ jsx(LastMessage, { conversation })
-						})
-					}),
-					pinned_at > 0 && /* @__PURE__ */ jsx(Icon, {
-						name: "pin",
-						label: strings.pinned
-					}),
-					mentions > 0 && /* @__PURE__ */ jsx("span", {
-						className: "mu-badge",
-						role: "img",
-						"aria-label": strings.mentioned,
-						children: "@"
-					}),
-					(unread > 0 || marked) && /* @__PURE__ */ jsx("span", {
-						className: "mu-badge",
-						"data-muted": muted || void 0,
-						role: "img",
-						"aria-label": strings.unread(unread || 1),
-						children: unread > 0 && format.number(unread)
-					})
-				]
-			})]
-		})]
+			document: { public: { title: name } }
+		});
+		if (open === !isOpen) await muster.commands.roomSet({
+			room,
+			settings: { join: open ? "everyone" : "invite" }
+		});
+		if (chosen !== level) await muster.setNotificationLevel(room, chosen);
+	};
+	const levels = {
+		default: strings.notifyDefault,
+		all: strings.notifyAll,
+		mentions: strings.notifyMentions,
+		none: strings.notifyNone
+	};
+	return /* @__PURE__ */ jsxs(FormDialog, {
+		title: strings.chatSettings,
+		action: strings.saveSettings,
+		onSubmit: save,
+		children: [
+			canRename && /* @__PURE__ */ jsxs("label", { children: [strings.groupName, /* @__PURE__ */ jsx("input", {
+				className: "mu-input",
+				name: "title",
+				dir: "auto",
+				autoComplete: "off",
+				defaultValue: title,
+				maxLength: 80,
+				required: !!title,
+				pattern: ".*\\S.*"
+			})] }),
+			owns && /* @__PURE__ */ jsxs("label", {
+				className: "mu-check",
+				children: [/* @__PURE__ */ jsx("input", {
+					type: "checkbox",
+					name: "open",
+					checked: open ?? isOpen,
+					onChange: (event) => setOpen(event.currentTarget.checked)
+				}), strings.anyoneCanJoin]
+			}),
+			/* @__PURE__ */ jsx(LevelField, {
+				level,
+				choices: levels
+			}),
+			children
+		]
 	});
 });
-function useMatching(conversations, query) {
-	const users = query ? conversations.flatMap(({ user }) => user ?? []) : [];
-	const names = new Map(useNames(users).map((name, i) => [users[i], name]));
-	return query ? conversations.filter((one) => matches(query, names.get(one.user) ?? groupTitle(one))) : conversations;
-}
-const ConversationList = /* @__PURE__ */ replaceable("ConversationList", (props) => {
-	const { selected, onSelect, query, filter = () => true } = props;
+function QuietHoursFields({ hours }) {
 	const { strings } = useKit();
-	const view = useStoreOf(conversationsStore);
-	const [limit, setLimit] = useState(PAGE);
-	const [archive, setArchive] = useState(false);
-	const all = useMatching(view.items.filter(filter), query);
-	const archived = all.filter(({ hidden }) => hidden);
-	const listed = [...all.filter(({ hidden }) => !hidden), ...archive ? archived : []];
-	const isSelected = ({ room, user }) => typeof selected === "object" ? selected.user === user : selected === room;
-	return /* @__PURE__ */ jsxs("nav", {
-		className: "mu-items",
-		"aria-label": strings.chats,
-		children: [
-			/* @__PURE__ */ jsx("ul", { children: listed.slice(0, limit).map((one) => /* @__PURE__ */ jsx("li", { children: /* @__PURE__ */ jsx(ConversationItem, {
-				conversation: one,
-				selected: isSelected(one),
-				onSelect: () => onSelect(placeOf(one))
-			}) }, one.room)) }),
-			!all.length && !query && /* @__PURE__ */ jsx(Placeholder, {
-				view,
-				empty: strings.noChats
-			}),
-			listed.length > limit && /* @__PURE__ */ jsx(Button, {
-				onClick: () => setLimit(limit + PAGE),
-				children: strings.showMore
-			}),
-			archived.length > 0 && /* @__PURE__ */ jsx(Button, {
-				"aria-expanded": archive,
-				onClick: () => setArchive(!archive),
-				children: strings.archived(archived.length)
-			})
-		]
+	const [on, setOn] = useState(!!hours);
+	const describe = ({ start, end = "" }) => start ? strings.quietPeriod(start, end) : strings.noQuietHours;
+	return /* @__PURE__ */ jsxs(Fragment$1, { children: [
+		/* @__PURE__ */ jsxs("label", {
+			className: "mu-check",
+			children: [/* @__PURE__ */ jsx("input", {
+				type: "checkbox",
+				name: "quiet",
+				checked: on,
+				onChange: () => setOn(!on)
+			}), strings.quietHours]
+		}),
+		on && /* @__PURE__ */ jsxs("div", {
+			className: "mu-period",
+			children: [/* @__PURE__ */ jsxs("label", { children: [strings.quietFrom, /* @__PURE__ */ jsx("input", {
+				className: "mu-input",
+				type: "time",
+				name: "start",
+				required: true,
+				defaultValue: hours?.start ?? "22:00"
+			})] }), /* @__PURE__ */ jsxs("label", { children: [strings.quietUntil, /* @__PURE__ */ jsx("input", {
+				className: "mu-input",
+				type: "time",
+				name: "end",
+				required: true,
+				defaultValue: hours?.end ?? "07:00"
+			})] })]
+		}),
+		on && DAYS.map((day) => hours?.[day] && /* @__PURE__ */ jsx("small", { children: `${strings.weekdays[day]}: ${describe(hours[day])}` }, day))
+	] });
+}
+const NotificationsDialog = /* @__PURE__ */ replaceable("NotificationsDialog", () => {
+	const muster = useMuster();
+	const { strings } = useKit();
+	const settings = useNotificationSettings();
+	const view = useViewState("notifications");
+	const save = (data) => {
+		const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+		const period = {
+			start: String(data.get("start")),
+			end: String(data.get("end"))
+		};
+		return muster.setNotificationSettings({
+			...settings,
+			level: data.get("level"),
+			quiet_hours: data.has("quiet") ? {
+				time_zone,
+				...settings?.quiet_hours,
+				...period
+			} : void 0
+		});
+	};
+	const levels = {
+		all: strings.notifyAll,
+		mentions: strings.notifyMentionsAndDirect,
+		none: strings.notifyNone
+	};
+	return /* @__PURE__ */ jsx(FormDialog, {
+		title: strings.notificationSettings,
+		action: strings.saveSettings,
+		disabled: !settings,
+		onSubmit: save,
+		children: settings ? /* @__PURE__ */ jsxs(Fragment$1, { children: [/* @__PURE__ */ jsx(LevelField, {
+			level: settings.level ?? "all",
+			choices: levels
+		}), /* @__PURE__ */ jsx(QuietHoursFields, { hours: settings.quiet_hours })] }) : /* @__PURE__ */ jsx(Placeholder, {
+			view,
+			empty: strings.loading
+		})
 	});
 });
 // src/ui/header.tsx
 const Header = /* @__PURE__ */ replaceable("Header", (props) => {
-	const { room: place, onBack, onSearch, onMembers, menu = [], children } = props;
+	const { room: place, onBack, onSearch, onMembers, onThreads, menu = [], children } = props;
 	const muster = useMuster();
 	const { strings, showDialog } = useKit();
 	const room = useRoomId(place);
@@ -2362,6 +2841,10 @@ const Header = /* @__PURE__ */ replaceable("Header", (props) => {
 			{
 				label: hidden ? strings.unarchive : strings.archive,
 				run: () => muster.hide(room, !hidden)
+			},
+			{
+				label: strings.settings,
+				run: () => showDialog(/* @__PURE__ */ jsx(ChatSettingsDialog, { room }))
 			}
 		];
 		const quit = () => muster.commands.roomQuit({ room: state?.room ?? "" }).then(onBack);
@@ -2371,6 +2854,10 @@ const Header = /* @__PURE__ */ replaceable("Header", (props) => {
 			confirm: strings.confirmLeave
 		};
 		return [
+			!!state && onThreads && allowsByWildcard(muster, "threads") && {
+				label: strings.threads,
+				run: onThreads
+			},
 			...listed ? settings : [],
 			...menu,
 			...safetyItems(),
@@ -2442,28 +2929,6 @@ const PinnedBar = /* @__PURE__ */ replaceable("PinnedBar", (props) => {
 		})]
 	});
 });
-function UnreadRepliesBar({ room, onOpen }) {
-	const muster = useMuster();
-	const { strings, attempt } = useKit();
-	const count = useStoreOf(conversationsStore).items.find((one) => one.room === room)?.unread_replies ?? 0;
-	const open = () => attempt(async () => {
-		const { threads = [] } = await muster.commands.threads({
-			room,
-			unread: true
-		});
-		const { offset, read = 0 } = threads[0] ?? {};
-		if (offset) onOpen(read > offset ? {
-			offset,
-			at: read
-		} : { offset });
-	});
-	return count > 0 && /* @__PURE__ */ jsxs("button", {
-		type: "button",
-		className: "mu-pinned",
-		onClick: open,
-		children: [/* @__PURE__ */ jsx(Icon, { name: "chat" }), /* @__PURE__ */ jsx("b", { children: strings.unreadReplies(count) })]
-	});
-}
 const ConnectionBanner = /* @__PURE__ */ replaceable("ConnectionBanner", () => {
 	const { state, reason } = useConnection();
 	const { me } = useMuster();
@@ -2478,6 +2943,18 @@ const ConnectionBanner = /* @__PURE__ */ replaceable("ConnectionBanner", () => {
 		children: text && /* @__PURE__ */ jsx("p", { children: text })
 	});
 });
+// src/ui/places.ts
+const placesByClient = /* @__PURE__ */ new WeakMap();
+const keyOf = (muster, room) => JSON.stringify([muster.user, room]);
+function savePlace(muster, room, place) {
+	const places = placesByClient.get(muster) ?? /* @__PURE__ */ new Map();
+	placesByClient.set(muster, places);
+	if (place) places.set(keyOf(muster, room), place);
+	else places.delete(keyOf(muster, room));
+}
+function savedPlace(muster, room) {
+	return muster.conversations.find((one) => typeof room === "string" ? one.room === room : one.user === room.user)?.marked_from ? void 0 : placesByClient.get(muster)?.get(keyOf(muster, room));
+}
 // src/ui/notices.tsx
 const MAX_NAMED = 10;
 const isMessage = (entry) => entry.body !== void 0 || !!entry.deleted;
@@ -2530,6 +3007,7 @@ const END_PX = 24;
 const SETTLE_MS = 200;
 const LOAD_PX = 800;
 const useBeforePaint = typeof document === "undefined" ? useEffect : useLayoutEffect;
+const lastOffset = (rows) => rows.findLast(({ offset }) => offset)?.offset ?? 0;
 function useScrolling(rows, pages, scroller) {
 	const ref = useRef(null);
 	const [atEnd, setAtEnd] = useState(true);
@@ -2537,8 +3015,10 @@ function useScrolling(rows, pages, scroller) {
 		rows,
 		pages,
 		following: true,
+		held: false,
 		offset: 0,
-		loading: /* @__PURE__ */ new Set()
+		loading: /* @__PURE__ */ new Set(),
+		moves: 0
 	}));
 	const follow = (on) => setAtEnd(now.following = on);
 	const pin = () => now.following && now.rows.length && ref.current?.scrollToIndex(now.rows.length - 1, { align: "end" });
@@ -2550,21 +3030,29 @@ function useScrolling(rows, pages, scroller) {
 	};
 	const loadNearby = () => {
 		const list = ref.current;
-		if (!list?.viewportSize) return;
+		if (!list?.viewportSize || now.held) return;
 		const below = list.scrollSize - list.scrollOffset - list.viewportSize;
 		const above = now.following ? list.scrollSize - list.viewportSize : list.scrollOffset;
 		if (now.pages.more && above < LOAD_PX) load("older");
 		if (now.pages.newer && below < LOAD_PX) load("newer");
 	};
 	const onScroll = () => {
-		if (!ref.current?.viewportSize) return;
+		if (!ref.current?.viewportSize || !scroller.current?.clientHeight || now.held) return;
 		const { scrollOffset, scrollSize, viewportSize } = ref.current;
-		const height = Math.max(viewportSize, scroller.current?.clientHeight ?? 0);
+		const height = Math.max(viewportSize, scroller.current.clientHeight);
 		const near = scrollSize - scrollOffset - height < END_PX && !now.pages.newer;
 		if (near && !now.following) load("newer");
 		if (near || scrollOffset < now.offset) follow(near);
 		now.offset = scrollOffset;
+		now.pages.onPlace?.(now.following ? void 0 : topMessage(ref.current, now.rows));
 		loadNearby();
+	};
+	const lastSeen = () => {
+		if (now.following) return lastOffset(now.rows);
+		if (!scroller.current || now.held || now.moves) return void 0;
+		const key = lastKeyInView(scroller.current);
+		const index = now.rows.findIndex((row) => row.key === key);
+		return index < 0 ? void 0 : lastOffset(now.rows.slice(0, index + 1));
 	};
 	const shift = rows[0]?.key !== now.rows[0]?.key && rows.at(-1)?.key === now.rows.at(-1)?.key;
 	const place = rows !== now.rows && !shift && !now.following ? placeIn(ref.current, now.rows) : void 0;
@@ -2577,7 +3065,7 @@ function useScrolling(rows, pages, scroller) {
 		if (pages.newer && now.following) follow(false);
 		const index = place ? rows.findIndex(({ key }) => key === place.key) : -1;
 		if (place && index >= 0 && index !== place.index) ref.current?.scrollToIndex(index, { offset: place.offset });
-		if (changed) pin();
+		if (changed) queueMicrotask(pin);
 	});
 	useEffect(() => void pin(), []);
 	return {
@@ -2589,13 +3077,45 @@ function useScrolling(rows, pages, scroller) {
 			onScroll,
 			onResize: () => (pin(), loadNearby())
 		},
-		toEnd: () => (follow(true), void pin()),
-		toIndex(index, align) {
+		lastSeen,
+		hold() {
+			now.held = true;
 			follow(false);
-			ref.current?.scrollToIndex(index, { align });
-			setTimeout(onScroll, SETTLE_MS);
+		},
+		isHeld: () => now.held,
+		toEnd() {
+			now.held = false;
+			follow(true);
+			now.pages.onPlace?.(void 0);
+			pin();
+		},
+		toIndex(index, align, abovePx = 0) {
+			now.held = false;
+			now.moves++;
+			follow(false);
+			ref.current?.scrollToIndex(index, {
+				align,
+				offset: abovePx
+			});
+			setTimeout(() => {
+				now.moves--;
+				onScroll();
+			}, SETTLE_MS);
 		}
 	};
+}
+function lastKeyInView(scroller) {
+	const end = scroller.getBoundingClientRect().bottom + END_PX;
+	return [...scroller.querySelectorAll(".mu-row")].findLast((row) => row.getBoundingClientRect().bottom <= end && isVisible(row))?.dataset.key;
+}
+function topMessage(list, rows) {
+	const top = list.findItemIndex(list.scrollOffset);
+	const index = rows.findIndex((row, i) => i >= top && isMessage(row));
+	const offset = rows[index]?.offset;
+	return offset ? {
+		offset,
+		abovePx: list.scrollOffset - list.getItemOffset(index)
+	} : void 0;
 }
 function placeIn(list, rows) {
 	const index = list?.findItemIndex(list.scrollOffset) ?? 0;
@@ -2604,6 +3124,78 @@ function placeIn(list, rows) {
 		key: rows[index]?.key,
 		offset: list.scrollOffset - list.getItemOffset(index)
 	} : void 0;
+}
+// src/ui/target.ts
+const MAX_FOLLOWED = 30;
+const isOnScreen = (element) => !!element && !document.hidden && isVisible(element);
+function useTarget(options) {
+	const { rows, wanted, status, newer, scrolling, scroller, loadUnread } = options;
+	const me = useMe();
+	const [found, setFound] = useState();
+	const target = found && found.replaces === wanted ? found.target : wanted;
+	const [now] = useState({ before: {
+		last: void 0,
+		live: false
+	} });
+	useRenderWhenShown(scroller, now);
+	const noteMissed = ({ last, live }) => {
+		if (last === void 0 || !scrolling.isAtEnd() || lastOffset(rows) <= last) return;
+		const arrived = rows.filter((row) => (row.offset ?? 0) > last && isMessage(row) && row.from !== me).length;
+		const watched = live && status === "ready" && arrived <= MAX_FOLLOWED && isOnScreen(scroller.current);
+		if (!arrived || watched) return;
+		now.missed = { after: last };
+		scrolling.hold();
+	};
+	const showMissed = async (missed) => {
+		missed.loading = true;
+		const offset = await loadUnread(missed.after).catch(() => null);
+		missed.loading = false;
+		if (offset === null || now.missed !== missed) return;
+		now.missed = void 0;
+		if (!scrolling.isHeld()) return;
+		if (offset) setFound({
+			target: {
+				offset,
+				unread: true
+			},
+			replaces: wanted
+		});
+		else scrolling.toEnd();
+	};
+	const showTarget = (index, { unread, abovePx }) => {
+		now.missed = void 0;
+		if (!isOnScreen(scroller.current)) return scrolling.hold();
+		now.reached = target;
+		scrolling.toIndex(index, unread || abovePx !== void 0 ? "start" : "center", abovePx);
+	};
+	useBeforePaint(() => {
+		const { before } = now;
+		now.before = {
+			last: status === "loading" || newer ? void 0 : lastOffset(rows),
+			live: status === "ready"
+		};
+		if (!scrolling.isHeld()) now.missed = void 0;
+		const index = target && target !== now.reached ? rows.findIndex(({ offset }) => offset === target.offset) : -1;
+		if (target && index >= 0) showTarget(index, target);
+		else noteMissed(before);
+		const { missed } = now;
+		if (missed && !missed.loading && status === "ready" && isOnScreen(scroller.current)) showMissed(missed);
+		now.waiting = scrolling.isHeld();
+	});
+	return target;
+}
+function useRenderWhenShown(scroller, progress) {
+	const [, setChanges] = useState(0);
+	useEffect(() => {
+		const changed = () => progress.waiting && setChanges((n) => n + 1);
+		const observer = new ResizeObserver(changed);
+		observer.observe(scroller.current);
+		document.addEventListener("visibilitychange", changed);
+		return () => {
+			observer.disconnect();
+			document.removeEventListener("visibilitychange", changed);
+		};
+	}, [scroller, progress]);
 }
 // src/ui/timeline.tsx
 const RUN_MS = 3e5;
@@ -2650,7 +3242,8 @@ function progressOf({ state, offset = 1e400, deleted }, ticks) {
 	if (state !== "sent" || deleted) return state === "sending" ? state : void 0;
 	return offset <= (ticks?.read ?? 0) ? "read" : offset <= (ticks?.delivered ?? 0) ? "delivered" : "sent";
 }
-function Timeline({ label, view, reads, target, quotes, toLatest, ...pages }) {
+function Timeline(props) {
+	const { label, view, reads, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
 	const { strings, attempt } = useKit();
 	const me = useMe();
 	const scroller = useRef(null);
@@ -2658,11 +3251,22 @@ function Timeline({ label, view, reads, target, quotes, toLatest, ...pages }) {
 	const rows = useMemo(() => listedEntries(view.messages, members), [view.messages, members]);
 	const scrolling = useScrolling(rows, pages, scroller);
 	const keyboard = useArrowKeys(rows, scrolling);
-	useTarget(rows, target, scrolling);
+	const target = useTarget({
+		rows,
+		wanted,
+		status: view.status,
+		newer: pages.newer,
+		scrolling,
+		scroller,
+		loadUnread
+	});
 	const muster = useMuster();
 	const isCurrent = () => view.status === "ready" || view.status === "stale" && !muster.connected;
-	const isSeen = () => isCurrent() && scrolling.isAtEnd() && !!scroller.current && isVisible(scroller.current);
-	useReadWhileVisible(scrolling.atEnd && isCurrent() ? reads : void 0, { when: isSeen });
+	const isSeen = () => isCurrent() && !!scroller.current && isVisible(scroller.current);
+	useReadWhileVisible(isCurrent() ? reads : void 0, {
+		when: isSeen,
+		upTo: scrolling.lastSeen
+	});
 	const last = rows.at(-1);
 	const sending = last?.state === "sending" && last.key;
 	const toEnd = () => pages.newer ? attempt(() => toLatest().then(scrolling.toEnd)) : scrolling.toEnd();
@@ -2671,7 +3275,7 @@ function Timeline({ label, view, reads, target, quotes, toLatest, ...pages }) {
 		const { key, from, at, offset, reply_to } = message;
 		const before = rows[index - 1];
 		const startsDay = !before || daysBetween(before.at, at) !== 0;
-		const mark = target && offset === target.offset ? target.unread ? "unread" : "target" : void 0;
+		const mark = target && offset === target.offset && target.abovePx === void 0 ? target.unread ? "unread" : "target" : void 0;
 		const follows = !!before && isMessage(before) && !!from && before.from === from && at - before.at < RUN_MS;
 		const quote = quotes && !!reply_to && (rows.findLast((one) => one.offset === reply_to) ?? true);
 		const progress = from === me ? progressOf(message, view.ticks) : void 0;
@@ -2711,17 +3315,12 @@ function Timeline({ label, view, reads, target, quotes, toLatest, ...pages }) {
 				label: strings.toLatest,
 				onClick: toEnd
 			}),
+			!scrolling.atEnd && /* @__PURE__ */ jsx("span", {
+				className: "mu-to-end-count",
+				children: /* @__PURE__ */ jsx(Badges, { unread })
+			}),
 			view.status !== "loading" && /* @__PURE__ */ jsx(Announcer, { last: pages.newer ? void 0 : last })
 		]
-	});
-}
-function useTarget(rows, target, scrolling) {
-	const shown = useRef(void 0);
-	useBeforePaint(() => {
-		const index = target && target !== shown.current ? rows.findIndex(({ offset }) => offset === target.offset) : -1;
-		if (index < 0) return;
-		shown.current = target;
-		scrolling.toIndex(index, target?.unread ? "start" : "center");
 	});
 }
 function useArrowKeys(rows, scrolling) {
@@ -2780,31 +3379,64 @@ function Announcer({ last }) {
 	});
 }
 // src/ui/messagelist.tsx
-function RoomMessages({ room: place, show, onThread }) {
+function useReadingPause(messages) {
+	const [paused, setPaused] = useState(false);
+	const last = messages.at(-1);
+	const sending = last?.state === "sending" && last.key;
+	useEffect(() => void (sending && setPaused(false)), [sending]);
+	return [paused, () => setPaused(true)];
+}
+function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 	const muster = useMuster();
 	const { strings, attempt } = useKit();
-	const [opening] = useState(show);
+	const [shownFirst] = useState(show);
+	const [returning] = useState(() => show ? void 0 : savedPlace(muster, place));
+	const opening = shownFirst ?? returning;
 	const view = useStoreOf(timelineStore, place, { at: opening?.offset ?? "unread" });
 	const { room = "", anchor, more, newer } = view;
 	const { threads, lobby } = useStoreOf(roomStore, view.room)?.settings ?? {};
-	const reads = lobby && !lobby.conversation ? void 0 : view.room;
+	const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+	const unreadThreads = useUnreadThreadsIn(view.room);
+	const [paused, pause] = useReadingPause(view.messages);
+	const reads = paused || lobby && !lobby.conversation ? void 0 : view.room;
 	useStoreOf(timelineStore, threads ? place : void 0, { top_level: true });
 	const [opened, setOpened] = useState();
 	const [jumped, setJumped] = useState();
 	if (anchor && !opened && jumped === void 0) setOpened({
+		...returning,
 		offset: anchor,
 		unread: !opening
 	});
-	const latestOnThread = useRef(onThread);
+	const latest = useRef({
+		onThread,
+		onMarkUnread,
+		pause,
+		unreadThreads
+	});
+	const canMark = !!listed;
 	const hasThreads = !!onThread;
 	const composer = composerStore(muster, place);
 	useEffect(() => {
-		latestOnThread.current = onThread;
+		latest.current = {
+			onThread,
+			onMarkUnread,
+			pause,
+			unreadThreads
+		};
 	});
 	const actions = useMemo(() => {
-		const openThread = (offset) => latestOnThread.current?.(offset);
+		const openThread = (offset) => {
+			const unread = latest.current.unreadThreads.find((thread) => thread.offset === offset);
+			latest.current.onThread?.(offset, unread && refOf(unread).at);
+		};
 		const inThread = ({ offset = 0, reply_to = offset }) => openThread(reply_to);
+		const markUnread = (message) => {
+			latest.current.pause();
+			latest.current.onMarkUnread?.();
+			attempt(() => muster.markFrom(message));
+		};
 		return {
+			markUnread: canMark ? markUnread : void 0,
 			reply: threads && hasThreads ? inThread : (message) => composer.reply(message),
 			edit: (message) => composer.edit(message),
 			openThread: hasThreads ? openThread : void 0,
@@ -2820,21 +3452,28 @@ function RoomMessages({ room: place, show, onThread }) {
 		composer,
 		threads,
 		hasThreads,
+		canMark,
 		attempt
 	]);
-	useEffect(() => void (show && show !== opening && actions.jump?.(show.offset)), [show]);
+	useEffect(() => void (show && show !== shownFirst && actions.jump?.(show.offset)), [show]);
 	return /* @__PURE__ */ jsx(ListActionsContext.Provider, {
 		value: actions,
-		children: /* @__PURE__ */ jsx(Timeline, {
-			label: strings.messages,
-			view,
-			reads,
-			target: jumped || opened,
-			quotes: true,
-			more,
-			newer,
-			load: (direction) => muster[direction](room),
-			toLatest: () => muster.jump(room, "latest")
+		children: /* @__PURE__ */ jsx(UnreadThreadsContext.Provider, {
+			value: unreadThreads,
+			children: /* @__PURE__ */ jsx(Timeline, {
+				label: strings.messages,
+				view,
+				reads,
+				unread: listed?.unread_visible ?? 0,
+				target: jumped || opened,
+				quotes: true,
+				more,
+				newer,
+				onPlace: (at) => savePlace(muster, place, at),
+				load: (direction) => muster[direction](room),
+				toLatest: () => muster.jump(room, "latest"),
+				loadUnread: (after) => muster.jump(room, Math.max(after, listed?.read ?? 0) + 1)
+			})
 		})
 	});
 }
@@ -2872,10 +3511,12 @@ const ThreadPanel = /* @__PURE__ */ replaceable("ThreadPanel", ({ room, offset, 
 				label: strings.replies(replies),
 				view,
 				reads: thread,
+				unread: view.unread,
 				target,
 				quotes: false,
 				more,
 				newer,
+				loadUnread: async (after) => thread?.jump(Math.max(after, view.read) + 1),
 				load: async (direction) => thread?.[direction](),
 				toLatest: async () => thread?.jump("latest")
 			})
@@ -3201,7 +3842,8 @@ function ConversationView({ room: given, show, onBack, onMessage }) {
 						room: place,
 						onBack,
 						onSearch: toggle("search"),
-						onMembers: toggle("members")
+						onMembers: toggle("members"),
+						onThreads: () => setPanel("threads")
 					}),
 					/* @__PURE__ */ jsx(ConnectionBanner, {}),
 					room && /* @__PURE__ */ jsx(PinnedBar, {
@@ -3215,7 +3857,11 @@ function ConversationView({ room: given, show, onBack, onMessage }) {
 					/* @__PURE__ */ jsx(MessageList, {
 						room: place,
 						show: shown,
-						onThread: (offset) => setPanel({ offset })
+						onMarkUnread: onBack,
+						onThread: (offset, at) => setPanel({
+							offset,
+							at
+						})
 					}),
 					room && /* @__PURE__ */ jsx(BotStatus, { room }),
 					/* @__PURE__ */ jsx(Composer, { room: place })
@@ -3224,6 +3870,11 @@ function ConversationView({ room: given, show, onBack, onMessage }) {
 			room && panel === "members" && /* @__PURE__ */ jsx(MembersPanel, {
 				room,
 				onMessage,
+				onClose: close
+			}),
+			room && panel === "threads" && /* @__PURE__ */ jsx(ThreadList, {
+				room,
+				onOpen: setPanel,
 				onClose: close
 			}),
 			room && panel === "search" && /* @__PURE__ */ jsx(Panel, {
@@ -3264,22 +3915,31 @@ const Sidebar = /* @__PURE__ */ replaceable("Sidebar", (props) => {
 		children: [
 			/* @__PURE__ */ jsxs("div", {
 				className: "mu-header",
-				children: [header ?? /* @__PURE__ */ jsxs(Fragment$1, { children: [me && /* @__PURE__ */ jsx(Avatar, {
-					user: me,
-					status: true
-				}), /* @__PURE__ */ jsx("h2", {
-					className: "mu-grow",
-					children: strings.chats
-				})] }), /* @__PURE__ */ jsx(IconButton, {
-					icon: "compose",
-					label: strings.newChat,
-					"aria-haspopup": "dialog",
-					onClick: () => showDialog(/* @__PURE__ */ jsx(NewChatDialog, {
-						room,
-						groupKind,
-						onOpen: onSelect
-					}))
-				})]
+				children: [
+					header ?? /* @__PURE__ */ jsxs(Fragment$1, { children: [me && /* @__PURE__ */ jsx(Avatar, {
+						user: me,
+						status: true
+					}), /* @__PURE__ */ jsx("h2", {
+						className: "mu-grow",
+						children: strings.chats
+					})] }),
+					!header && me && allowsByWildcard(muster, "notifications.set") && /* @__PURE__ */ jsx(IconButton, {
+						icon: "bell",
+						label: strings.notificationSettings,
+						"aria-haspopup": "dialog",
+						onClick: () => showDialog(/* @__PURE__ */ jsx(NotificationsDialog, {}))
+					}),
+					/* @__PURE__ */ jsx(IconButton, {
+						icon: "compose",
+						label: strings.newChat,
+						"aria-haspopup": "dialog",
+						onClick: () => showDialog(/* @__PURE__ */ jsx(NewChatDialog, {
+							room,
+							groupKind,
+							onOpen: onSelect
+						}))
+					})
+				]
 			}),
 			!selected && /* @__PURE__ */ jsx(ConnectionBanner, {}),
 			/* @__PURE__ */ jsx(Search, {
@@ -3868,4 +4528,4 @@ function ChatProvider(props) {
 		})]
 	});
 }
-export { Attachment, Attachments, Avatar, BotStatus, Button, Chat, ChatProvider, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, Dialog, EmojiPicker, FormDialog, Header, Icon, IconButton, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Menu, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, Panel, PinnedBar, Placeholder, Reactions, ReportDialog, Search, SearchResult, Seat, ShowMore, Sidebar, SupportChat, ThreadPanel, Typing, WhoIsHere, displayText, english, excerptOf, placeOf, useKit, useMe, useName, useRoomId, useStore, useStoreOf, useTitle };
+export { Attachment, Attachments, Avatar, BotStatus, Button, Chat, ChatProvider, ChatSettingsDialog, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, Dialog, EmojiPicker, FormDialog, ForwardDialog, Header, Icon, IconButton, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Menu, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, NotificationsDialog, Panel, PinnedBar, Placeholder, Reactions, ReactorsDialog, ReportDialog, Search, SearchResult, Seat, ShowMore, Sidebar, SupportChat, ThreadList, ThreadPanel, Typing, WhoIsHere, displayText, english, excerptOf, placeOf, useKit, useMe, useName, useRoomId, useStore, useStoreOf, useTitle };

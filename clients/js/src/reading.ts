@@ -1,5 +1,7 @@
 import type { Chat } from "./chat.js";
 import type { Client } from "./client.js";
+import { isMessage } from "./entries.js";
+import type { Log } from "./log.js";
 import type { Thread } from "./thread.js";
 import type { Place } from "./unsent.js";
 
@@ -12,6 +14,19 @@ export interface ReadOptions {
   idleMs?: number;
   /** An additional condition, such as that the list is scrolled to its end. It is checked twice per second. */
   when?: () => boolean;
+  /**
+   * Returns the offset of the last message that is on screen, or undefined if none is. Later messages stay unread. It
+   * is checked twice per second. By default, all loaded messages count as seen.
+   */
+  upTo?: () => number | undefined;
+}
+
+/** How far a log can be marked as read, and the function that does so. */
+interface Readable {
+  /** Identifies the log and its epoch. */
+  log: string;
+  offset: number;
+  mark(): void;
 }
 
 /** @internal Marks the loaded messages of the rooms on screen as read while the user is looking at them. */
@@ -27,13 +42,14 @@ export class AutoReader {
 
   /** Starts marking a room as read, and returns a function that stops. */
   add(place: Place, options: ReadOptions): () => void {
-    return this.#watch(options, () => {
+    return this.#watch(options, (seen) => {
       const room = this.#chat.roomOf(place);
       const log = this.#chat.logs.get(room);
       const last = log?.view?.window.last;
       if (!log || last === undefined || log.standIn) return undefined;
-      const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last);
-      return [`${room} ${log.epoch} ${offset}`, () => this.#chat.conversations.read(room, offset, log.epoch)];
+      const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
+      const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
+      return { log: `${room} ${log.epoch}`, offset, mark };
     });
   }
   /** Like {@link AutoReader#add}, for a thread. One `read` runs at a time, so a burst of replies costs few writes. */
@@ -43,34 +59,50 @@ export class AutoReader {
       running = false;
       this.check();
     };
-    return this.#watch(options, () => {
-      const offset = thread.lastUnread;
-      if (!offset || running || !this.#client.session.begun) return undefined;
+    return this.#watch(options, (seen) => {
+      const offset = Math.min(thread.lastUnread ?? 0, this.#endOfSeen(thread.log, seen));
+      const isUnread = offset > Math.max(thread.offset, thread.state.read);
+      if (!isUnread || running || !this.#client.session.begun) return undefined;
       const mark = () => {
         running = true;
         read(offset).then(ended, ended); // only members have a read position
       };
-      return [`${thread.log.epoch} ${offset}`, mark];
+      return { log: thread.log.epoch, offset, mark };
     });
   }
-  /** `loaded` returns the position up to which messages are loaded, and the function that marks them as read. */
-  #watch({ idleMs = IDLE_MS, when }: ReadOptions, loaded: () => [string, () => void] | undefined): () => void {
+  /** Returns the offset before the first unseen message. Entries such as reactions have no row that could be seen. */
+  #endOfSeen({ id, view }: Log, seen: number): number {
+    const { blocks } = this.#chat;
+    const unseen = view?.window.messages.find((m) => m.offset > seen && isMessage(m) && !blocks.hides(id, m));
+    return (unseen?.offset ?? Infinity) - 1;
+  }
+  #watch({ idleMs = IDLE_MS, when, upTo }: ReadOptions, find: (seen: number) => Readable | undefined): () => void {
     const { input } = this.#client;
-    let done = ""; // what was last marked. Marking it again would undo the user's "mark as unread".
+    let done = { log: "", offset: 0 }; // what was last marked. Marking it again would undo the user's "mark as unread".
     const check = () => {
-      const [loadedTo, mark] = loaded() ?? [];
-      if (!mark || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
-      const position = `${this.#client.writes.user} ${loadedTo}`;
-      if (position === done || when?.() === false) return;
-      done = position;
-      mark();
+      const seen = upTo ? upTo() : Infinity;
+      const readable = seen === undefined ? undefined : find(seen);
+      if (!readable || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
+      const { offset } = readable;
+      const log = `${this.#client.writes.user} ${readable.log}`;
+      const isDone = log === done.log && (upTo ? offset <= done.offset : offset === done.offset);
+      if (isDone || when?.() === false) return;
+      done = { log, offset };
+      readable.mark();
     };
-    const timer = when && setInterval(check, POLL_MS);
-    this.#checks.add(check);
-    check();
+    let afterRender: ReturnType<typeof setTimeout> | undefined;
+    const changed = () => {
+      check();
+      // The screen shows a change only later. Waiting for the next poll would flash the unread count.
+      if (upTo) afterRender ??= setTimeout(() => ((afterRender = undefined), check()));
+    };
+    const timer = (when || upTo) && setInterval(check, POLL_MS);
+    this.#checks.add(changed);
+    changed();
     return () => {
       clearInterval(timer);
-      this.#checks.delete(check);
+      clearTimeout(afterRender);
+      this.#checks.delete(changed);
     };
   }
   /** Call it when messages, conversations, the page's visibility or the user's activity change. */

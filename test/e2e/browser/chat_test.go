@@ -101,7 +101,8 @@ func testHistory(t *testing.T, b *chrome.Browser) {
 	hana.Eventually("stored", tickOf("70", "sent"))
 	use(hugo, "Go online")
 	openConversation(hugo, "Hana")
-	hugo.Eventually("opens at the first unread message", firstUnread("1")+" && "+unread("Hana", 70))
+	hugo.Eventually("opens at the first unread message", firstUnread("1"))
+	hugo.Eventually("what is below the screen stays unread", saying(".mu-to-end-count", "^[456][0-9]$"))
 	hugo.Eventually("the pages after", scrollingTo(true, loaded("hana", all...)+" && "+unread("Hana", 0)))
 	hana.Eventually("read at the end", tickOf("70", "read"))
 

@@ -133,8 +133,9 @@ func (f features) readThread() {
 	}`)
 	f.pia.Eventually("the reply and the reaction", saying(".mu-reactions", "🎉 11 reply"))
 	use(f.pia, "Chat options", "Threads")
-	checkView(f.pia, "threads", saying("dialog li", "The view1 reply")+" && "+chrome.HasText("dialog .mu-badge", "1"))
-	f.pia.Activate("dialog li button")
+	checkView(f.pia, "threads",
+		saying(".mu-panel li", "The view1 reply")+" && "+chrome.HasText(".mu-panel .mu-badge", "1"))
+	f.pia.Activate(".mu-panel li button")
 	f.pia.Eventually("the thread", each(".mu-panel .mu-markdown", "textContent", []string{"The view", "Lovely"}))
 	f.pia.Eventually("it is read", `(`+pageClient+`.then((muster) => muster.threads(`+inClimbers+`))
 		.then(({ threads }) => (window.threadIsRead = !threads[0].unread)), window.threadIsRead === true)`)

@@ -120,17 +120,18 @@ export function useReadWhileVisible<Body>(
   options: ReadOptions = {},
 ): void {
   const muster = useMuster<Body>();
-  const latest = useRef(options.when);
+  const latest = useRef(options);
   useEffect(() => {
-    latest.current = options.when;
+    latest.current = options;
   });
   const [place, user] = typeof of === "object" && "user" in of ? [undefined, of.user] : [of];
-  const [idleMs, conditional] = [options.idleMs, !!options.when];
+  const [idleMs, conditional, limited] = [options.idleMs, !!options.when, !!options.upTo];
   useEffect(() => {
     const target = user ? { user } : place;
-    const when = conditional ? () => latest.current?.() ?? true : undefined;
-    return target ? muster.readWhileVisible(target, { idleMs, when }) : undefined;
-  }, [muster, place, user, idleMs, conditional]);
+    const when = conditional ? () => latest.current.when?.() ?? true : undefined;
+    const upTo = limited ? () => latest.current.upTo?.() : undefined;
+    return target ? muster.readWhileVisible(target, { idleMs, when, upTo }) : undefined;
+  }, [muster, place, user, idleMs, conditional, limited]);
 }
 
 /** Returns the user's conversations, pinned and recently active first. Requires the `conversations` option. */

@@ -2,16 +2,19 @@ import { type ReactNode, useEffect, useRef, useState } from "react";
 import type { Conversation as ConversationData, Entry } from "../index.js";
 import { useEvent, useMuster } from "../react/index.js";
 import type { Place } from "../stores/index.js";
+import { allowsByWildcard } from "./caps.js";
 import { BotStatus, Composer, useRoomId } from "./composer.js";
 import { replaceable, useEnding, useIsOrphaned, useKit, useMe } from "./context.js";
 import { Icon, IconButton, isVisible } from "./controls.js";
 import { ConversationList, placeOf } from "./conversations.js";
 import { Panel } from "./dialogs.js";
-import { ConnectionBanner, Header, PinnedBar, UnreadRepliesBar } from "./header.js";
+import { ConnectionBanner, Header, PinnedBar } from "./header.js";
 import { MessageList, ThreadPanel } from "./messagelist.js";
 import { MembersPanel, NewChatDialog } from "./people.js";
 import { Avatar } from "./presence.js";
 import { Search } from "./search.js";
+import { NotificationsDialog } from "./settings.js";
+import { ThreadList, type ThreadRef, UnreadRepliesBar } from "./threads.js";
 
 /** Enough of a message to find it in its room or its thread. */
 export type MessageRef = Pick<Entry, "offset" | "reply_to" | "thread_only">;
@@ -26,7 +29,7 @@ export interface ConversationProps {
   onMessage?: ((user: string) => void) | undefined;
 }
 
-type OpenPanel = "search" | "members" | { offset: number; at?: number };
+type OpenPanel = "search" | "members" | "threads" | ThreadRef;
 
 const Ending = ({ text }: { text: string }) => <p className="mu-welcome mu-ending" role="alert">{text}</p>;
 
@@ -56,15 +59,18 @@ function ConversationView({ room: given, show, onBack, onMessage }: Conversation
   return (
     <div className="mu-conversation">
       <div ref={main} className="mu-main" tabIndex={-1}>
-        <Header room={place} onBack={onBack} onSearch={toggle("search")} onMembers={toggle("members")} />
+        <Header room={place} onBack={onBack} onSearch={toggle("search")} onMembers={toggle("members")}
+          onThreads={() => setPanel("threads")} />
         <ConnectionBanner />
         {room && <PinnedBar room={room} onSelect={reveal} />}
         {room && <UnreadRepliesBar room={room} onOpen={setPanel} />}
-        <MessageList room={place} show={shown} onThread={(offset) => setPanel({ offset })} />
+        <MessageList room={place} show={shown} onMarkUnread={onBack}
+          onThread={(offset, at) => setPanel({ offset, at })} />
         {room && <BotStatus room={room} />}
         <Composer room={place} />
       </div>
       {room && panel === "members" && <MembersPanel room={room} onMessage={onMessage} onClose={close} />}
+      {room && panel === "threads" && <ThreadList room={room} onOpen={setPanel} onClose={close} />}
       {room && panel === "search" && (
         <Panel title={strings.search} onClose={close}><Search room={room} onSelect={reveal} /></Panel>
       )}
@@ -100,6 +106,10 @@ export const Sidebar = replaceable<SidebarProps>("Sidebar", (props) => {
     <div className="mu-sidebar">
       <div className="mu-header">
         {header ?? <>{me && <Avatar user={me} status />}<h2 className="mu-grow">{strings.chats}</h2></>}
+        {!header && me && allowsByWildcard(muster, "notifications.set") && (
+          <IconButton icon="bell" label={strings.notificationSettings} aria-haspopup="dialog"
+            onClick={() => showDialog(<NotificationsDialog />)} />
+        )}
         <IconButton icon="compose" label={strings.newChat} aria-haspopup="dialog"
           onClick={() => showDialog(<NewChatDialog room={room} groupKind={groupKind} onOpen={onSelect} />)} />
       </div>

@@ -6,6 +6,7 @@ import { useKit } from "./context.js";
 const ICONS = {
   attach: "M20 11.5l-8 8a5 5 0 0 1-7-7l8.3-8.3a3.3 3.3 0 0 1 4.7 4.7l-8.3 8.3a1.7 1.7 0 0 1-2.4-2.4L15 7",
   back: "M15 5l-7 7 7 7",
+  bell: "M5 17h14l-1.5-2.5V10a5.5 5.5 0 0 0-11 0v4.5zM10 20a2.2 2.2 0 0 0 4 0",
   chat: "M6 4h12a3 3 0 0 1 3 3v7a3 3 0 0 1-3 3h-7l-5 4v-4a3 3 0 0 1-3-3V7a3 3 0 0 1 3-3z",
   check: "M5 12.5l4.5 4.5L19 7.5",
   checks: "M2 12.5L6.5 17 16 7.5M12 16.5l.5.5L22 7.5",
@@ -55,6 +56,18 @@ export function Button({ primary, ...rest }: ComponentProps<"button"> & { primar
 }
 
 export const Dots = (): ReactNode => <span className="mu-dots" aria-hidden="true"><i /><i /><i /></span>;
+
+/** Shows that something mentions the user, and how many of its messages are unread. */
+export function Badges({ unread = 0, mentions = 0 }: { unread?: number; mentions?: number }): ReactNode {
+  const { strings, format } = useKit();
+  return (
+    <>
+      {mentions > 0 && <span className="mu-badge" role="img" aria-label={strings.mentioned}>@</span>}
+      {unread > 0 &&
+        <span className="mu-badge" role="img" aria-label={strings.unread(unread)}>{format.number(unread)}</span>}
+    </>
+  );
+}
 
 /** Explains why a view has nothing to show. */
 export function Placeholder({ view, empty }: { view: ViewState; empty: string }): ReactNode {

@@ -91,7 +91,8 @@ export interface ConversationListProps {
   query?: string | undefined;
 }
 
-function useMatching(conversations: readonly Conversation[], query: string | undefined): readonly Conversation[] {
+/** Returns the conversations that have a word in their title that starts with the query. */
+export function useMatching(conversations: readonly Conversation[], query?: string): readonly Conversation[] {
   const users = query ? conversations.flatMap(({ user }) => user ?? []) : [];
   const names = new Map<unknown, string>(useNames(users).map((name, i) => [users[i], name]));
   return query ? conversations.filter((one) => matches(query, names.get(one.user) ?? groupTitle(one))) : conversations;

@@ -2,6 +2,7 @@ import { type ReactNode, useState } from "react";
 import type { Entry } from "../index.js";
 import { useConnection, useMuster } from "../react/index.js";
 import { type Place, allows, conversationsStore, permissionsStore, pinsStore, roomStore } from "../stores/index.js";
+import { allowsByWildcard } from "./caps.js";
 import { useRoomId } from "./composer.js";
 import { replaceable, useEnding, useKit, useStoreOf } from "./context.js";
 import { Icon, IconButton } from "./controls.js";
@@ -10,6 +11,7 @@ import { Menu, type MenuItem } from "./dialogs.js";
 import { excerptOf } from "./message.js";
 import { useSafetyItems } from "./moderation.js";
 import { Avatar, LastSeen, Typing, WhoIsHere } from "./presence.js";
+import { ChatSettingsDialog } from "./settings.js";
 
 export interface HeaderProps {
   room: Place;
@@ -17,6 +19,8 @@ export interface HeaderProps {
   onBack?: (() => void) | undefined;
   onSearch?: (() => void) | undefined;
   onMembers?: (() => void) | undefined;
+  /** Adds an item to the menu. */
+  onThreads?: (() => void) | undefined;
   /** Your own items for the menu. */
   menu?: readonly (MenuItem | false | undefined)[] | undefined;
   /** Your own buttons. */
@@ -25,7 +29,7 @@ export interface HeaderProps {
 
 /** A conversation's picture, title, presence and menu. */
 export const Header = replaceable<HeaderProps>("Header", (props) => {
-  const { room: place, onBack, onSearch, onMembers, menu = [], children } = props;
+  const { room: place, onBack, onSearch, onMembers, onThreads, menu = [], children } = props;
   const muster = useMuster();
   const { strings, showDialog } = useKit();
   const room = useRoomId(place);
@@ -42,10 +46,13 @@ export const Header = replaceable<HeaderProps>("Header", (props) => {
       { label: muted ? strings.unmute : strings.mute, run: () => muster.mute(room, muted ? 0 : undefined) },
       { label: pinned_at ? strings.unpinChat : strings.pinChat, run: () => muster.pinConversation(room, !pinned_at) },
       { label: hidden ? strings.unarchive : strings.archive, run: () => muster.hide(room, !hidden) },
+      { label: strings.settings, run: () => showDialog(<ChatSettingsDialog room={room} />) },
     ];
     const quit = () => muster.commands.roomQuit({ room: state?.room ?? "" }).then(onBack);
     const leave = !!state && can.quit && { label: strings.leave, run: quit, confirm: strings.confirmLeave };
-    return [...(listed ? settings : []), ...menu, ...safetyItems(), leave];
+    const threads = !!state && onThreads && allowsByWildcard(muster, "threads") &&
+      { label: strings.threads, run: onThreads };
+    return [threads, ...(listed ? settings : []), ...menu, ...safetyItems(), leave];
   };
   const openMenu = (anchor: Element) =>
     showDialog(<Menu label={strings.chatOptions} anchor={anchor} items={items()} />);
@@ -89,29 +96,6 @@ export const PinnedBar = replaceable<{ room: string; onSelect(message: Entry): v
     </button>
   );
 });
-
-interface UnreadRepliesProps {
-  room: string;
-  onOpen(thread: { offset: number; at?: number }): void;
-}
-
-/** Leads to a room's unread replies. Their parents can be far up in the list, or have expired. */
-export function UnreadRepliesBar({ room, onOpen }: UnreadRepliesProps) {
-  const muster = useMuster();
-  const { strings, attempt } = useKit();
-  const count = useStoreOf(conversationsStore).items.find((one) => one.room === room)?.unread_replies ?? 0;
-  const open = () => attempt(async () => {
-    const { threads = [] } = await muster.commands.threads({ room, unread: true });
-    const { offset, read = 0 } = threads[0] ?? {};
-    if (offset) onOpen(read > offset ? { offset, at: read } : { offset });
-  });
-  return count > 0 && (
-    <button type="button" className="mu-pinned" onClick={open}>
-      <Icon name="chat" />
-      <b>{strings.unreadReplies(count)}</b>
-    </button>
-  );
-}
 
 /** Tells the user while the client has no connection. */
 export const ConnectionBanner = replaceable<object>("ConnectionBanner", () => {

@@ -1,17 +1,21 @@
 import { createContext, useContext } from "react";
 import type { Message as MessageData } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { permissionsStore, pinsStore, previewOf, readBody, resend } from "../stores/index.js";
+import { allows, permissionsStore, pinsStore, previewOf, readBody, resend } from "../stores/index.js";
 import { Attachments } from "./attachments.js";
+import { allowsByWildcard } from "./caps.js";
 import { replaceable, useAuthor, useKit, useMe, useNames, useStoreOf } from "./context.js";
-import { Button, Dots, Icon, IconButton } from "./controls.js";
+import { Badges, Button, Dots, Icon, IconButton } from "./controls.js";
 import { Menu, type MenuItem } from "./dialogs.js";
 import { EmojiButton } from "./emoji.js";
 import { displayText } from "./format.js";
+import { ForwardDialog } from "./forward.js";
 import { Markdown } from "./markdown.js";
 import { useSafetyItems } from "./moderation.js";
 import { Avatar, hueOf } from "./presence.js";
+import { ReactorsDialog } from "./reactors.js";
 import type { Strings } from "./strings.js";
+import { UnreadThreadsContext } from "./threads.js";
 
 const EVERYONE = ["room", "channel", "everyone", "here"].map((name) => ({ user: "room", name }));
 const TICKS = { sending: "clock", sent: "check", delivered: "checks", read: "checks" } as const;
@@ -21,6 +25,7 @@ export interface ListActions {
   reply?: ((message: MessageData) => void) | undefined;
   edit?: ((message: MessageData) => void) | undefined;
   openThread?: ((offset: number) => void) | undefined;
+  markUnread?: ((message: MessageData) => void) | undefined;
   jump?: ((offset: number) => void) | undefined;
 }
 export const ListActionsContext = /* @__PURE__ */ createContext<ListActions>({});
@@ -58,6 +63,7 @@ export const Reactions = replaceable<{ message: MessageData }>("Reactions", ({ m
   const can = useStoreOf(permissionsStore, message.room || undefined);
   const { reactions = [], offset = 0 } = message;
   const replies = (message.replies ?? 0) - (message.deleted_replies ?? 0);
+  const thread = useContext(UnreadThreadsContext).find((one) => one.offset === offset);
   return (reactions.length > 0 || (replies > 0 && !!openThread)) && (
     <div className="mu-reactions">
       {reactions.map(({ key, count, mine }) => (
@@ -69,6 +75,7 @@ export const Reactions = replaceable<{ message: MessageData }>("Reactions", ({ m
       {replies > 0 && openThread && (
         <button type="button" onClick={() => openThread(offset)}><Icon name="chat" />{strings.replies(replies)}</button>
       )}
+      {replies > 0 && openThread && <Badges unread={thread?.unread} mentions={thread?.mentions} />}
     </div>
   );
 });
@@ -91,14 +98,21 @@ export const MessageActions = replaceable<MessageActionsProps>("MessageActions",
   const mine = from === useMe();
   const { text } = readBody(message);
   const root = message.reply_to ?? offset;
+  const canForward = () =>
+    !message.open && allows(muster.caps, "send") && muster.conversations.some((one) => one.room !== room);
   const items = () => [
     list.openThread && { label: strings.replyInThread, run: () => list.openThread?.(root) },
     !!text && { label: strings.copy, run: () => navigator.clipboard.writeText(text) },
+    canForward() && { label: strings.forward, run: () => showDialog(<ForwardDialog message={message} />) },
     mine && can.editOwn && isEditable(message) && list.edit && { label: strings.edit, run: () => list.edit?.(message) },
     can.pin && {
       label: pinned ? strings.unpin : strings.pin,
       run: () => muster.commands[pinned ? "unpin" : "pin"]({ room, offset }),
     },
+    !!message.reactions?.length && allowsByWildcard(muster, "reactions") &&
+      { label: strings.whoReacted, run: () => showDialog(<ReactorsDialog message={message} />) },
+    !mine && list.markUnread && allowsByWildcard(muster, "conversation") &&
+      { label: strings.markUnread, run: () => list.markUnread?.(message) },
     ...menu,
     ...safetyItems(),
     (mine ? can.deleteOwn : can.deleteAny) &&
@@ -172,6 +186,7 @@ export const Message = replaceable<MessageProps>("Message", ({ message, continue
       <div className="mu-column">
         <div className="mu-bubble" aria-busy={open}>
           <b className={named ? "mu-author" : "mu-hidden"} style={hueOf(from)}>{mine ? strings.you : author}</b>
+          {Object(message.body).forwarded === true && <i className="mu-forwarded">{strings.forwarded}</i>}
           {quote && reply_to && !deleted && <Quote offset={reply_to} quoted={quote === true ? undefined : quote} />}
           {deleted ? <i className="mu-faint">{strings.deleted}</i> : <MessageContent message={message} />}
           <span className="mu-meta">

@@ -1,46 +1,78 @@
 import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import type { Message } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { type Place, composerStore, roomStore, threadStore, timelineStore } from "../stores/index.js";
+import { type Place, composerStore, conversationsStore, roomStore, threadStore, timelineStore } from "../stores/index.js";
 import { Composer } from "./composer.js";
 import { replaceable, useKit, useStoreOf } from "./context.js";
 import { Button } from "./controls.js";
 import { Panel } from "./dialogs.js";
 import { type ListActions, ListActionsContext } from "./message.js";
-import { type Target, Timeline } from "./timeline.js";
+import { savePlace, savedPlace } from "./places.js";
+import type { Target } from "./target.js";
+import { UnreadThreadsContext, refOf, useUnreadThreadsIn } from "./threads.js";
+import { Timeline } from "./timeline.js";
 
 export interface MessageListProps {
   /** A room ID, or `{ user }` for a direct room. */
   room: Place;
-  /** A message to scroll to. Pass a new object to scroll again. By default it opens at the first unread message. */
+  /**
+   * A message to scroll to. Pass a new object to scroll again. By default it opens where the user left it, or else at
+   * the first unread message.
+   */
   show?: { offset: number } | undefined;
-  /** Called with a message's offset when the user wants to see its replies. */
-  onThread?: ((offset: number) => void) | undefined;
+  /** Called with a message's offset when the user wants to see its replies. `at` leads to the first unread one. */
+  onThread?: ((offset: number, at?: number) => void) | undefined;
+  /** Called when the user has marked a message as unread, so that you can close the room. */
+  onMarkUnread?: (() => void) | undefined;
 }
 
-function RoomMessages({ room: place, show, onThread }: MessageListProps): ReactNode {
+/** Returns whether reading is paused, and a function that pauses it until the user writes. */
+function useReadingPause(messages: readonly Message[]): [paused: boolean, pause: () => void] {
+  const [paused, setPaused] = useState(false);
+  const last = messages.at(-1);
+  const sending = last?.state === "sending" && last.key;
+  useEffect(() => void (sending && setPaused(false)), [sending]);
+  return [paused, () => setPaused(true)];
+}
+
+function RoomMessages({ room: place, show, onThread, onMarkUnread }: MessageListProps): ReactNode {
   const muster = useMuster();
   const { strings, attempt } = useKit();
-  const [opening] = useState(show);
+  const [shownFirst] = useState(show);
+  const [returning] = useState(() => (show ? undefined : savedPlace(muster, place)));
+  const opening = shownFirst ?? returning;
   const view = useStoreOf(timelineStore, place, { at: opening?.offset ?? "unread" });
   const { room = "", anchor, more, newer } = view;
   const { threads, lobby } = useStoreOf(roomStore, view.room)?.settings ?? {};
-  const reads = lobby && !lobby.conversation ? undefined : view.room; // other lobbies keep no read positions
+  const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+  const unreadThreads = useUnreadThreadsIn(view.room);
+  const [paused, pause] = useReadingPause(view.messages); // reading would clear a "mark as unread"
+  const reads = paused || (lobby && !lobby.conversation) ? undefined : view.room; // other lobbies keep no positions
   useStoreOf(timelineStore, threads ? place : undefined, { top_level: true }); // it filters the shared messages
   const [opened, setOpened] = useState<Target>();
   const [jumped, setJumped] = useState<Target | false>();
-  if (anchor && !opened && jumped === undefined) setOpened({ offset: anchor, unread: !opening });
+  if (anchor && !opened && jumped === undefined) setOpened({ ...returning, offset: anchor, unread: !opening });
 
-  const latestOnThread = useRef(onThread);
+  const latest = useRef({ onThread, onMarkUnread, pause, unreadThreads });
+  const canMark = !!listed;
   const hasThreads = !!onThread;
   const composer = composerStore(muster, place);
   useEffect(() => {
-    latestOnThread.current = onThread;
+    latest.current = { onThread, onMarkUnread, pause, unreadThreads };
   });
   const actions = useMemo((): ListActions => {
-    const openThread = (offset: number) => latestOnThread.current?.(offset);
+    const openThread = (offset: number) => {
+      const unread = latest.current.unreadThreads.find((thread) => thread.offset === offset);
+      latest.current.onThread?.(offset, unread && refOf(unread).at);
+    };
     const inThread = ({ offset = 0, reply_to = offset }: Message) => openThread(reply_to);
+    const markUnread = (message: Message) => {
+      latest.current.pause();
+      latest.current.onMarkUnread?.();
+      attempt(() => muster.markFrom(message));
+    };
     return {
+      markUnread: canMark ? markUnread : undefined,
       reply: threads && hasThreads ? inThread : (message) => composer.reply(message),
       edit: (message) => composer.edit(message),
       openThread: hasThreads ? openThread : undefined,
@@ -50,13 +82,17 @@ function RoomMessages({ room: place, show, onThread }: MessageListProps): ReactN
         setJumped(offset ? { offset } : false);
       }),
     };
-  }, [muster, room, composer, threads, hasThreads, attempt]);
+  }, [muster, room, composer, threads, hasThreads, canMark, attempt]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: each `show` scrolls once
-  useEffect(() => void (show && show !== opening && actions.jump?.(show.offset)), [show]);
+  useEffect(() => void (show && show !== shownFirst && actions.jump?.(show.offset)), [show]);
   return (
     <ListActionsContext.Provider value={actions}>
-      <Timeline label={strings.messages} view={view} reads={reads} target={jumped || opened} quotes more={more}
-        newer={newer} load={(direction) => muster[direction](room)} toLatest={() => muster.jump(room, "latest")} />
+      <UnreadThreadsContext.Provider value={unreadThreads}>
+        <Timeline label={strings.messages} view={view} reads={reads} unread={listed?.unread_visible ?? 0}
+          target={jumped || opened} quotes more={more} newer={newer} onPlace={(at) => savePlace(muster, place, at)}
+          load={(direction) => muster[direction](room)} toLatest={() => muster.jump(room, "latest")}
+          loadUnread={(after) => muster.jump(room, Math.max(after, listed?.read ?? 0) + 1)} />
+      </UnreadThreadsContext.Provider>
     </ListActionsContext.Provider>
   );
 }
@@ -98,8 +134,9 @@ export const ThreadPanel = replaceable<ThreadPanelProps>("ThreadPanel", ({ room,
   return (
     <Panel key={`${room} ${offset}`} title={strings.thread} onClose={onClose} actions={follow}>
       <ListActionsContext.Provider value={actions}>
-        <Timeline label={strings.replies(replies)} view={view} reads={thread}
+        <Timeline label={strings.replies(replies)} view={view} reads={thread} unread={view.unread}
           target={target} quotes={false} more={more} newer={newer}
+          loadUnread={async (after) => thread?.jump(Math.max(after, view.read) + 1)}
           load={async (direction) => thread?.[direction]()} toLatest={async () => thread?.jump("latest")} />
       </ListActionsContext.Provider>
       <Composer room={room} thread={offset} />

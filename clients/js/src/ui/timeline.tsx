@@ -4,27 +4,23 @@ import type { Message as MessageData, Thread, Ticks, ViewState } from "../index.
 import { useMuster, useReadWhileVisible } from "../react/index.js";
 import { type Place, membersStore } from "../stores/index.js";
 import { useAuthor, useKit, useMe, useStoreOf } from "./context.js";
-import { IconButton, Placeholder, isVisible } from "./controls.js";
+import { Badges, IconButton, Placeholder, isVisible } from "./controls.js";
 import { daysBetween } from "./format.js";
 import { Message, type MessageProps, excerptOf } from "./message.js";
 import { Notice, isMessage, listedEntries } from "./notices.js";
-import { type Pages, type Scrolling, useBeforePaint, useScrolling } from "./scrolling.js";
+import { type Pages, type Scrolling, useScrolling } from "./scrolling.js";
+import { type Target, type TargetOptions, useTarget } from "./target.js";
 
 const RUN_MS = 300_000; // messages of one author that are closer than this form a run
 const BUFFER_PX = 600; // rows this close to the view are measured in advance, so that fast scrolling does not jump
 
-/** A message to scroll to. Each request is a new object, so that the same message can be shown twice. */
-export interface Target {
-  offset: number;
-  /** Whether it is the first unread message, rather than one that the user has asked for. */
-  unread?: boolean;
-}
-
-export interface TimelineProps extends Pages {
+export interface TimelineProps extends Pages, Pick<TargetOptions, "loadUnread"> {
   label: string;
   view: ViewState & { room?: string | undefined; messages: readonly MessageData[]; ticks?: Ticks | undefined };
-  /** What to mark as read while its end is in view. */
+  /** What to mark as read, as far as the user has seen it. */
   reads: Place | Thread | undefined;
+  /** The number of unread messages. */
+  unread: number;
   target: Target | undefined;
   /** Whether replies show the message that they answer. */
   quotes: boolean;
@@ -74,7 +70,8 @@ function progressOf({ state, offset = Infinity, deleted }: MessageData, ticks?: 
 }
 
 /** The virtual list of messages that rooms and threads share. */
-export function Timeline({ label, view, reads, target, quotes, toLatest, ...pages }: TimelineProps): ReactNode {
+export function Timeline(props: TimelineProps): ReactNode {
+  const { label, view, reads, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
   const { strings, attempt } = useKit();
   const me = useMe();
   const scroller = useRef<HTMLElement>(null);
@@ -82,12 +79,12 @@ export function Timeline({ label, view, reads, target, quotes, toLatest, ...page
   const rows = useMemo(() => listedEntries(view.messages, members), [view.messages, members]);
   const scrolling = useScrolling(rows, pages, scroller);
   const keyboard = useArrowKeys(rows, scrolling);
-  useTarget(rows, target, scrolling);
+  const target = useTarget({ rows, wanted, status: view.status, newer: pages.newer, scrolling, scroller, loadUnread });
   // The client would mark a page as read when it arrives, before the list has moved to its first unread message.
   const muster = useMuster();
   const isCurrent = () => view.status === "ready" || (view.status === "stale" && !muster.connected);
-  const isSeen = () => isCurrent() && scrolling.isAtEnd() && !!scroller.current && isVisible(scroller.current);
-  useReadWhileVisible(scrolling.atEnd && isCurrent() ? reads : undefined, { when: isSeen });
+  const isSeen = () => isCurrent() && !!scroller.current && isVisible(scroller.current);
+  useReadWhileVisible(isCurrent() ? reads : undefined, { when: isSeen, upTo: scrolling.lastSeen });
   const last = rows.at(-1);
   const sending = last?.state === "sending" && last.key;
   const toEnd = () => (pages.newer ? attempt(() => toLatest().then(scrolling.toEnd)) : scrolling.toEnd());
@@ -98,7 +95,8 @@ export function Timeline({ label, view, reads, target, quotes, toLatest, ...page
     const { key, from, at, offset, reply_to } = message;
     const before = rows[index - 1];
     const startsDay = !before || daysBetween(before.at, at) !== 0;
-    const mark = target && offset === target.offset ? (target.unread ? "unread" : "target") : undefined;
+    const isMarked = target && offset === target.offset && target.abovePx === undefined;
+    const mark = isMarked ? (target.unread ? "unread" : "target") : undefined;
     const follows = !!before && isMessage(before) && !!from && before.from === from && at - before.at < RUN_MS;
     const quote = quotes && !!reply_to && (rows.findLast((one) => one.offset === reply_to) ?? true);
     const progress = from === me ? progressOf(message, view.ticks) : undefined;
@@ -116,20 +114,10 @@ export function Timeline({ label, view, reads, target, quotes, toLatest, ...page
       </section>
       {!rows.length && <Placeholder view={view} empty={strings.noMessages} />}
       {!scrolling.atEnd && <IconButton className="mu-to-end" icon="down" label={strings.toLatest} onClick={toEnd} />}
+      {!scrolling.atEnd && <span className="mu-to-end-count"><Badges unread={unread} /></span>}
       {view.status !== "loading" && <Announcer last={pages.newer ? undefined : last} />}
     </div>
   );
-}
-
-/** Scrolls to a target once it is loaded. */
-function useTarget(rows: readonly MessageData[], target: Target | undefined, scrolling: Scrolling): void {
-  const shown = useRef<Target>(undefined);
-  useBeforePaint(() => {
-    const index = target && target !== shown.current ? rows.findIndex(({ offset }) => offset === target.offset) : -1;
-    if (index < 0) return;
-    shown.current = target;
-    scrolling.toIndex(index, target?.unread ? "start" : "center");
-  });
 }
 
 /** Moves the focus among the rows with the arrow keys, Home and End. The focused row stays mounted. */

@@ -1,12 +1,7 @@
-// Adds to a conversation's menu: its threads, its settings, and ways to remove or report it.
-/** @import { HeaderProps } from "/v1/ui/chat.js" */
-/** @import { Conversation, wire } from "/v1/ui/muster.js" */
-import { FormDialog, Header, ReportDialog, createElement as h, roomStore } from "/v1/ui/chat.js";
-import { useConversations, useKit, useMuster, useRoomId, useStoreOf } from "/v1/ui/chat.js";
-import { checkbox, select, textField } from "../messenger/controls.js";
-import { ThreadsDialog } from "./threads.js";
-
-const LEVELS = { default: "My default", all: "All messages", mentions: "Mentions", none: "Nothing" };
+// Adds ways to clear, remove or report a conversation to its menu, and a hint to its settings.
+/** @import { ChatSettingsDialogProps, HeaderProps } from "/v1/ui/chat.js" */
+import { ChatSettingsDialog, Header, ReportDialog, createElement as h } from "/v1/ui/chat.js";
+import { useConversations, useKit, useMuster, useRoomId } from "/v1/ui/chat.js";
 
 /** @param {HeaderProps} props */
 export function DemoHeader(props) {
@@ -14,12 +9,9 @@ export function DemoHeader(props) {
   const { showDialog } = useKit();
   const id = useRoomId(props.room);
   const conversation = useConversations().find(({ room }) => room === id);
-  const state = useStoreOf(roomStore, id);
   if (!conversation) return h(Header, props);
   const { room, user } = conversation;
   const menu = [
-    { label: "Threads", run: () => showDialog(h(ThreadsDialog, { room })) },
-    { label: "Settings", run: () => showDialog(h(SettingsDialog, { conversation, state })) },
     {
       label: "Clear history",
       confirm: "Remove the messages from your devices? Everyone else keeps them.",
@@ -32,24 +24,8 @@ export function DemoHeader(props) {
   return h(Header, { ...props, menu });
 }
 
-/** @param {{ conversation: Conversation, state: wire.RoomState | undefined }} props */
-function SettingsDialog({ conversation: { room, user, title = "", level }, state }) {
-  const muster = useMuster();
-  const owns = !user && state?.role === "owner";
-  const moderates = owns || state?.role === "moderator";
-  const open = state?.settings?.join === "everyone";
-  /** @param {FormData} data */
-  const onSubmit = async (data) => {
-    const name = String(data.get("title")).trim();
-    if (moderates && name !== title) await muster.commands.roomSet({ room, document: { public: { title: name } } });
-    if (owns && data.has("open") !== open) {
-      await muster.commands.roomSet({ room, settings: { join: open ? "invite" : "everyone" } });
-    }
-    await muster.setNotificationLevel(room, /** @type {Conversation["level"]} */ (data.get("level")));
-  };
-  return h(FormDialog, { title: "Chat settings", action: "Save", onSubmit },
-    moderates && textField("Name", { name: "title", defaultValue: title, maxLength: 80, required: true }),
-    owns && checkbox("Anyone can find and join", { name: "open", defaultChecked: open }),
-    select("Notify me about", "level", level, LEVELS),
-    h("small", null, "To export this chat, run ", h("code", null, `muster export chat.jsonl --room ${room}`)));
+/** @param {ChatSettingsDialogProps} props */
+export function DemoChatSettingsDialog(props) {
+  const command = h("code", null, `muster export chat.jsonl --room ${props.room}`);
+  return h(ChatSettingsDialog, props, h("small", null, "To export this chat, run ", command));
 }

@@ -7,7 +7,7 @@ import { ASSISTANT, useAssistant } from "../messenger/assistant.js";
 import { isFramed } from "../messenger/tryout.js";
 import { fetchToken, me, post } from "../shared/identity.js";
 import { GROUP } from "./browse.js";
-import { DemoHeader } from "./header.js";
+import { DemoChatSettingsDialog, DemoHeader } from "./header.js";
 import { DemoMessageActions } from "./message.js";
 import { Notifier, push } from "./notify.js";
 import { DemoComposer, findUsers } from "./people.js";
@@ -34,6 +34,7 @@ const components = {
   ConversationList: DemoConversationList,
   Conversation: DemoConversation,
   Header: DemoHeader,
+  ChatSettingsDialog: DemoChatSettingsDialog,
   Composer: DemoComposer,
   MessageActions: DemoMessageActions,
 };

@@ -1,12 +1,12 @@
 // Adds the account menu, the people and the demo's own controls to the kit's sidebar.
 /** @import { ConversationListProps, SidebarProps } from "/v1/ui/chat.js" */
-import { Button, ConversationList, Fragment, Sidebar, createElement as h, useKit } from "/v1/ui/chat.js";
+import { Button, ConversationList, Fragment, NotificationsDialog, Sidebar } from "/v1/ui/chat.js";
+import { createElement as h, useKit } from "/v1/ui/chat.js";
 import { AccountButton, InvisibleBanner } from "../messenger/account.js";
 import { OpenPeer, isFramed } from "../messenger/tryout.js";
 import { BrowseDialog } from "./browse.js";
 import { Bell } from "./notify.js";
 import { People } from "./people.js";
-import { PreferencesDialog } from "./preferences.js";
 import { ProfileDialog } from "./profile.js";
 import { TOUR } from "./route.js";
 
@@ -15,7 +15,7 @@ export function DemoSidebar(props) {
   const { showDialog } = useKit();
   const menu = [
     { label: "Edit profile", run: () => showDialog(h(ProfileDialog)) },
-    { label: "Notification settings", run: () => showDialog(h(PreferencesDialog)) },
+    { label: "Notification settings", run: () => showDialog(h(NotificationsDialog, {})) },
   ];
   return h(Sidebar, { ...props, header: h(Fragment, null, h(AccountButton, { menu }), h(Bell)) },
     h(InvisibleBanner),

@@ -10,16 +10,6 @@ export const summary = (title, line) =>
 export const textField = (label, props) =>
   h("label", null, label, h("input", { className: "mu-input", dir: "auto", autoComplete: "off", ...props }));
 
-/** @param {string} label @param {Record<string, unknown>} props */
-export const checkbox = (label, props) =>
-  h("label", { className: "check" }, h("input", { type: "checkbox", ...props }), label);
-
-/** @param {string} label @param {string} name @param {string} value @param {Record<string, string>} options */
-export const select = (label, name, value, options) =>
-  h("label", null, label,
-    h("select", { className: "mu-input", name, defaultValue: value },
-      Object.entries(options).map(([key, text]) => h("option", { key, value: key }, text))));
-
 /** A dialog that has a title and a close button, but no form. @param {{ title: string, children?: ReactNode }} props */
 export function Sheet({ title, children }) {
   const { showDialog, strings } = useKit();
