@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
-import { Site, until } from "./harness.js";
-import { button, see } from "./steps.js";
+import { assertAccessible, Site, until } from "./harness.js";
+import { button, gone, PHONE, see } from "./steps.js";
 
 const site = new Site({ fixtures: "media.jsx" });
 before(() => site.start());
@@ -73,4 +73,132 @@ test("conversations without previews load in one request, and then follow the pu
 
   await page.evaluate((user) => window.muster.block(user), blocked);
   await see(list.getByText(/: edited$/));
+});
+
+/** Sends a message with pictures of numbered lines, given as [name, width, height]. */
+function sendPictures(page, room, ...pictures) {
+  const send = async ([room, pictures]) => {
+    const files = [];
+    for (const [name, width, height] of pictures) {
+      const canvas = new OffscreenCanvas(width, height);
+      const pen = Object.assign(canvas.getContext("2d"), { fillStyle: "#fed", font: "16px sans-serif" });
+      pen.fillRect(0, 0, width, height);
+      pen.fillStyle = "#000";
+      for (let y = 30; y < height; y += 30) pen.fillText(`Line ${y / 30} of ${name}`, 20, y);
+      files.push(await window.muster.upload(room, await canvas.convertToBlob(), { name }));
+    }
+    const sizes = pictures.map(([, width, height], index) => ({ index, width, height }));
+    await window.muster.send(room, { text: "", pictures: sizes }, { files });
+  };
+  return page.evaluate(send, [room, pictures]);
+}
+
+const viewed = (page, name) => page.getByRole("dialog", { name }).getByRole("img", { name });
+const widthOf = async (locator) => (await locator.boundingBox()).width;
+
+/** Returns a picture in the viewer, once it can be zoomed. */
+async function loaded(page, name) {
+  await see(viewed(page, name).and(page.locator("[style]")));
+  return viewed(page, name);
+}
+
+test("the viewer zooms, shows a tall screenshot readably, and leads to the room's other pictures", async (t) => {
+  const [me] = newUsers(1);
+  const room = await newRoom([me]);
+  const page = await open(t, me, room);
+  await sendPictures(page, room, ["old.png", 40, 40]);
+  await Promise.all(Array.from({ length: 101 }, (_, i) => site.post(room, "", `filler ${i}`)));
+  await sendPictures(page, room, ["wide.png", 2000, 1500], ["tall.png", 1280, 8000]);
+  await sendPictures(page, room, ["new.png", 40, 40]);
+  const thumbnail = page.getByRole("link", { name: "tall.png" });
+  const { width, height } = await thumbnail.boundingBox();
+  assert.deepEqual([width, height], [240, 320]);
+
+  await thumbnail.click();
+  const tall = await loaded(page, "tall.png");
+  assert.ok((await widthOf(tall)) > 1150, "it fills the window's width");
+  await assertAccessible(page);
+  await page.keyboard.press("End");
+  await until(async () => (await tall.boundingBox()).y < -6000);
+  const file = await fetch(await page.getByRole("link", { name: "Open the file" }).getAttribute("href"));
+  assert.equal(Buffer.from(await file.arrayBuffer()).readUInt32BE(20), 8000, "the height in the PNG's header");
+
+  await page.keyboard.press("ArrowLeft");
+  const wide = await loaded(page, "wide.png");
+  const whole = await wide.boundingBox();
+  assert.ok(whole.y >= 0 && whole.y + whole.height <= 760);
+  for (const zoomIn of [() => page.keyboard.press("+"), () => button(page, "Zoom in").click()]) {
+    await zoomIn();
+    await until(async () => (await widthOf(wide)) > 1.4 * whole.width);
+    await page.keyboard.press("0");
+    await until(() => widthOf(wide), whole.width);
+  }
+  await page.mouse.move(500, 300);
+  await page.mouse.wheel(0, -600);
+  await until(async () => (await widthOf(wide)) > 3.9 * whole.width);
+  const zoomed = await wide.boundingBox();
+  const under = (box) => (500 - box.x) / box.width;
+  assert.ok(Math.abs(under(zoomed) - under(whole)) < 0.01, "the point under the mouse stays");
+  await page.mouse.down();
+  await page.mouse.move(400, 300, { steps: 2 });
+  await page.mouse.up();
+  await until(async () => (await wide.boundingBox()).x < zoomed.x - 50);
+
+  await button(page, "Previous picture").click();
+  await loaded(page, "old.png");
+  await see(page.getByRole("button", { name: "Previous picture", disabled: true }));
+  for (const name of ["wide.png", "tall.png", "new.png"]) {
+    await button(page, "Next picture").press("Enter");
+    await loaded(page, name);
+  }
+  await see(page.getByRole("button", { name: "Next picture", disabled: true }));
+  await page.keyboard.press("Escape");
+  await gone(page.getByRole("dialog"));
+});
+
+test("two fingers zoom a picture", async (t) => {
+  const [me] = newUsers(1);
+  const room = await newRoom([me]);
+  const page = await open(t, me, room, PHONE);
+  await sendPictures(page, room, ["tall.png", 1280, 4000]);
+  await page.getByRole("link", { name: "tall.png" }).tap();
+  const picture = await loaded(page, "tall.png");
+  assert.equal(await widthOf(picture), 390);
+  const input = await page.context().newCDPSession(page);
+  const fingers = (spread) => [0, 1].map((id) => ({ id, x: 20 + id * spread, y: 100 }));
+  await input.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: fingers(100) });
+  await input.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: fingers(300) });
+  await input.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+  await until(async () => (await widthOf(picture)) > 1100);
+});
+
+test("a recording without a duration has a length, and plays from its start", async (t) => {
+  const [me] = newUsers(1);
+  const room = await newRoom([me]);
+  const page = await open(t, me, room, PHONE);
+  await page.getByRole("textbox").tap(); // sound needs a gesture
+  await page.evaluate(async (room) => {
+    const audio = new AudioContext();
+    const [tone, output] = [audio.createOscillator(), audio.createMediaStreamDestination()];
+    tone.connect(output);
+    tone.start();
+    const recorder = new MediaRecorder(output.stream, { mimeType: "audio/webm;codecs=opus" });
+    const chunks = [];
+    await new Promise((resolve) => {
+      recorder.ondataavailable = ({ data }) => data.size && chunks.push(data) === 8 && recorder.stop();
+      recorder.onstop = resolve;
+      recorder.start(100);
+    });
+    const file = await window.muster.upload(room, new Blob(chunks, { type: recorder.mimeType }), {
+      name: "voice.webm",
+    });
+    await window.muster.send(room, { text: "" }, { files: [file] });
+  }, room);
+  const player = page.locator("article audio");
+  await until(() => player.evaluate((e) => Number.isFinite(e.duration) && !e.currentTime && !e.seeking));
+  const file = await fetch(await player.getAttribute("src"), { headers: { Range: "bytes=0-9" } });
+  assert.deepEqual([file.status, file.headers.get("Content-Type")], [206, "audio/webm"]);
+  await player.evaluate((e) => e.play());
+  await until(() => player.evaluate((e) => e.ended && e.played.start(0) === 0));
+  await assertAccessible(page);
 });

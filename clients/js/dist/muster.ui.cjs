@@ -363,7 +363,13 @@ const lobbies = {
 	endChat: "End chat"
 };
 // src/ui/strings/media.ts
-const media = {};
+const media = {
+	previousPicture: "Previous picture",
+	nextPicture: "Next picture",
+	zoomIn: "Zoom in",
+	zoomOut: "Zoom out",
+	openFile: "Open the file"
+};
 // src/ui/strings/messages.ts
 const messages = {
 	messages: "Messages",
@@ -666,154 +672,97 @@ function ShowMore({ list }) {
 		children: strings.showMore
 	});
 }
-// src/ui/dialogs.tsx
-const MARGIN = 8;
-function Dialog({ label, anchor, children }) {
-	const { showDialog } = useKit();
-	const ref = (0, react.useRef)(null);
-	(0, react.useLayoutEffect)(() => {
-		const dialog = ref.current;
-		const beside = anchor?.getBoundingClientRect();
-		dialog.showModal();
-		if (beside) placeBeside(dialog, beside);
-		return () => dialog.close();
-	}, [anchor]);
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("dialog", {
-		ref,
-		className: "mu-dialog",
-		"data-popup": anchor ? "" : void 0,
-		"aria-label": label,
-		onCancel: () => showDialog(void 0),
-		onClick: (event) => event.target === ref.current && showDialog(void 0),
-		children
-	});
-}
-function placeBeside(dialog, anchor) {
-	const { offsetWidth: width, offsetHeight: height } = dialog;
-	const clamp = (at, max) => `${Math.max(MARGIN, Math.min(at, max - MARGIN))}px`;
-	const fitsBelow = anchor.bottom + height + MARGIN < innerHeight;
-	dialog.style.top = clamp(fitsBelow ? anchor.bottom + 4 : anchor.top - height - 4, innerHeight - height);
-	dialog.style.left = clamp(anchor.left < innerWidth / 2 ? anchor.left : anchor.right - width, innerWidth - width);
-}
-function Menu({ label, anchor, items }) {
-	const { showDialog, attempt } = useKit();
-	const choose = ({ label, run, confirm }) => {
-		showDialog(confirm && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(FormDialog, {
-			title: confirm,
-			action: label,
-			onSubmit: run
-		}));
-		if (!confirm) attempt(run);
+// src/ui/gallery.ts
+const PAGE$1 = 100;
+const MAX_PAGES = 10;
+const isPicture = ({ type = "" }) => /^image\/(png|jpeg|gif|webp|avif|bmp)$/.test(type);
+const picturesOf = (message) => (message.files ?? []).filter(isPicture).map((file) => ({
+	file,
+	message
+}));
+async function findMore(muster, room, side, from, pages) {
+	let { pictures, cursor } = from;
+	const isShown = ({ from = "", edits }) => !edits && (room.startsWith("direct:") || !muster.isBlocked(from));
+	for (let n = 0; n < pages && cursor && !pictures.length; n++) {
+		const range = side === "older" ? {
+			before: cursor,
+			messages_only: true
+		} : { after: cursor };
+		const page = await muster.history(room, {
+			...range,
+			limit: PAGE$1
+		});
+		pictures = (page.messages ?? []).filter(isShown).flatMap(picturesOf);
+		if (side === "older") pictures.reverse();
+		cursor = page.more ? page[side === "older" ? "from" : "to"] : void 0;
+	}
+	return {
+		pictures,
+		cursor
 	};
-	const moveFocus = ({ key, target, currentTarget }) => {
-		const all = [...currentTarget.querySelectorAll("button")];
-		const at = all.indexOf(target);
-		const to = {
-			ArrowDown: at + 1,
-			ArrowUp: at - 1,
-			Home: 0,
-			End: -1
-		}[key];
-		if (to !== void 0) all.at(to % all.length)?.focus();
-	};
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dialog, {
-		label,
-		anchor,
-		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
-			className: "mu-menu",
-			role: "menu",
-			"aria-label": label,
-			onKeyDown: moveFocus,
-			children: items.map((item) => item && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("button", {
-				type: "button",
-				role: "menuitem",
-				"data-danger": item.confirm && "",
-				onClick: () => choose(item),
-				children: item.label
-			}, item.label))
-		})
-	});
 }
-function FormDialog({ title, action, disabled, onSubmit, children }) {
-	const { strings, showDialog } = useKit();
-	const alert = (0, react.useRef)(null);
-	const busy = (0, react.useRef)(false);
-	const submit = async (event) => {
-		event.preventDefault();
-		if (busy.current) return;
-		busy.current = true;
-		try {
-			await onSubmit(new FormData(event.currentTarget));
-			if (alert.current) showDialog(void 0);
-		} catch (error) {
-			const { name, message } = error;
-			if (alert.current) alert.current.textContent = strings.error(name, message);
+function startAt(shown) {
+	const all = shown.message ? picturesOf(shown.message) : [shown];
+	const index = all.findIndex(({ file }) => file.id === shown.file.id);
+	const cursor = shown.message?.offset;
+	return {
+		shown,
+		older: {
+			pictures: all.slice(0, Math.max(index, 0)).reverse(),
+			cursor
+		},
+		newer: {
+			pictures: all.slice(index + 1),
+			cursor
 		}
-		busy.current = false;
 	};
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dialog, {
-		label: title,
-		children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("form", {
-			className: "mu-form",
-			onSubmit: (event) => void submit(event),
-			children: [
-				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("h2", { children: title }),
-				children,
-				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
-					ref: alert,
-					className: "mu-error",
-					role: "alert"
-				}),
-				/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
-					className: "mu-actions",
-					children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
-						onClick: () => showDialog(void 0),
-						children: strings.cancel
-					}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
-						type: "submit",
-						primary: true,
-						disabled,
-						children: action
-					})]
-				})
-			]
-		})
-	});
 }
-function Panel({ title, onClose, actions, children }) {
-	const { strings } = useKit();
-	const ref = (0, react.useRef)(null);
-	const closable = !!onClose;
+function useGallery(first) {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	const { attempt } = useKit();
+	const [gallery, setGallery] = (0, react.useState)(() => startAt(first));
+	const room = first.message?.room ?? "";
 	(0, react.useEffect)(() => {
-		const panel = ref.current;
-		const root = panel.getRootNode();
-		const opener = root.activeElement;
-		if (!closable) return;
-		(panel.querySelector("input[type=search], textarea") ?? panel).focus();
-		return () => queueMicrotask(() => root.activeElement?.closest(".mu") || opener?.focus());
-	}, [closable]);
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("section", {
-		ref,
-		className: "mu-panel",
-		"aria-label": title,
-		tabIndex: -1,
-		onKeyDown: (event) => event.key === "Escape" && !event.defaultPrevented && onClose?.(),
-		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
-			className: "mu-header",
-			children: [
-				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("h2", {
-					className: "mu-grow",
-					children: title
-				}),
-				actions,
-				onClose && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
-					icon: "close",
-					label: strings.close,
-					onClick: onClose
-				})
-			]
-		}), children]
-	});
+		for (const side of ["older", "newer"]) {
+			const known = gallery[side];
+			const add = (found) => setGallery((now) => now[side] === known ? {
+				...now,
+				[side]: found
+			} : now);
+			if (!known.pictures.length) findMore(muster, room, side, known, 1).then(add, () => {});
+		}
+	}, [gallery.shown]);
+	const step = async (side) => {
+		const known = gallery[side];
+		const found = known.pictures.length ? known : await findMore(muster, room, side, known, MAX_PAGES);
+		const [shown, ...pictures] = found.pictures;
+		const other = side === "older" ? "newer" : "older";
+		setGallery((now) => {
+			if (now.shown !== gallery.shown) return now;
+			if (!shown) return {
+				...now,
+				[side]: found
+			};
+			const behind = {
+				...now[other],
+				pictures: [now.shown, ...now[other].pictures]
+			};
+			return {
+				...now,
+				shown,
+				[side]: {
+					...found,
+					pictures
+				},
+				[other]: behind
+			};
+		});
+	};
+	return {
+		shown: gallery.shown,
+		has: (side) => gallery[side].pictures.length > 0 || !!gallery[side].cursor,
+		go: (side) => attempt(() => step(side))
+	};
 }
 // node_modules/marked/lib/marked.esm.js
 function fe() {
@@ -3356,31 +3305,347 @@ const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [],
 		children: content
 	});
 });
+// src/ui/dialogs.tsx
+const MARGIN = 8;
+function Dialog({ label, anchor, children }) {
+	const { showDialog } = useKit();
+	const ref = (0, react.useRef)(null);
+	(0, react.useLayoutEffect)(() => {
+		const dialog = ref.current;
+		const beside = anchor?.getBoundingClientRect();
+		dialog.showModal();
+		if (beside) placeBeside(dialog, beside);
+		return () => dialog.close();
+	}, [anchor]);
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("dialog", {
+		ref,
+		className: "mu-dialog",
+		"data-popup": anchor ? "" : void 0,
+		"aria-label": label,
+		onCancel: () => showDialog(void 0),
+		onClick: (event) => event.target === ref.current && showDialog(void 0),
+		children
+	});
+}
+function placeBeside(dialog, anchor) {
+	const { offsetWidth: width, offsetHeight: height } = dialog;
+	const clamp = (at, max) => `${Math.max(MARGIN, Math.min(at, max - MARGIN))}px`;
+	const fitsBelow = anchor.bottom + height + MARGIN < innerHeight;
+	dialog.style.top = clamp(fitsBelow ? anchor.bottom + 4 : anchor.top - height - 4, innerHeight - height);
+	dialog.style.left = clamp(anchor.left < innerWidth / 2 ? anchor.left : anchor.right - width, innerWidth - width);
+}
+function Menu({ label, anchor, items }) {
+	const { showDialog, attempt } = useKit();
+	const choose = ({ label, run, confirm }) => {
+		showDialog(confirm && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(FormDialog, {
+			title: confirm,
+			action: label,
+			onSubmit: run
+		}));
+		if (!confirm) attempt(run);
+	};
+	const moveFocus = ({ key, target, currentTarget }) => {
+		const all = [...currentTarget.querySelectorAll("button")];
+		const at = all.indexOf(target);
+		const to = {
+			ArrowDown: at + 1,
+			ArrowUp: at - 1,
+			Home: 0,
+			End: -1
+		}[key];
+		if (to !== void 0) all.at(to % all.length)?.focus();
+	};
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dialog, {
+		label,
+		anchor,
+		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
+			className: "mu-menu",
+			role: "menu",
+			"aria-label": label,
+			onKeyDown: moveFocus,
+			children: items.map((item) => item && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("button", {
+				type: "button",
+				role: "menuitem",
+				"data-danger": item.confirm && "",
+				onClick: () => choose(item),
+				children: item.label
+			}, item.label))
+		})
+	});
+}
+function FormDialog({ title, action, disabled, onSubmit, children }) {
+	const { strings, showDialog } = useKit();
+	const alert = (0, react.useRef)(null);
+	const busy = (0, react.useRef)(false);
+	const submit = async (event) => {
+		event.preventDefault();
+		if (busy.current) return;
+		busy.current = true;
+		try {
+			await onSubmit(new FormData(event.currentTarget));
+			if (alert.current) showDialog(void 0);
+		} catch (error) {
+			const { name, message } = error;
+			if (alert.current) alert.current.textContent = strings.error(name, message);
+		}
+		busy.current = false;
+	};
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dialog, {
+		label: title,
+		children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("form", {
+			className: "mu-form",
+			onSubmit: (event) => void submit(event),
+			children: [
+				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("h2", { children: title }),
+				children,
+				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
+					ref: alert,
+					className: "mu-error",
+					role: "alert"
+				}),
+				/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+					className: "mu-actions",
+					children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
+						onClick: () => showDialog(void 0),
+						children: strings.cancel
+					}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
+						type: "submit",
+						primary: true,
+						disabled,
+						children: action
+					})]
+				})
+			]
+		})
+	});
+}
+function Panel({ title, onClose, actions, children }) {
+	const { strings } = useKit();
+	const ref = (0, react.useRef)(null);
+	const closable = !!onClose;
+	(0, react.useEffect)(() => {
+		const panel = ref.current;
+		const root = panel.getRootNode();
+		const opener = root.activeElement;
+		if (!closable) return;
+		(panel.querySelector("input[type=search], textarea") ?? panel).focus();
+		return () => queueMicrotask(() => root.activeElement?.closest(".mu") || opener?.focus());
+	}, [closable]);
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("section", {
+		ref,
+		className: "mu-panel",
+		"aria-label": title,
+		tabIndex: -1,
+		onKeyDown: (event) => event.key === "Escape" && !event.defaultPrevented && onClose?.(),
+		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+			className: "mu-header",
+			children: [
+				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("h2", {
+					className: "mu-grow",
+					children: title
+				}),
+				actions,
+				onClose && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
+					icon: "close",
+					label: strings.close,
+					onClick: onClose
+				})
+			]
+		}), children]
+	});
+}
+// src/ui/zoom.ts
+const MAX_SCALE = 8;
+const WHEEL_PX = 300;
+const LINE_PX = 30;
+const isTall = (width, height) => height > 2.5 * width;
+var Zoom = class {
+	#frame;
+	image;
+	#scale = 1;
+	#spread = 0;
+	constructor(frame, image) {
+		this.#frame = frame;
+		this.image = image;
+		frame.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
+		frame.addEventListener("touchstart", (event) => this.#onTouch(event), { passive: false });
+		frame.addEventListener("touchmove", (event) => this.#onTouch(event), { passive: false });
+		frame.addEventListener("dblclick", (event) => this.#scale > this.#initial ? this.reset() : this.by(2.5, event));
+		frame.addEventListener("mousemove", (event) => event.buttons === 1 && frame.scrollBy(-event.movementX, -event.movementY));
+		this.reset();
+	}
+	get #whole() {
+		const { naturalWidth, naturalHeight } = this.image;
+		return Math.min(1, this.#frame.offsetWidth / naturalWidth, this.#frame.offsetHeight / naturalHeight);
+	}
+	get #isTall() {
+		return isTall(this.image.naturalWidth, this.image.naturalHeight);
+	}
+	get #initial() {
+		return this.#isTall ? Math.min(1, this.#frame.clientWidth / this.image.naturalWidth) : this.#whole;
+	}
+	#resize(scale) {
+		this.#scale = Math.min(MAX_SCALE, Math.max(this.#whole, scale));
+		this.image.style.width = `${Math.floor(this.image.naturalWidth * this.#scale)}px`;
+	}
+	reset() {
+		this.#resize(this.#initial);
+		this.#resize(this.#initial);
+	}
+	by(factor, point) {
+		const frame = this.#frame.getBoundingClientRect();
+		const { clientX: x = frame.x + frame.width / 2, clientY: y = frame.y + frame.height / 2 } = point ?? {};
+		const before = this.image.getBoundingClientRect();
+		this.#resize(this.#scale * factor);
+		const after = this.image.getBoundingClientRect();
+		const growth = after.width / before.width;
+		this.#frame.scrollBy(after.x + (x - before.x) * growth - x, after.y + (y - before.y) * growth - y);
+	}
+	#onWheel(event) {
+		const { ctrlKey, metaKey, deltaX, deltaY, deltaMode } = event;
+		if (!ctrlKey && !metaKey && (this.#isTall || Math.abs(deltaX) > Math.abs(deltaY))) return;
+		event.preventDefault();
+		this.by(2 ** (-deltaY * (deltaMode ? LINE_PX : 1) / WHEEL_PX), event);
+	}
+	#onTouch(event) {
+		const [a, b] = [event.touches[0], event.touches[1]];
+		if (!a || !b) return;
+		if (event.cancelable) event.preventDefault();
+		const spread = Math.hypot(a.clientX - b.clientX, a.clientY - b.clientY);
+		const middle = {
+			clientX: (a.clientX + b.clientX) / 2,
+			clientY: (a.clientY + b.clientY) / 2
+		};
+		if (event.type === "touchmove" && this.#spread) this.by(spread / this.#spread, middle);
+		this.#spread = spread;
+	}
+};
+// src/ui/viewer.tsx
+const STEP = 1.5;
+function Viewer({ url: firstUrl, ...first }) {
+	const { strings, showDialog } = useKit();
+	const { shown, has, go } = useGallery(first);
+	const { file, message } = shown;
+	const close = () => showDialog(void 0);
+	useCurrent(message, close);
+	const url = (0, __muster_react_cjs.useFileUrls)(message).files.find((one) => one.file.id === file.id)?.url ?? (file.id === first.file.id ? firstUrl : void 0);
+	const name = displayText(file.name);
+	const frame = (0, react.useRef)(null);
+	const zoom = (0, react.useRef)(void 0);
+	(0, react.useEffect)(() => {
+		if (!frame.current?.parentElement?.querySelector("[data-side]:focus")) frame.current?.focus();
+	}, [file.id]);
+	const onKeyDown = (event) => {
+		const { scrollWidth = 0, clientWidth = 0 } = frame.current ?? {};
+		const pans = scrollWidth > clientWidth;
+		const isRtl = getComputedStyle(event.currentTarget).direction === "rtl";
+		const action = {
+			"+": () => zoom.current?.by(STEP),
+			"=": () => zoom.current?.by(STEP),
+			"-": () => zoom.current?.by(1 / STEP),
+			0: () => zoom.current?.reset(),
+			ArrowLeft: !pans && (() => go(isRtl ? "newer" : "older")),
+			ArrowRight: !pans && (() => go(isRtl ? "older" : "newer"))
+		}[event.key];
+		if (!action || event.ctrlKey || event.metaKey || event.altKey) return;
+		event.preventDefault();
+		action();
+	};
+	const stepButton = (side, label) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
+		icon: "back",
+		"data-side": side,
+		label,
+		"aria-disabled": !has(side),
+		onClick: () => go(side)
+	});
+	const zoomButton = (factor, label, outline) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)("button", {
+		type: "button",
+		className: "mu-icon-button",
+		"aria-label": label,
+		title: label,
+		onClick: () => zoom.current?.by(factor),
+		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("svg", {
+			className: "mu-icon",
+			viewBox: "0 0 24 24",
+			"aria-hidden": "true",
+			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("path", { d: outline })
+		})
+	});
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dialog, {
+		label: name,
+		children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+			className: "mu-lightbox",
+			onKeyDown,
+			children: [
+				/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+					className: "mu-header",
+					children: [
+						/* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
+							className: "mu-stack",
+							children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("h2", { children: name })
+						}),
+						url && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("a", {
+							className: "mu-icon-button",
+							href: url,
+							target: "_blank",
+							rel: "noreferrer",
+							title: strings.openFile,
+							children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Icon, {
+								name: "file",
+								label: strings.openFile
+							})
+						}),
+						/* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
+							icon: "close",
+							label: strings.close,
+							onClick: close
+						})
+					]
+				}),
+				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("section", {
+					ref: frame,
+					className: "mu-frame",
+					"aria-label": name,
+					tabIndex: 0,
+					children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("img", {
+						className: "mu-viewer",
+						src: url,
+						alt: name,
+						draggable: false,
+						onLoad: ({ currentTarget: image }) => {
+							if (zoom.current?.image !== image) zoom.current = new Zoom(frame.current, image);
+						}
+					})
+				}, file.id),
+				/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+					className: "mu-line",
+					children: [
+						stepButton("older", strings.previousPicture),
+						zoomButton(1 / STEP, strings.zoomOut, "M5 12h14"),
+						zoomButton(STEP, strings.zoomIn, "M12 5v14M5 12h14"),
+						stepButton("newer", strings.nextPicture)
+					]
+				})
+			]
+		})
+	});
+}
 // src/ui/attachments.tsx
 const BOX = 320;
 const MIN_SIDE = 80;
-const PICTURE = /^image\/(png|jpeg|gif|webp|avif|bmp)$/;
-function Viewer({ url, name, message }) {
-	const { strings, showDialog } = useKit();
-	useCurrent(message, () => showDialog(void 0));
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(Dialog, {
-		label: name,
-		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
-			className: "mu-header",
-			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
-				className: "mu-stack",
-				children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("h2", { children: name })
-			}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
-				icon: "close",
-				label: strings.close,
-				onClick: () => showDialog(void 0)
-			})]
-		}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)("img", {
-			className: "mu-viewer",
-			src: url,
-			alt: name
-		})]
-	});
+const MAX_MEASURED = 5e6;
+function findDuration({ currentTarget: player }) {
+	if (player.duration !== 1e400 || !player.paused || player.currentTime) return;
+	player.addEventListener("seeked", () => player.currentTime = 0, { once: true });
+	player.currentTime = Number.MAX_SAFE_INTEGER;
+}
+function boxOf({ width, height }) {
+	const [w, h] = isTall(width, height) ? [width, Math.max(width / .75, Math.min(height, BOX))] : [width, height];
+	const scaled = (side) => Math.max(MIN_SIDE, Math.round(side * Math.min(1, BOX / Math.max(w, h))));
+	return {
+		width: scaled(w),
+		aspectRatio: `${scaled(w)} / ${scaled(h)}`
+	};
 }
 const Attachment = /* @__PURE__ */ replaceable("Attachment", ({ file, url, size, message }) => {
 	const { format, showDialog } = useKit();
@@ -3391,29 +3656,25 @@ const Attachment = /* @__PURE__ */ replaceable("Attachment", ({ file, url, size,
 		src: url,
 		onError: () => setBroken(url)
 	};
-	const kind = url && url === broken ? "file" : PICTURE.test(type) ? "picture" : type.split("/")[0];
+	const kind = url && url === broken ? "file" : isPicture(file) ? "picture" : type.toLowerCase().split("/")[0];
 	if (kind === "picture") {
-		const { width: w, height: h } = size ?? {
-			width: BOX,
-			height: BOX * .75
-		};
-		const scaled = (side) => Math.max(MIN_SIDE, Math.round(side * Math.min(1, BOX / Math.max(w, h))));
-		const style = {
-			width: scaled(w),
-			aspectRatio: `${scaled(w)} / ${scaled(h)}`
-		};
+		const { width = BOX, height = BOX * .75 } = size ?? {};
 		const enlarge = (event) => {
 			if (!url || event.ctrlKey || event.metaKey) return;
 			event.preventDefault();
 			showDialog(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Viewer, {
 				url,
-				name,
+				file,
 				message
 			}));
 		};
 		return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("a", {
 			className: "mu-picture",
-			style,
+			style: boxOf({
+				width,
+				height
+			}),
+			"data-tall": isTall(width, height) || void 0,
 			href: url,
 			target: "_blank",
 			rel: "noreferrer",
@@ -3429,7 +3690,8 @@ const Attachment = /* @__PURE__ */ replaceable("Attachment", ({ file, url, size,
 		...media,
 		controls: true,
 		preload: "metadata",
-		"aria-label": name
+		"aria-label": name,
+		onLoadedMetadata: kind === "audio" && bytes <= MAX_MEASURED ? findDuration : void 0
 	});
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("a", {
 		className: "mu-file",

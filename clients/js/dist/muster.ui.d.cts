@@ -383,6 +383,11 @@ export declare const english: {
   noCase: string;
   caseClosed: string;
   endChat: string;
+  previousPicture: string;
+  nextPicture: string;
+  zoomIn: string;
+  zoomOut: string;
+  openFile: string;
   messages: string;
   noMessages: string;
   newMessages: string;

@@ -1,16 +1,18 @@
-import { type MouseEvent, useState } from "react";
+import { type MouseEvent, type SyntheticEvent, useState } from "react";
 import type { Message, wire } from "../index.js";
 import { useFileUrls } from "../react/index.js";
 import { type PictureSize, readBody } from "../stores/index.js";
-import { replaceable, useCurrent, useKit } from "./context.js";
-import { Icon, IconButton } from "./controls.js";
-import { Dialog } from "./dialogs.js";
+import { replaceable, useKit } from "./context.js";
+import { Icon } from "./controls.js";
 import { displayText } from "./format.js";
+import { isPicture } from "./gallery.js";
 import { Link } from "./markdown.js";
+import { Viewer } from "./viewer.js";
+import { isTall } from "./zoom.js";
 
 const BOX = 320; // pixels; the longer side of a picture
 const MIN_SIDE = 80;
-const PICTURE = /^image\/(png|jpeg|gif|webp|avif|bmp)$/;
+const MAX_MEASURED = 5_000_000; // bytes of a recording that may be read to find its length
 
 export interface AttachmentProps {
   file: wire.Attachment;
@@ -21,18 +23,21 @@ export interface AttachmentProps {
   message?: Message | undefined;
 }
 
-function Viewer({ url, name, message }: { url: string; name: string; message: Message | undefined }) {
-  const { strings, showDialog } = useKit();
-  useCurrent(message, () => showDialog(undefined));
-  return (
-    <Dialog label={name}>
-      <div className="mu-header">
-        <div className="mu-stack"><h2>{name}</h2></div>
-        <IconButton icon="close" label={strings.close} onClick={() => showDialog(undefined)} />
-      </div>
-      <img className="mu-viewer" src={url} alt={name} />
-    </Dialog>
-  );
+/**
+ * Makes a player find the length of a recording that states none, as MediaRecorder writes them. Until then it has no
+ * seek bar. Seeking beyond the end reads the whole file.
+ */
+function findDuration({ currentTarget: player }: SyntheticEvent<HTMLMediaElement>): void {
+  if (player.duration !== Infinity || !player.paused || player.currentTime) return;
+  player.addEventListener("seeked", () => (player.currentTime = 0), { once: true });
+  player.currentTime = Number.MAX_SAFE_INTEGER;
+}
+
+function boxOf({ width, height }: Pick<PictureSize, "width" | "height">) {
+  // A tall picture shows its top, instead of becoming a thin strip.
+  const [w, h] = isTall(width, height) ? [width, Math.max(width / 0.75, Math.min(height, BOX))] : [width, height];
+  const scaled = (side: number) => Math.max(MIN_SIDE, Math.round(side * Math.min(1, BOX / Math.max(w, h))));
+  return { width: scaled(w), aspectRatio: `${scaled(w)} / ${scaled(h)}` };
 }
 
 /** One picture, player or download. A picture has its final size before it loads, so the list does not move. */
@@ -42,25 +47,27 @@ export const Attachment = replaceable<AttachmentProps>("Attachment", ({ file, ur
   const name = displayText(file.name);
   const [broken, setBroken] = useState<string>();
   const media = { src: url, onError: () => setBroken(url) };
-  const kind = url && url === broken ? "file" : PICTURE.test(type) ? "picture" : type.split("/")[0];
+  const kind = url && url === broken ? "file" : isPicture(file) ? "picture" : type.toLowerCase().split("/")[0];
   if (kind === "picture") {
-    const { width: w, height: h } = size ?? { width: BOX, height: BOX * 0.75 };
-    const scaled = (side: number) => Math.max(MIN_SIDE, Math.round(side * Math.min(1, BOX / Math.max(w, h))));
-    const style = { width: scaled(w), aspectRatio: `${scaled(w)} / ${scaled(h)}` };
+    const { width = BOX, height = BOX * 0.75 } = size ?? {};
     const enlarge = (event: MouseEvent) => {
       if (!url || event.ctrlKey || event.metaKey) return;
       event.preventDefault();
-      showDialog(<Viewer url={url} name={name} message={message} />);
+      showDialog(<Viewer url={url} file={file} message={message} />);
     };
     return (
-      <a className="mu-picture" style={style} href={url} target="_blank" rel="noreferrer" onClick={enlarge}>
+      <a className="mu-picture" style={boxOf({ width, height })} data-tall={isTall(width, height) || undefined}
+        href={url} target="_blank" rel="noreferrer" onClick={enlarge}>
         {url ? <img {...media} alt={name} /> : name}
       </a>
     );
   }
   if (kind === "audio" || kind === "video") {
     const Player = kind;
-    return <Player className="mu-player" {...media} controls preload="metadata" aria-label={name} />;
+    return (
+      <Player className="mu-player" {...media} controls preload="metadata" aria-label={name}
+        onLoadedMetadata={kind === "audio" && bytes <= MAX_MEASURED ? findDuration : undefined} />
+    );
   }
   return (
     <a className="mu-file" href={url} download={file.name} target="_blank" rel="noreferrer">
