@@ -626,7 +626,7 @@ function ShowMore({ list }) {
 	});
 }
 // src/ui/gallery.ts
-const PAGE$1 = 100;
+const PAGE$2 = 100;
 const MAX_PAGES = 10;
 const isPicture = ({ type = "" }) => /^image\/(png|jpeg|gif|webp|avif|bmp)$/.test(type);
 const picturesOf = (message) => (message.files ?? []).filter(isPicture).map((file) => ({
@@ -643,7 +643,7 @@ async function findMore(muster, room, side, from, pages) {
 		} : { after: cursor };
 		const page = await muster.history(room, {
 			...range,
-			limit: PAGE$1
+			limit: PAGE$2
 		});
 		pictures = (page.messages ?? []).filter(isShown).flatMap(picturesOf);
 		if (side === "older") pictures.reverse();
