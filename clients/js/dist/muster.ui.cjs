@@ -4053,11 +4053,12 @@ function useMentionPicker(room, beforeCaret, picked, onPick) {
 	const authors = active ? muster.messages(active).slice(-100).flatMap(({ from }) => from ?? []).reverse() : [];
 	const users = active ? [.../* @__PURE__ */ new Set([...authors, ...found.users])].filter((user) => user !== muster.user) : [];
 	const isFound = ({ user, name }) => found.query === query && found.users.includes(user) || matchesMember(query ?? "", name, user);
+	const isNamed = ({ user, name }) => name !== strings.someone || !!muster.profile(user);
 	const startsWord = ({ user, name }) => Number(matches(query ?? "", name, user));
 	const choices = useNames(users).map((name, i) => ({
 		user: users[i],
 		name
-	})).filter(isFound).concat(active && mentionAll && startsWord(EVERYONE$1) ? EVERYONE$1 : []).sort((a, b) => startsWord(b) - startsWord(a)).slice(0, MAX_CHOICES);
+	})).filter((one) => isFound(one) && isNamed(one)).concat(active && mentionAll && startsWord(EVERYONE$1) ? EVERYONE$1 : []).sort((a, b) => startsWord(b) - startsWord(a)).slice(0, MAX_CHOICES);
 	const pick = (mention) => onPick(mention, start);
 	const chosen = choices[index] ?? choices[0];
 	if (!chosen) return {

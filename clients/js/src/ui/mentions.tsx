@@ -51,10 +51,12 @@ export function useMentionPicker(
   const users = active ? [...new Set([...authors, ...found.users])].filter((user) => user !== muster.user) : [];
   const isFound = ({ user, name }: Mention) =>
     (found.query === query && found.users.includes(user)) || matchesMember(query ?? "", name, user);
+  // Picking a user whose name is still loading would write the placeholder into the text.
+  const isNamed = ({ user, name }: Mention) => name !== strings.someone || !!muster.profile(user);
   const startsWord = ({ user, name }: Mention) => Number(matches(query ?? "", name, user));
   const choices = useNames(users)
     .map((name, i) => ({ user: users[i] as string, name }))
-    .filter(isFound)
+    .filter((one) => isFound(one) && isNamed(one))
     .concat(active && mentionAll && startsWord(EVERYONE) ? EVERYONE : [])
     .sort((a, b) => startsWord(b) - startsWord(a))
     .slice(0, MAX_CHOICES);
