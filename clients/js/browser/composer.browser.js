@@ -92,6 +92,21 @@ test("Enter moves a message and its files into the timeline, and later messages 
   assert.equal(line.requests, 1, "the message takes over the running upload");
 });
 
+test("an unsent picture has a preview and shows its progress", async (t) => {
+  const { page } = await openRoom(t);
+  const line = await holdUploads(page);
+  await attachPicture(page, 64, 48);
+  await say(page, "Look");
+  const picture = row(page, "Look").getByRole("img", { name: "shot.png" });
+  const loaded = () => picture.evaluate((img) => `${new URL(img.src).protocol}${img.naturalWidth}`);
+  await until(loaded, "blob:64");
+  await see(row(page, "Look").getByRole("progressbar"));
+  await assertAccessible(page);
+  line.release();
+  await until(loaded, "http:64");
+  await gone(page.getByRole("progressbar"));
+});
+
 test("a message whose upload fails can be retried, and one that is uploading can be discarded", async (t) => {
   const { page, stored, texts } = await openRoom(t);
   const line = await holdUploads(page);

@@ -13,7 +13,7 @@ export { messageStore, threadStore, timelineStore, typingStore } from "./rooms.j
 export { parseTyped } from "./typed.js";
 export type { TypedToken } from "./typed.js";
 export type { Mention, MessageBody, PictureSize } from "./body.js";
-export type { Draft, Upload } from "./composer.js";
+export type { BeforeSend, ComposerSendOptions, Draft, OutgoingMessage, Upload } from "./composer.js";
 export type { Permissions } from "./permissions.js";
 export type { PreparedFile } from "./photos.js";
 export type { ConversationsState, ListState } from "./rooms.js";

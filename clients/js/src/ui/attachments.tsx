@@ -6,6 +6,7 @@ import { replaceable, useKit } from "./context.js";
 import { Icon } from "./controls.js";
 import { displayText } from "./format.js";
 import { isPicture } from "./gallery.js";
+import { UploadProgress, usePreviewUrl } from "./localfiles.js";
 import { Link } from "./markdown.js";
 import { Viewer } from "./viewer.js";
 import { isTall } from "./zoom.js";
@@ -77,6 +78,10 @@ export const Attachment = replaceable<AttachmentProps>("Attachment", ({ file, ur
   );
 });
 
+function MessageFile({ index, ...props }: AttachmentProps & { message: Message; index: number }) {
+  return <Attachment {...props} url={usePreviewUrl(props.message, index, props.url)} />;
+}
+
 /** All files of a message. */
 export const Attachments = replaceable<{ message: Message }>("Attachments", ({ message }) => {
   const { files } = useFileUrls(message);
@@ -84,9 +89,11 @@ export const Attachments = replaceable<{ message: Message }>("Attachments", ({ m
   return !!(message.files?.length || links.length) && (
     <div className="mu-attachments">
       {message.files?.map((file, i) => (
-        <Attachment key={file.id} file={file} url={files[i]?.url} message={message}
+        // biome-ignore lint/suspicious/noArrayIndexKey: a file keeps its position, but its ID changes with its upload
+        <MessageFile key={i} index={i} file={file} url={files[i]?.url} message={message}
           size={pictures.find(({ index }) => index === i)} />
       ))}
+      <UploadProgress message={message} />
       {links.map(({ name, url }) => <Link key={url} url={url} text={displayText(name)} />)}
     </div>
   );

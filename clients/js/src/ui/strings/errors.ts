@@ -12,6 +12,7 @@ const SYNONYMS: Record<string, string> = {
   TIMEOUT: "UNREACHABLE",
   BAD_TOKEN: "UNAUTHORIZED",
   TOKEN_EXPIRED: "UNAUTHORIZED",
+  FILE_LOST: "UPLOAD_FAILED",
 };
 
 /** The text of errors in one language. */
