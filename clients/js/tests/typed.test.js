@@ -5,7 +5,7 @@ import { createElement } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
 import { Muster } from "../dist/muster.js";
 import { isMarkdown, parseTyped, previewOf, previewOfMessage } from "../dist/muster.stores.js";
-import { ChatProvider, Markdown } from "../dist/muster.ui.js";
+import { ChatProvider, Markdown, MessageContent } from "../dist/muster.ui.js";
 
 const client = new Muster({ token: "t" });
 const ENTITIES = { "&lt;": "<", "&gt;": ">", "&quot;": '"', "&#x27;": "'", "&amp;": "&" };
@@ -153,6 +153,16 @@ test("bots, the backend and bodies that ask for it get full Markdown", () => {
   assert.equal(shown("a*b*c __d__", {}), "a<em>b</em>c <strong>d</strong>");
 });
 
+test("a worker's answer and an earlier import stay Markdown, but a typed backslash does not make it", () => {
+  const sent = (text, preview, more) => ({ offset: 1, from: "ann", body: { text, ...more }, preview });
+  assert.equal(isMarkdown(sent("__a__", "a", { answers_to: [] })), true);
+  assert.equal(isMarkdown(sent(String.raw`30\*40 \_\_init\_\_`, "30*40 __init__")), true);
+  for (const text of [String.raw`¯\_(ツ)_/¯`, String.raw`C:\_old\*.txt`, `${"a".repeat(255)}\\*`]) {
+    assert.equal(isMarkdown(sent(text, previewOf(text))), false, text);
+    assert.equal(isMarkdown(sent(text)), false, text);
+  }
+});
+
 test("a preview is not stripped twice", () => {
   assert.equal(previewOfMessage({ offset: 1, from: "ann", preview: previewOf("`*a*`") }), "*a*");
 });
@@ -174,4 +184,13 @@ test("the longest texts of marks parse, without deep nesting", () => {
     "-|-\n",
   ])
     assert.ok(depthOf(parseTyped(unit.repeat(16_000 / unit.length))) < 20, unit);
+});
+
+test("a message is shown by the rules of its author", () => {
+  const html = (from) => {
+    const message = { room: "a:b", offset: 1, from, body: { text: "30*40*50 cm" } };
+    return renderToStaticMarkup(createElement(ChatProvider, { client }, createElement(MessageContent, { message })));
+  };
+  assert.match(html("ann"), /30\*40\*50 cm/);
+  assert.match(html(undefined), /30<em>40<\/em>50 cm/);
 });

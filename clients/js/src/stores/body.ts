@@ -10,6 +10,8 @@ export interface MessageBody {
   text: string;
   /** Whether `text` is full Markdown, although a user sent it. */
   markdown?: boolean;
+  /** Set in a forwarded copy, which does not name the original's author. */
+  forwarded?: boolean;
   /** The users whom `text` mentions. Each appears in it as `@` and the name. */
   mentions?: Mention[];
   /** The sizes of the attached pictures, so that a list can reserve their space before they load. */
@@ -41,7 +43,9 @@ const objectsIn = (list: unknown) => (Array.isArray(list) ? list.slice(0, MAX_ME
  * Returns the standard fields of a message, and drops the malformed ones, because any client can send any JSON. The
  * text is the streamed text, `body.text`, a body that is a string, or for a custom body the preview.
  */
-export function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<Omit<MessageBody, "markdown">> {
+export function readBody(
+  message: Pick<Message, "body" | "text" | "preview">,
+): Required<Omit<MessageBody, "markdown" | "forwarded">> {
   const { text, mentions, pictures, bot, links } = Object(message.body);
   return {
     text: [message.text, text, message.body, message.preview].find((one) => typeof one === "string") ?? "",
@@ -54,10 +58,21 @@ export function readBody(message: Pick<Message, "body" | "text" | "preview">): R
 
 type Authored = Pick<Message, "body" | "text" | "preview" | "from" | "from_erased" | "offset">;
 
-/** Returns whether a message is full Markdown: its body says so, it was streamed, or your backend sent it. */
-export function isMarkdown({ body, text, from, from_erased, offset }: Authored): boolean {
+/** Returns whether a message's own preview has dropped an escape, which shows that its sender meant Markdown. */
+function meansEscapes(message: Authored): boolean {
+  const escaped = /\\[!-/:-@[-`{-~]/.exec(readBody(message).text.slice(0, MAX_PREVIEW))?.[0];
+  return !!escaped && !!message.preview && !message.preview.includes(escaped);
+}
+
+/**
+ * Returns whether a message is full Markdown: its body says so, it was streamed, or a bot's worker or your backend sent
+ * it. So is one whose `preview` omits its escapes, as in the Slack exports that 0.4 converted.
+ */
+export function isMarkdown(message: Authored): boolean {
+  const { body, text, from, from_erased, offset } = message;
+  const { markdown, answers_to } = Object(body);
   const fromBackend = !!offset && !from && !from_erased;
-  return fromBackend || text !== undefined || Object(body).markdown === true;
+  return fromBackend || text !== undefined || markdown === true || !!answers_to || meansEscapes(message);
 }
 
 function stripMarkdown(text: string): string {

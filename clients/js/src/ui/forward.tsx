@@ -1,7 +1,7 @@
 import { useState } from "react";
 import type { Conversation, Message } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { conversationsStore, previewOf, readBody } from "../stores/index.js";
+import { conversationsStore, isMarkdown, previewOfMessage, readBody } from "../stores/index.js";
 import { replaceable, useKit, useStoreOf } from "./context.js";
 import { Placeholder } from "./controls.js";
 import { useMatching, useTitle } from "./conversations.js";
@@ -17,7 +17,9 @@ function labelAsForwarded(message: Message): Message {
   if (!isStandard) return message;
   const { text } = readBody(message); // the server does not copy streamed text
   const fields = typeof body === "object" ? body : undefined;
-  return { ...message, body: { ...fields, text, forwarded: true }, preview: message.preview || previewOf(text) };
+  const markdown = isMarkdown(message) || undefined; // the copy has a person as its sender
+  const preview = message.preview || previewOfMessage(message);
+  return { ...message, body: { ...fields, text, markdown, forwarded: true }, preview };
 }
 
 function Choice({

@@ -1,7 +1,7 @@
 import { createContext, useContext } from "react";
 import type { Message as MessageData } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { allows, permissionsStore, pinsStore, previewOf, readBody, resend } from "../stores/index.js";
+import { allows, isMarkdown, permissionsStore, pinsStore, previewOfMessage, readBody, resend } from "../stores/index.js";
 import { Attachments } from "./attachments.js";
 import { allowsByWildcard } from "./caps.js";
 import { replaceable, useAuthor, useKit, useMe, useNames, useStoreOf } from "./context.js";
@@ -33,7 +33,7 @@ export const ListActionsContext = /* @__PURE__ */ createContext<ListActions>({})
 /** Returns a message as one line of plain text. */
 export function excerptOf(message: Omit<MessageData, "state">, strings: Strings): string {
   if (message.deleted) return strings.deleted;
-  return displayText(previewOf(readBody(message).text) || message.files?.[0]?.name);
+  return displayText(previewOfMessage(message) || message.files?.[0]?.name);
 }
 
 /** A message's text and files. Replace it to show custom bodies. */
@@ -49,7 +49,7 @@ export const MessageContent = replaceable<{ message: MessageData }>("MessageCont
   return (
     <>
       <Attachments message={message} />
-      {text && <Markdown text={text} mentions={all} />}
+      {text && <Markdown text={text} mentions={all} typed={!isMarkdown(message)} />}
       {blank && <i className="mu-faint">{strings.unsupported}</i>}
     </>
   );
