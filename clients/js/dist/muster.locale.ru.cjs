@@ -9,7 +9,8 @@ const SYNONYMS = {
 	DISCONNECTED: "CLOSED",
 	TIMEOUT: "UNREACHABLE",
 	BAD_TOKEN: "UNAUTHORIZED",
-	TOKEN_EXPIRED: "UNAUTHORIZED"
+	TOKEN_EXPIRED: "UNAUTHORIZED",
+	FILE_LOST: "UPLOAD_FAILED"
 };
 function formatWait(ms, locale) {
 	const format = new Intl.RelativeTimeFormat(locale);

@@ -297,8 +297,14 @@ function readBody(message) {
 		links: objectsIn(links).filter(({ name, url }) => isText(name) && isText(url))
 	};
 }
-function isMarkdown({ body, text, from, from_erased, offset }) {
-	return !!offset && !from && !from_erased || text !== void 0 || Object(body).markdown === true;
+function meansEscapes(message) {
+	const escaped = /\\[!-/:-@[-`{-~]/.exec(readBody(message).text.slice(0, MAX_PREVIEW))?.[0];
+	return !!escaped && !!message.preview && !message.preview.includes(escaped);
+}
+function isMarkdown(message) {
+	const { body, text, from, from_erased, offset } = message;
+	const { markdown, answers_to } = Object(body);
+	return !!offset && !from && !from_erased || text !== void 0 || markdown === true || !!answers_to || meansEscapes(message);
 }
 function stripMarkdown(text) {
 	return text.slice(0, 4 * MAX_PREVIEW).replace(/^(```.*|#{1,6} |> )/gm, "").replace(/!?\[([^\]]+)\]\([^)]+\)/g, "$1").replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3").replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2");

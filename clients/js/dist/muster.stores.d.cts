@@ -9,6 +9,8 @@ interface MessageBody {
   text: string;
   /** Whether `text` is full Markdown, although a user sent it. */
   markdown?: boolean;
+  /** Set in a forwarded copy, which does not name the original's author. */
+  forwarded?: boolean;
   /** The users whom `text` mentions. Each appears in it as `@` and the name. */
   mentions?: Mention[];
   /** The sizes of the attached pictures, so that a list can reserve their space before they load. */
@@ -36,10 +38,13 @@ interface PictureSize {
  * Returns the standard fields of a message, and drops the malformed ones, because any client can send any JSON. The
  * text is the streamed text, `body.text`, a body that is a string, or for a custom body the preview.
  */
-export declare function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<Omit<MessageBody, "markdown">>;
+export declare function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<Omit<MessageBody, "markdown" | "forwarded">>;
 type Authored = Pick<Message, "body" | "text" | "preview" | "from" | "from_erased" | "offset">;
-/** Returns whether a message is full Markdown: its body says so, it was streamed, or your backend sent it. */
-export declare function isMarkdown({ body, text, from, from_erased, offset }: Authored): boolean;
+/**
+ * Returns whether a message is full Markdown: its body says so, it was streamed, or a bot's worker or your backend sent
+ * it. So is one whose `preview` omits its escapes, as in the Slack exports that 0.4 converted.
+ */
+export declare function isMarkdown(message: Authored): boolean;
 /** Returns a text as one line without its formatting, short enough for a message's `preview`. */
 export declare function previewOf(text: string, { markdown }?: {
   markdown?: boolean | undefined;
@@ -275,4 +280,4 @@ type Cell = {
 };
 /** Finds the formatting in a text that a person typed. It knows only the Markdown that nobody types by accident. */
 export declare const parseTyped: (text: string) => TypedToken[];
-export type { ConversationsState, Draft, ListState, Mention, MessageBody, Permissions, PictureSize, Place, PreparedFile, Store, TypedToken, Upload };
+export type { BeforeSend, ComposerSendOptions, ConversationsState, Draft, ListState, Mention, MessageBody, OutgoingMessage, Permissions, PictureSize, Place, PreparedFile, Store, TypedToken, Upload };

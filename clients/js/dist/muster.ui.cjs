@@ -250,7 +250,8 @@ const SYNONYMS = {
 	DISCONNECTED: "CLOSED",
 	TIMEOUT: "UNREACHABLE",
 	BAD_TOKEN: "UNAUTHORIZED",
-	TOKEN_EXPIRED: "UNAUTHORIZED"
+	TOKEN_EXPIRED: "UNAUTHORIZED",
+	FILE_LOST: "UPLOAD_FAILED"
 };
 function formatWait(ms, locale) {
 	const format = new Intl.RelativeTimeFormat(locale);
@@ -763,6 +764,38 @@ function useGallery(first) {
 		has: (side) => gallery[side].pictures.length > 0 || !!gallery[side].cursor,
 		go: (side) => attempt(() => step(side))
 	};
+}
+// src/ui/localfiles.tsx
+const PREVIEWED = /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.-]+)(;|$)/;
+function usePreviewUrl(message, index, url) {
+	const data = message.uploads?.[index]?.data;
+	const [copy, setCopy] = (0, react.useState)();
+	const [localUrl, setLocalUrl] = (0, react.useState)();
+	const wanted = url ? void 0 : data ?? copy;
+	if (wanted !== copy) setCopy(wanted);
+	(0, react.useEffect)(() => {
+		if (!copy || !PREVIEWED.test(copy.type)) return;
+		const created = URL.createObjectURL(copy);
+		setLocalUrl(created);
+		return () => {
+			setLocalUrl(void 0);
+			URL.revokeObjectURL(created);
+		};
+	}, [copy]);
+	return url ?? localUrl;
+}
+function UploadProgress({ message }) {
+	const { strings } = useKit();
+	const { state, files = [], uploads } = message;
+	if (state !== "sending" || !uploads?.some(({ progress }) => progress < 1)) return null;
+	const total = files.reduce((sum, { size }) => sum + size, 0);
+	const sent = files.reduce((sum, { size }, i) => sum + size * (uploads[i]?.progress ?? 0), 0);
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("progress", {
+		className: "mu-progress",
+		value: sent,
+		max: total || 1,
+		"aria-label": strings.sending
+	});
 }
 // node_modules/marked/lib/marked.esm.js
 function fe() {
@@ -3705,20 +3738,31 @@ const Attachment = /* @__PURE__ */ replaceable("Attachment", ({ file, url, size,
 		})]
 	});
 });
+function MessageFile({ index, ...props }) {
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Attachment, {
+		...props,
+		url: usePreviewUrl(props.message, index, props.url)
+	});
+}
 const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => {
 	const { files } = (0, __muster_react_cjs.useFileUrls)(message);
 	const { pictures, links } = (0, __muster_stores_cjs.readBody)(message);
 	return !!(message.files?.length || links.length) && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-attachments",
-		children: [message.files?.map((file, i) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Attachment, {
-			file,
-			url: files[i]?.url,
-			message,
-			size: pictures.find(({ index }) => index === i)
-		}, file.id)), links.map(({ name, url }) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
-			url,
-			text: displayText(name)
-		}, url))]
+		children: [
+			message.files?.map((file, i) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(MessageFile, {
+				index: i,
+				file,
+				url: files[i]?.url,
+				message,
+				size: pictures.find(({ index }) => index === i)
+			}, i)),
+			/* @__PURE__ */ (0, react_jsx_runtime.jsx)(UploadProgress, { message }),
+			links.map(({ name, url }) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
+				url,
+				text: displayText(name)
+			}, url))
+		]
 	});
 });
 // src/ui/caps.ts
@@ -4251,14 +4295,17 @@ function labelAsForwarded(message) {
 	if (!(message.text !== void 0 || typeof (Object(body).text ?? body) === "string")) return message;
 	const { text } = (0, __muster_stores_cjs.readBody)(message);
 	const fields = typeof body === "object" ? body : void 0;
+	const markdown = (0, __muster_stores_cjs.isMarkdown)(message) || void 0;
+	const preview = message.preview || (0, __muster_stores_cjs.previewOfMessage)(message);
 	return {
 		...message,
 		body: {
 			...fields,
 			text,
+			markdown,
 			forwarded: true
 		},
-		preview: message.preview || (0, __muster_stores_cjs.previewOf)(text)
+		preview
 	};
 }
 function Choice({ conversation, checked, onChange }) {
@@ -4598,7 +4645,7 @@ const TICKS = {
 const ListActionsContext = /* @__PURE__ */ (0, react.createContext)({});
 function excerptOf(message, strings) {
 	if (message.deleted) return strings.deleted;
-	return displayText((0, __muster_stores_cjs.previewOf)((0, __muster_stores_cjs.readBody)(message).text) || message.files?.[0]?.name);
+	return displayText((0, __muster_stores_cjs.previewOfMessage)(message) || message.files?.[0]?.name);
 }
 const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message }) => {
 	const { text, mentions, links } = (0, __muster_stores_cjs.readBody)(message);
@@ -4619,7 +4666,8 @@ const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message 
 		/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Attachments, { message }),
 		text && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Markdown, {
 			text,
-			mentions: all
+			mentions: all,
+			typed: !(0, __muster_stores_cjs.isMarkdown)(message)
 		}),
 		blank && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("i", {
 			className: "mu-faint",

@@ -61,6 +61,8 @@ interface MessageBody {
   text: string;
   /** Whether `text` is full Markdown, although a user sent it. */
   markdown?: boolean;
+  /** Set in a forwarded copy, which does not name the original's author. */
+  forwarded?: boolean;
   /** The users whom `text` mentions. Each appears in it as `@` and the name. */
   mentions?: Mention[];
   /** The sizes of the attached pictures, so that a list can reserve their space before they load. */
@@ -155,6 +157,11 @@ export declare const ConversationList: (props: ConversationListProps) => ReactNo
 export declare const EmojiPicker: (props: {
   onPick(emoji: string): void;
 }) => ReactNode;
+interface ForwardDialogProps {
+  message: Message$1;
+}
+/** Sends copies of a message, with its files, to some of the user's chats. Show it with {@link Kit#showDialog}. */
+export declare const ForwardDialog: (props: ForwardDialogProps) => import("react").ReactNode;
 /** A modal dialog, in the middle or beside an `anchor`. The browser traps the focus, and returns it afterwards. */
 export declare function Dialog({ label, anchor, children }: {
   label: string;
@@ -568,6 +575,11 @@ export declare const Typing: (props: {
 export declare const WhoIsHere: (props: {
   room: string;
 }) => ReactNode;
+interface ReactorsDialogProps {
+  message: Pick<Message$1, "room" | "offset">;
+}
+/** Lists who has reacted to a message. Show it with {@link Kit#showDialog}. */
+export declare const ReactorsDialog: (props: ReactorsDialogProps) => import("react").ReactNode;
 interface SearchResultProps {
   message: Entry;
   /** Whether to name the message's conversation. */
@@ -587,6 +599,15 @@ interface SearchProps {
 }
 /** A search field with its results. The server must index the rooms: see its setting `search`. */
 export declare const Search: (props: SearchProps) => ReactNode;
+interface ChatSettingsDialogProps {
+  room: string;
+  /** Your own content, below the fields. */
+  children?: ReactNode;
+}
+/** Sets a conversation's notifications, and renames or opens a group. Show it with {@link Kit#showDialog}. */
+export declare const ChatSettingsDialog: (props: ChatSettingsDialogProps) => ReactNode;
+/** Sets the user's default notification level and quiet hours. Show it with {@link Kit#showDialog}. */
+export declare const NotificationsDialog: (props: object) => ReactNode;
 interface SupportChatProps {
   /** The kind of the lobbies that are cases. It needs the seat type `customer`, and an exclusive `group`. */
   kind: string;
@@ -597,8 +618,21 @@ interface SupportChatProps {
 }
 /** A customer's chat with an agent. It returns to the open case after a reload. See docs/guides/support-desk.md. */
 export declare const SupportChat: (props: SupportChatProps) => ReactNode;
+/** A thread to open, and the reply to open it at. */
+interface ThreadRef {
+  offset: number;
+  at?: number;
+}
+interface ThreadListProps {
+  room: string;
+  /** Called with the props for a `ThreadPanel`. */
+  onOpen(thread: ThreadRef): void;
+  onClose?: (() => void) | undefined;
+}
+/** A panel with a room's threads, most recent reply first. */
+export declare const ThreadList: (props: ThreadListProps) => import("react").ReactNode;
 declare namespace parts_d_exports {
-  export { Attachment, Attachments, Avatar, BotStatus, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, EmojiPicker, Header, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, PinnedBar, Reactions, ReportDialog, Search, SearchResult, Seat, Sidebar, SupportChat, ThreadPanel, Typing, WhoIsHere };
+  export { Attachment, Attachments, Avatar, BotStatus, ChatSettingsDialog, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, EmojiPicker, ForwardDialog, Header, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, NotificationsDialog, PinnedBar, Reactions, ReactorsDialog, ReportDialog, Search, SearchResult, Seat, Sidebar, SupportChat, ThreadList, ThreadPanel, Typing, WhoIsHere };
 }
 /** Returns a name or title without control characters, isolated so that it cannot reorder the text around it. */
 export declare function displayText(text: unknown): string;
@@ -693,11 +727,6 @@ export declare function Placeholder({ view, empty }: {
 export declare function ShowMore({ list }: {
   list: ListView;
 }): ReactNode;
-interface ForwardDialogProps {
-  message: Message$1;
-}
-/** Sends copies of a message, with its files, to some of the user's chats. Show it with {@link Kit#showDialog}. */
-export declare const ForwardDialog: (props: ForwardDialogProps) => import("react").ReactNode;
 /** Your own components, by the name of the one that each replaces. It receives the same props. */
 type Components = { [Name in keyof typeof parts_d_exports]?: ComponentType<ComponentProps<(typeof parts_d_exports)[Name]>>; };
 interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins"> {
@@ -716,31 +745,4 @@ interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOr
 }
 /** Connects a client, and provides the theme, text and dialogs to the components. The hooks work below it too. */
 export declare function ChatProvider(props: ChatProviderProps): ReactNode;
-interface ReactorsDialogProps {
-  message: Pick<Message$1, "room" | "offset">;
-}
-/** Lists who has reacted to a message. Show it with {@link Kit#showDialog}. */
-export declare const ReactorsDialog: (props: ReactorsDialogProps) => import("react").ReactNode;
-interface ChatSettingsDialogProps {
-  room: string;
-  /** Your own content, below the fields. */
-  children?: ReactNode;
-}
-/** Sets a conversation's notifications, and renames or opens a group. Show it with {@link Kit#showDialog}. */
-export declare const ChatSettingsDialog: (props: ChatSettingsDialogProps) => ReactNode;
-/** Sets the user's default notification level and quiet hours. Show it with {@link Kit#showDialog}. */
-export declare const NotificationsDialog: (props: object) => ReactNode;
-/** A thread to open, and the reply to open it at. */
-interface ThreadRef {
-  offset: number;
-  at?: number;
-}
-interface ThreadListProps {
-  room: string;
-  /** Called with the props for a `ThreadPanel`. */
-  onOpen(thread: ThreadRef): void;
-  onClose?: (() => void) | undefined;
-}
-/** A panel with a room's threads, most recent reply first. */
-export declare const ThreadList: (props: ThreadListProps) => import("react").ReactNode;
 export type { AttachmentProps, AvatarProps, ChatProps, ChatProviderProps, ChatSettingsDialogProps, Components, ComposerProps, ConversationItemProps, ConversationListProps, ConversationProps, ForwardDialogProps, HeaderProps, Kit, LobbyPanelProps, MarkdownProps, MemberProps, MembersPanelProps, MenuItem, MessageActionsProps, MessageListProps, MessageProps, MessageRef, NewChatDialogProps, ReactorsDialogProps, ReportDialogProps, SearchProps, SearchResultProps, SidebarProps, Strings, SupportChatProps, ThreadListProps, ThreadPanelProps, ThreadRef };

@@ -1,7 +1,7 @@
 "use client";
 import { Component, Fragment, createContext, createElement, isValidElement, memo, useCallback, useContext, useEffect, useId, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
 import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, useNotificationSettings, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom, useSearch, useThreads, useViewState } from "./muster.react.js";
-import { allows, composerStore, conversationsStore, lastMessageStore, membersStore, messageStore, parseTyped, permissionsStore, pinsStore, previewOf, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore } from "./muster.stores.js";
+import { allows, composerStore, conversationsStore, isMarkdown, lastMessageStore, membersStore, messageStore, parseTyped, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore } from "./muster.stores.js";
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
 import { Lexer, Tokenizer } from "marked";
 import { Virtualizer } from "virtua";
@@ -203,7 +203,8 @@ const SYNONYMS = {
 	DISCONNECTED: "CLOSED",
 	TIMEOUT: "UNREACHABLE",
 	BAD_TOKEN: "UNAUTHORIZED",
-	TOKEN_EXPIRED: "UNAUTHORIZED"
+	TOKEN_EXPIRED: "UNAUTHORIZED",
+	FILE_LOST: "UPLOAD_FAILED"
 };
 function formatWait(ms, locale) {
 	const format = new Intl.RelativeTimeFormat(locale);
@@ -716,6 +717,38 @@ function useGallery(first) {
 		has: (side) => gallery[side].pictures.length > 0 || !!gallery[side].cursor,
 		go: (side) => attempt(() => step(side))
 	};
+}
+// src/ui/localfiles.tsx
+const PREVIEWED = /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.-]+)(;|$)/;
+function usePreviewUrl(message, index, url) {
+	const data = message.uploads?.[index]?.data;
+	const [copy, setCopy] = useState();
+	const [localUrl, setLocalUrl] = useState();
+	const wanted = url ? void 0 : data ?? copy;
+	if (wanted !== copy) setCopy(wanted);
+	useEffect(() => {
+		if (!copy || !PREVIEWED.test(copy.type)) return;
+		const created = URL.createObjectURL(copy);
+		setLocalUrl(created);
+		return () => {
+			setLocalUrl(void 0);
+			URL.revokeObjectURL(created);
+		};
+	}, [copy]);
+	return url ?? localUrl;
+}
+function UploadProgress({ message }) {
+	const { strings } = useKit();
+	const { state, files = [], uploads } = message;
+	if (state !== "sending" || !uploads?.some(({ progress }) => progress < 1)) return null;
+	const total = files.reduce((sum, { size }) => sum + size, 0);
+	const sent = files.reduce((sum, { size }, i) => sum + size * (uploads[i]?.progress ?? 0), 0);
+	return /* @__PURE__ */ jsx("progress", {
+		className: "mu-progress",
+		value: sent,
+		max: total || 1,
+		"aria-label": strings.sending
+	});
 }
 // src/stores/urls.ts
 const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}ー`;
@@ -1284,20 +1317,31 @@ const Attachment = /* @__PURE__ */ replaceable("Attachment", ({ file, url, size,
 		})]
 	});
 });
+function MessageFile({ index, ...props }) {
+	return /* @__PURE__ */ jsx(Attachment, {
+		...props,
+		url: usePreviewUrl(props.message, index, props.url)
+	});
+}
 const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => {
 	const { files } = useFileUrls(message);
 	const { pictures, links } = readBody(message);
 	return !!(message.files?.length || links.length) && /* @__PURE__ */ jsxs("div", {
 		className: "mu-attachments",
-		children: [message.files?.map((file, i) => /* @__PURE__ */ jsx(Attachment, {
-			file,
-			url: files[i]?.url,
-			message,
-			size: pictures.find(({ index }) => index === i)
-		}, file.id)), links.map(({ name, url }) => /* @__PURE__ */ jsx(Link, {
-			url,
-			text: displayText(name)
-		}, url))]
+		children: [
+			message.files?.map((file, i) => /* @__PURE__ */ jsx(MessageFile, {
+				index: i,
+				file,
+				url: files[i]?.url,
+				message,
+				size: pictures.find(({ index }) => index === i)
+			}, i)),
+			/* @__PURE__ */ jsx(UploadProgress, { message }),
+			links.map(({ name, url }) => /* @__PURE__ */ jsx(Link, {
+				url,
+				text: displayText(name)
+			}, url))
+		]
 	});
 });
 // src/ui/caps.ts
@@ -1830,14 +1874,17 @@ function labelAsForwarded(message) {
 	if (!(message.text !== void 0 || typeof (Object(body).text ?? body) === "string")) return message;
 	const { text } = readBody(message);
 	const fields = typeof body === "object" ? body : void 0;
+	const markdown = isMarkdown(message) || void 0;
+	const preview = message.preview || previewOfMessage(message);
 	return {
 		...message,
 		body: {
 			...fields,
 			text,
+			markdown,
 			forwarded: true
 		},
-		preview: message.preview || previewOf(text)
+		preview
 	};
 }
 function Choice({ conversation, checked, onChange }) {
@@ -2177,7 +2224,7 @@ const TICKS = {
 const ListActionsContext = /* @__PURE__ */ createContext({});
 function excerptOf(message, strings) {
 	if (message.deleted) return strings.deleted;
-	return displayText(previewOf(readBody(message).text) || message.files?.[0]?.name);
+	return displayText(previewOfMessage(message) || message.files?.[0]?.name);
 }
 const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message }) => {
 	const { text, mentions, links } = readBody(message);
@@ -2198,7 +2245,8 @@ const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message 
 		/* @__PURE__ */ jsx(Attachments, { message }),
 		text && /* @__PURE__ */ jsx(Markdown, {
 			text,
-			mentions: all
+			mentions: all,
+			typed: !isMarkdown(message)
 		}),
 		blank && /* @__PURE__ */ jsx("i", {
 			className: "mu-faint",
