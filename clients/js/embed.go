@@ -44,7 +44,12 @@ var Minified []byte
 //go:embed dist/muster.picker.js
 var Picker []byte
 
-// Chat is the text of muster.chat.js, which defines the element <muster-chat>. It imports Minified, Picker and Emoji.
+// Lexer is the text of muster.lexer.js, the parser of full Markdown.
+//
+//go:embed dist/muster.lexer.js
+var Lexer []byte
+
+// Chat is the text of muster.chat.js, which defines the element <muster-chat>. It imports the other modules.
 //
 //go:embed dist/muster.chat.js
 var Chat []byte

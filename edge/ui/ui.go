@@ -25,12 +25,14 @@ func Handler() http.Handler {
 	mux.Handle(Path+"muster.js", client)
 	mux.Handle(Path+"muster.emoji.js", emoji)
 	mux.Handle(Path+"muster.picker.js", picker)
+	mux.Handle(Path+"muster.lexer.js", lexer)
 	return mux
 }
 
 var (
 	chat, client  = scriptHandler(js.Chat), scriptHandler(js.Minified)
 	emoji, picker = scriptHandler(js.Emoji), scriptHandler(js.Picker)
+	lexer         = scriptHandler(js.Lexer)
 )
 
 // scriptHandler serves one script, which it compresses on first use. Browsers revalidate it on each use, so that the

@@ -32,6 +32,17 @@ func TestServesWhatTheScriptImports(t *testing.T) {
 	}
 }
 
+func TestFirstLoadIsSmall(t *testing.T) {
+	size := get("chat.js", "Accept-Encoding", "gzip").Body.Len()
+	for _, match := range regexp.MustCompile(`from"\./([\w.]+)"`).FindAllSubmatch(js.Chat, -1) {
+		size += get(string(match[1]), "Accept-Encoding", "gzip").Body.Len()
+	}
+	t.Logf("%d bytes", size)
+	if size > 130_000 {
+		t.Errorf("the script and its static imports have %d bytes gzipped, want at most 130,000", size)
+	}
+}
+
 func TestCompressesAndRevalidates(t *testing.T) {
 	w := get("chat.js", "Accept-Encoding", "br, gzip")
 	compressed, err := gzip.NewReader(w.Body)

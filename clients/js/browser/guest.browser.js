@@ -70,6 +70,15 @@ test("no UUID shows while profiles load", async (t) => {
   await see(row(page, "Hello").getByText("Maria Silva"));
 });
 
+test("without a connection, no URL or room ID shows", async (t) => {
+  const page = await site.open(t, "/token");
+  await page.routeWebSocket(/v1\/ws/, (socket) => socket.close());
+  await page.route(/v1\/sse/, (route) => route.abort());
+  await page.goto(`${site.origin}/fixtures.html?as=${randomUUID()}&room=team:${randomUUID()}`);
+  await see(page.getByText(/^Connecting… \(.+\)/));
+  assert.doesNotMatch(await page.locator("body").ariaSnapshot(), /:\/\/|[\da-f]{8}-/);
+});
+
 /**
  * Runs in the page, and returns the styles of the kit with and without a style sheet, and those of the app's card
  * inside and outside the kit. It reads them in one task, so that the page cannot change in between.
@@ -176,7 +185,7 @@ test("the support widget keeps its read state, stays open and keeps its transcri
 });
 
 test("the widget has methods and a position, and typing fires no shortcut of the page", async (t) => {
-  const { path } = await createCase('position="top-left" style="--muster-offset-y: 40px"');
+  const { room, path } = await createCase('position="top-left" style="--muster-offset-y: 40px"');
   const page = await site.open(t, path, { viewport: PHONE.viewport });
   const element = page.locator("muster-chat");
   assert.deepEqual(await button(page, "Chats").boundingBox(), { x: 16, y: 40, width: 56, height: 56 });
@@ -186,6 +195,8 @@ test("the widget has methods and a position, and typing fires no shortcut of the
     chat.open();
   });
   await see(page.getByRole("heading", { name: "Maria Silva" }));
+  await site.post(room, "", "Day|Hours\n-|-\nMonday|9"); // its parser loads on demand
+  await see(page.getByRole("cell", { name: "Monday" }));
   await field(page).pressSequentially("/k?");
   await button(page, "Emoji").click();
   await until(() => page.getByLabel("Search emoji").evaluate((input) => input.matches(":focus")));

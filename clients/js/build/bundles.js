@@ -6,7 +6,7 @@ import { keepImports, licenseBanner, otherEntries, pathOf } from "./project.js";
 
 const SOURCE = pathOf("src");
 const EMOJI = { "ui/emojidata": "muster.emoji.js" };
-const ELEMENT_LIBRARIES = ["marked", "virtua", "preact"];
+const ELEMENT_LIBRARIES = ["virtua", "preact"];
 const LAZY_PICKER = redirectImport("ui/emoji.tsx", "frimousse", "ui/picker.tsx");
 const MINIFIED = { minify: true, comments: false };
 
@@ -31,18 +31,23 @@ export function bundleEntry(entry, format) {
 }
 
 /**
- * Returns muster.chat.js, which contains its libraries and styles, and imports only the client and the emoji picker.
+ * Returns muster.chat.js, which contains its styles. It imports the client, and on demand the picker and the lexer.
  * @param {string} css
  */
 export function bundleElement(css) {
   const minifiedCss = css.replaceAll(/\/\*.*?\*\//gs, "").replaceAll(/\s+/g, " ");
-  const files = { index: "muster.js", "embed/pickerlibrary": "muster.picker.js", ...EMOJI };
+  const files = {
+    index: "muster.js",
+    "embed/pickerlibrary": "muster.picker.js",
+    "ui/lexer": "muster.lexer.js",
+    ...EMOJI,
+  };
   const plugins = [
     replaceModule("./styles.js", `export default ${JSON.stringify(minifiedCss)};`),
     LAZY_PICKER,
+    redirectImport("ui/markdown.tsx", "./lexer.js", "embed/lexer.ts"),
     redirectImport("ui/picker.tsx", "./loadpicker.js", "embed/loadpicker.ts"),
     keepImports(SOURCE, files, [...ELEMENT_LIBRARIES, "react", "react-dom"]),
-    dropMarkedInstance(),
   ];
   const alias = {
     "react-dom/client": "preact/compat/client",
@@ -60,6 +65,15 @@ export function bundleElement(css) {
 /** Returns muster.min.js, the client that the server serves beside the element. */
 export function bundleMinifiedClient() {
   return bundle("index", {}, MINIFIED);
+}
+
+/** Returns muster.lexer.js, which the element loads for the first text in full Markdown. */
+export function bundleLexer() {
+  return bundle(
+    "ui/lexer",
+    { plugins: [dropMarkedInstance()] },
+    { postBanner: licenseBanner(["marked"]), ...MINIFIED },
+  );
 }
 
 /** Returns muster.picker.js: the emoji picker's library, as a function that takes the element's copy of Preact. */

@@ -1,6 +1,6 @@
 // Builds src into dist. With --check it writes nothing, and fails if the committed files are stale.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { bundleElement, bundleEntry, bundleMinifiedClient, bundlePicker } from "./bundles.js";
+import { bundleElement, bundleEntry, bundleLexer, bundleMinifiedClient, bundlePicker } from "./bundles.js";
 import { bundleDeclarations } from "./declarations.js";
 import { emojiModule } from "./emoji.js";
 import { bundleLocales } from "./locales.js";
@@ -17,6 +17,7 @@ for (const entry of ENTRIES) {
 built.set("muster.ui.css", css);
 built.set("muster.emoji.js", emojiModule());
 built.set("muster.min.js", await bundleMinifiedClient());
+built.set("muster.lexer.js", await bundleLexer());
 built.set("muster.picker.js", await bundlePicker());
 built.set("muster.chat.js", await bundleElement(css + readText("src/embed/element.css")));
 

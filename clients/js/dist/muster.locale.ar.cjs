@@ -89,6 +89,7 @@ const strings = {
 	app: "التطبيق",
 	erasedUser: "مستخدم محذوف",
 	someone: "شخص ما",
+	untitledChat: "دردشة",
 	cannotShow: "يتعذر عرض هذا المحتوى",
 	connecting: "جارٍ الاتصال…",
 	disconnected: "انقطع الاتصال.",

@@ -85,6 +85,7 @@ const strings = {
 	app: "App",
 	erasedUser: "Gelöschtes Konto",
 	someone: "Jemand",
+	untitledChat: "Chat",
 	cannotShow: "Dies kann nicht angezeigt werden",
 	connecting: "Verbindung wird hergestellt…",
 	disconnected: "Die Verbindung ist getrennt.",

@@ -85,6 +85,7 @@ const strings = {
 	app: "Aplicación",
 	erasedUser: "Usuario eliminado",
 	someone: "Alguien",
+	untitledChat: "Chat",
 	cannotShow: "No se puede mostrar",
 	connecting: "Conectando…",
 	disconnected: "No hay conexión.",

@@ -85,6 +85,7 @@ const strings = {
 	app: "Application",
 	erasedUser: "Utilisateur supprimé",
 	someone: "Quelqu’un",
+	untitledChat: "Discussion",
 	cannotShow: "Affichage impossible",
 	connecting: "Connexion…",
 	disconnected: "La connexion est interrompue.",

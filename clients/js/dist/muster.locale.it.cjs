@@ -86,6 +86,7 @@ const strings = {
 	app: "App",
 	erasedUser: "Utente eliminato",
 	someone: "Qualcuno",
+	untitledChat: "Chat",
 	cannotShow: "Impossibile mostrare questo contenuto",
 	connecting: "Connessione…",
 	disconnected: "La connessione è interrotta.",

@@ -83,6 +83,7 @@ const strings = {
 	app: "アプリ",
 	erasedUser: "削除されたユーザー",
 	someone: "ユーザー",
+	untitledChat: "チャット",
 	cannotShow: "表示できません",
 	connecting: "接続中…",
 	disconnected: "接続が切れています。",

@@ -86,6 +86,7 @@ const strings = {
 	app: "Aplicativo",
 	erasedUser: "Usuário excluído",
 	someone: "Alguém",
+	untitledChat: "Conversa",
 	cannotShow: "Não é possível exibir isto",
 	connecting: "Conectando…",
 	disconnected: "Você está sem conexão.",

@@ -87,6 +87,7 @@ const strings = {
 	app: "Приложение",
 	erasedUser: "Удалённый пользователь",
 	someone: "Кто-то",
+	untitledChat: "Чат",
 	cannotShow: "Не удаётся показать",
 	connecting: "Подключение…",
 	disconnected: "Нет соединения.",

@@ -83,6 +83,7 @@ const strings = {
 	app: "应用",
 	erasedUser: "已注销的用户",
 	someone: "某人",
+	untitledChat: "聊天",
 	cannotShow: "无法显示",
 	connecting: "连接中…",
 	disconnected: "连接已断开。",

@@ -316,6 +316,7 @@ const general = {
 	app: "App",
 	erasedUser: "Deleted user",
 	someone: "Someone",
+	untitledChat: "Chat",
 	cannotShow: "This cannot be shown",
 	connecting: "Connecting…",
 	disconnected: "You are disconnected.",
@@ -551,6 +552,13 @@ function useEnding() {
 	if (reason === "banned") return strings.error("BANNED", reason);
 	if (code === DEVICE_LIMIT) return strings.error("DEVICE_LIMIT", reason);
 	return code === REVOKED || /^(signed out|$)/.test(reason) ? strings.signedOut : strings.disconnected;
+}
+function useConnectionProblem() {
+	const { reason } = (0, __muster_react_cjs.useConnection)();
+	const { me } = (0, __muster_react_cjs.useMuster)();
+	const { strings } = useKit();
+	if (me || !reason) return void 0;
+	return strings.error(/token|unauthorized/i.test(reason) ? "UNAUTHORIZED" : "UNREACHABLE", reason);
 }
 function useNaming() {
 	const muster = (0, __muster_react_cjs.useMuster)();
@@ -3190,17 +3198,24 @@ function leadingUrl(text) {
 	}
 	return url.slice(0, end);
 }
-// src/ui/markdown.tsx
-const MAX_MARKS = 600;
-const MAX_CELLS = 5e3;
-const TOO_DEEP = /^(?:[ \t]*(?:>|[-+*] |\d+[.)] )){20}/m;
-const FEW_EMOJI = /^(\p{Extended_Pictographic}\p{Emoji_Modifier}?\ufe0f?\u200d?){1,4}$/u;
+// src/ui/lexer.ts
 var ChatTokenizer = class extends w {
 	html = () => void 0;
 	tag = () => void 0;
 	def = () => void 0;
 	url = (text) => super.url(leadingUrl(text) ?? text);
 };
+const lex = (text) => new q({
+	gfm: true,
+	breaks: true,
+	tokenizer: new ChatTokenizer()
+}).lex(text);
+const useLexer = (_needed) => lex;
+// src/ui/markdown.tsx
+const MAX_MARKS = 600;
+const MAX_CELLS = 5e3;
+const TOO_DEEP = /^(?:[ \t]*(?:>|[-+*] |\d+[.)] )){20}/m;
+const FEW_EMOJI = /^(\p{Extended_Pictographic}\p{Emoji_Modifier}?\ufe0f?\u200d?){1,4}$/u;
 function countCells(text) {
 	let [cells, columns] = [0, 0];
 	for (const line of text.split(/\r\n?|\n/)) {
@@ -3209,16 +3224,12 @@ function countCells(text) {
 	}
 	return cells;
 }
-function parse(text) {
+function parse(text, lex) {
 	const paragraphs = text.replace(/^```[^`\n]*\n[^`]*^```$/gm, "").split("\n\n");
 	const hasTooManyMarks = (paragraph) => paragraph.split(/[*_~`[\]<]/).length > MAX_MARKS;
 	if (TOO_DEEP.test(text) || paragraphs.some(hasTooManyMarks) || countCells(text) > MAX_CELLS) return void 0;
 	try {
-		return new q({
-			gfm: true,
-			breaks: true,
-			tokenizer: new ChatTokenizer()
-		}).lex(text);
+		return lex(text);
 	} catch {
 		return;
 	}
@@ -3319,12 +3330,16 @@ function render(tokens = [], plain) {
 	return inOrder(tokens.map(renderOne));
 }
 const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed }) => {
-	const tokens = (0, react.useMemo)(() => typed ? (0, __muster_stores_cjs.parseTyped)(text) : parse(text), [text, typed]);
+	const lex = useLexer(!typed);
+	const tokens = (0, react.useMemo)(() => typed ? (0, __muster_stores_cjs.parseTyped)(text) : lex && parse(text, lex), [
+		text,
+		typed,
+		lex
+	]);
 	const me = useMe();
 	const mention = ({ user, name }) => /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("span", {
 		className: "mu-mention",
 		"data-me": user === me || user === "room" || void 0,
-		title: user,
 		children: ["@", name]
 	});
 	const plain = (part) => inOrder((0, __muster_stores_cjs.splitMentions)(part, mentions).map((one) => typeof one === "string" ? one : mention(one)));
@@ -4161,14 +4176,17 @@ function useLast({ room, last }) {
 // src/ui/conversations.tsx
 const PAGE$1 = 50;
 const placeOf = ({ room, user }) => user ? { user } : room;
-const groupTitle = ({ room, title }) => displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
+function groupTitle({ room, title }) {
+	const name = room.replace(/^direct:.*|^.*?:/, "");
+	return displayText(title) || (isReadableId(name) ? displayText(name) : "");
+}
 function useTitle({ room = "", user, title }) {
 	const { strings } = useKit();
 	const name = useName(user);
 	return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({
 		room,
 		title
-	});
+	}) || strings.untitledChat;
 }
 function LastMessage({ conversation }) {
 	const { strings } = useKit();
@@ -5662,12 +5680,12 @@ const PinnedBar = /* @__PURE__ */ replaceable("PinnedBar", (props) => {
 	});
 });
 const ConnectionBanner = /* @__PURE__ */ replaceable("ConnectionBanner", () => {
-	const { state, reason } = (0, __muster_react_cjs.useConnection)();
-	const { me } = (0, __muster_react_cjs.useMuster)();
+	const { state } = (0, __muster_react_cjs.useConnection)();
+	const problem = useConnectionProblem();
 	const ending = useEnding();
 	const { strings } = useKit();
 	const trying = state === "connecting" || state === "waiting";
-	const cause = !me && reason ? ` (${reason})` : "";
+	const cause = problem ? ` (${problem})` : "";
 	const text = trying ? strings.connecting + cause : state === "closed" && (ending ?? strings.disconnected);
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
 		className: "mu-connection",

@@ -130,7 +130,7 @@ interface ComposerProps {
 export declare const Composer: (props: ComposerProps) => ReactNode;
 /** Returns how components refer to a conversation. A direct room goes by its user, even before it exists. */
 export declare const placeOf: ({ room, user }: Pick<Conversation$1, "room" | "user">) => Place$1;
-/** Returns the other user's name, a group's title, or else the name in the room's ID. */
+/** Returns the other user's name, a group's title, or else the name in the room's ID if that is readable. */
 export declare function useTitle({ room, user, title }: {
   room?: string;
   user?: string;
@@ -352,6 +352,7 @@ export declare const english: {
   app: string;
   erasedUser: string;
   someone: string;
+  untitledChat: string;
   cannotShow: string;
   connecting: string;
   disconnected: string;

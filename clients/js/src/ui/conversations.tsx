@@ -5,7 +5,7 @@ import { type Place, composerStore, conversationsStore, previewOf } from "../sto
 import { replaceable, useAuthor, useIsOrphaned, useKit, useMe, useName, useNames } from "./context.js";
 import { useStore, useStoreOf } from "./context.js";
 import { Button, Icon, Placeholder } from "./controls.js";
-import { displayText, matches } from "./format.js";
+import { displayText, isReadableId, matches } from "./format.js";
 import { useLast } from "./lastmessage.js";
 import { excerptOf } from "./message.js";
 import { Avatar, Typing } from "./presence.js";
@@ -15,14 +15,16 @@ const PAGE = 50; // conversations; each one on screen watches a profile and a pr
 /** Returns how components refer to a conversation. A direct room goes by its user, even before it exists. */
 export const placeOf = ({ room, user }: Pick<Conversation, "room" | "user">): Place => (user ? { user } : room);
 
-const groupTitle = ({ room, title }: { room: string; title?: unknown }) =>
-  displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
+function groupTitle({ room, title }: { room: string; title?: unknown }): string {
+  const name = room.replace(/^direct:.*|^.*?:/, "");
+  return displayText(title) || (isReadableId(name) ? displayText(name) : "");
+}
 
-/** Returns the other user's name, a group's title, or else the name in the room's ID. */
+/** Returns the other user's name, a group's title, or else the name in the room's ID if that is readable. */
 export function useTitle({ room = "", user, title }: { room?: string; user?: string; title?: unknown }): string {
   const { strings } = useKit();
   const name = useName(user);
-  return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({ room, title });
+  return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({ room, title }) || strings.untitledChat;
 }
 
 function LastMessage({ conversation }: { conversation: Conversation }) {

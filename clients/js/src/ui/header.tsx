@@ -4,7 +4,7 @@ import { useConnection, useMuster } from "../react/index.js";
 import { type Place, allows, conversationsStore, permissionsStore, pinsStore, roomStore } from "../stores/index.js";
 import { allowsByWildcard } from "./caps.js";
 import { useRoomId } from "./composer.js";
-import { replaceable, useEnding, useKit, useStoreOf } from "./context.js";
+import { replaceable, useConnectionProblem, useEnding, useKit, useStoreOf } from "./context.js";
 import { Icon, IconButton } from "./controls.js";
 import { useTitle } from "./conversations.js";
 import { Menu, type MenuItem } from "./dialogs.js";
@@ -99,13 +99,12 @@ export const PinnedBar = replaceable<{ room: string; onSelect(message: Entry): v
 
 /** Tells the user while the client has no connection. */
 export const ConnectionBanner = replaceable<object>("ConnectionBanner", () => {
-  const { state, reason } = useConnection();
-  const { me } = useMuster();
+  const { state } = useConnection();
+  const problem = useConnectionProblem();
   const ending = useEnding();
   const { strings } = useKit();
   const trying = state === "connecting" || state === "waiting";
-  // Before the first connection, the cause is often a mistake in the setup, which waiting does not fix.
-  const cause = !me && reason ? ` (${reason})` : "";
+  const cause = problem ? ` (${problem})` : "";
   const text = trying ? strings.connecting + cause : state === "closed" && (ending ?? strings.disconnected);
   return <div className="mu-connection" role="status">{text && <p>{text}</p>}</div>;
 });

@@ -1,9 +1,9 @@
-import { Lexer, type MarkedToken, type Token, Tokenizer } from "marked";
+import type { MarkedToken, Token } from "marked";
 import { Fragment, type ReactNode, createElement, useMemo } from "react";
 import { type Mention, type TypedToken, parseTyped, splitMentions } from "../stores/index.js";
-import { leadingUrl } from "../stores/urls.js";
 import { replaceable, useMe } from "./context.js";
 import { safeUrl } from "./format.js";
+import { type Lex, useLexer } from "./lexer.js";
 
 // The parser needs quadratic time for some runs of marks, recurses for nested ones, and fills the short rows of a table
 // with cells. Such a text stays plain.
@@ -12,14 +12,6 @@ const MAX_CELLS = 5_000;
 const TOO_DEEP = /^(?:[ \t]*(?:>|[-+*] |\d+[.)] )){20}/m;
 
 const FEW_EMOJI = /^(\p{Extended_Pictographic}\p{Emoji_Modifier}?\ufe0f?\u200d?){1,4}$/u;
-
-/** Leaves HTML and link definitions as text, and ends a URL where CJK text continues. */
-class ChatTokenizer extends Tokenizer {
-  override html = () => undefined;
-  override tag = () => undefined;
-  override def = () => undefined;
-  override url = (text: string) => super.url(leadingUrl(text) ?? text);
-}
 
 /** Returns at least the number of cells in a text's tables. */
 function countCells(text: string): number {
@@ -31,12 +23,12 @@ function countCells(text: string): number {
   return cells;
 }
 
-function parse(text: string): Token[] | undefined {
+function parse(text: string, lex: Lex): Token[] | undefined {
   const paragraphs = text.replace(/^```[^`\n]*\n[^`]*^```$/gm, "").split("\n\n");
   const hasTooManyMarks = (paragraph: string) => paragraph.split(/[*_~`[\]<]/).length > MAX_MARKS;
   if (TOO_DEEP.test(text) || paragraphs.some(hasTooManyMarks) || countCells(text) > MAX_CELLS) return undefined;
   try {
-    return new Lexer({ gfm: true, breaks: true, tokenizer: new ChatTokenizer() }).lex(text);
+    return lex(text);
   } catch {
     return undefined;
   }
@@ -118,10 +110,11 @@ export interface MarkdownProps {
 
 /** A user's text as Markdown, with its mentions highlighted. */
 export const Markdown = replaceable<MarkdownProps>("Markdown", ({ text, mentions = [], typed }) => {
-  const tokens = useMemo(() => (typed ? parseTyped(text) : parse(text)), [text, typed]);
+  const lex = useLexer(!typed);
+  const tokens = useMemo(() => (typed ? parseTyped(text) : lex && parse(text, lex)), [text, typed, lex]);
   const me = useMe();
   const mention = ({ user, name }: Mention) =>
-    <span className="mu-mention" data-me={user === me || user === "room" || undefined} title={user}>@{name}</span>;
+    <span className="mu-mention" data-me={user === me || user === "room" || undefined}>@{name}</span>;
   const plain: RenderText = (part) =>
     inOrder(splitMentions(part, mentions).map((one) => (typeof one === "string" ? one : mention(one))));
   const content = tokens ? render(tokens, plain) : <p dir="auto">{plain(text)}</p>;

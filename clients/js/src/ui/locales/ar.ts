@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "التطبيق",
   erasedUser: "مستخدم محذوف",
   someone: "شخص ما",
+  untitledChat: "دردشة",
   cannotShow: "يتعذر عرض هذا المحتوى",
   connecting: "جارٍ الاتصال…",
   disconnected: "انقطع الاتصال.",

@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "App",
   erasedUser: "Gelöschtes Konto",
   someone: "Jemand",
+  untitledChat: "Chat",
   cannotShow: "Dies kann nicht angezeigt werden",
   connecting: "Verbindung wird hergestellt…",
   disconnected: "Die Verbindung ist getrennt.",

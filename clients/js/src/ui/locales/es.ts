@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "Aplicación",
   erasedUser: "Usuario eliminado",
   someone: "Alguien",
+  untitledChat: "Chat",
   cannotShow: "No se puede mostrar",
   connecting: "Conectando…",
   disconnected: "No hay conexión.",

@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "Application",
   erasedUser: "Utilisateur supprimé",
   someone: "Quelqu’un",
+  untitledChat: "Discussion",
   cannotShow: "Affichage impossible",
   connecting: "Connexion…",
   disconnected: "La connexion est interrompue.",

@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "App",
   erasedUser: "Utente eliminato",
   someone: "Qualcuno",
+  untitledChat: "Chat",
   cannotShow: "Impossibile mostrare questo contenuto",
   connecting: "Connessione…",
   disconnected: "La connessione è interrotta.",

@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "アプリ",
   erasedUser: "削除されたユーザー",
   someone: "ユーザー",
+  untitledChat: "チャット",
   cannotShow: "表示できません",
   connecting: "接続中…",
   disconnected: "接続が切れています。",

@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "앱",
   erasedUser: "삭제된 사용자",
   someone: "사용자",
+  untitledChat: "채팅",
   cannotShow: "표시할 수 없습니다",
   connecting: "연결 중…",
   disconnected: "연결이 끊어졌습니다.",

@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "Aplicativo",
   erasedUser: "Usuário excluído",
   someone: "Alguém",
+  untitledChat: "Conversa",
   cannotShow: "Não é possível exibir isto",
   connecting: "Conectando…",
   disconnected: "Você está sem conexão.",

@@ -49,6 +49,7 @@ export const strings: Translation = {
   app: "Приложение",
   erasedUser: "Удалённый пользователь",
   someone: "Кто-то",
+  untitledChat: "Чат",
   cannotShow: "Не удаётся показать",
   connecting: "Подключение…",
   disconnected: "Нет соединения.",

@@ -48,6 +48,8 @@ export const general = {
   erasedUser: "Deleted user",
   /** A user whose name is not known, and whose ID is not readable. */
   someone: "Someone",
+  /** A chat without a title, whose ID is not readable. */
+  untitledChat: "Chat",
   /** Takes the place of a component that has failed. */
   cannotShow: "This cannot be shown",
   connecting: "Connecting…",
