@@ -5,7 +5,7 @@ import { pathOf } from "./project.js";
 
 const DECLARATION = `import type { Strings } from "./muster.ui.cjs";
 /** Model-translated text for the prop \`strings\` of \`ChatProvider\`. No native speaker has reviewed it. */
-export declare const strings: Partial<Strings>;
+export declare const strings: Strings;
 `;
 
 /** Returns the text of each file of the translations. */

@@ -49,10 +49,10 @@ const FACTOR_OR_IDENTIFIER = /^\*[\d.,]+\*$|^_[^\s_]+_\S+$/;
 const SYNTAX = new RegExp([
 	String.raw`(?<=^|[${OPENING}${UNSPACED}/=])\x60(?<code>[^\s\x60](?:[^\x60\n]*[^\s\x60])?)\x60(?!\x60)`,
 	String.raw`(?<!\x60)(?<ticks>\x60{2,3})(?!\x60) ?(?<longCode>.{1,500}?) ?(?<!\x60)\k<ticks>(?!\x60)`,
-	String.raw`(?:(?<!\S)!)?\[(?<label>[^[\]\n]+)\]\((?<target>(?:https?://|mailto:)(?:[^\s()]|\([^\s()]*\)){1,2000})\)`,
+	String.raw`(?:(?<!\S)!)?\[(?<label>[^[\]\n]+)\]` + String.raw`\((?<target>(?:https?://|mailto:)(?:[^\s()]|\([^\s()]*\)){1,2000})\)`,
 	String.raw`<(?<bracketed>https?://[^\s<>]+)>`,
 	String.raw`(?<![A-Za-z0-9@./])(?<url>[Hh]ttps?://|[Ww]ww\.)`,
-	String.raw`(?<![\w.+@:/-])(?<email>[A-Za-z0-9][\w.+-]*@[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)*\.[A-Za-z]{2,})(?![\w@-]|:\S)`,
+	String.raw`(?<![\w.+@:/-])(?<email>[A-Za-z0-9][\w.+-]*@[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)*\.[A-Za-z]{2,})` + String.raw`(?![\w@-]|:\S)`,
 	String.raw`(?<!\S)\\(?<escaped>[*_\x60])(?<phrase>[\p{L}\p{N}][^\\\n]*)\\\k<escaped>(?![\p{L}\p{N}\\])`,
 	String.raw`^(?<number>\d+)\\\.(?= )`,
 	String.raw`(?<mark>\*+|_+|~+|\n)`

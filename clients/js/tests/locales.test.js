@@ -14,7 +14,7 @@ test("each translation is in the package, and uses the arguments that the Englis
     const strings = await load(locale);
     for (const type of ["js", "cjs"]) assert.ok(files.includes(`dist/muster.locale.${locale}.${type}`), locale);
     assert.equal(createRequire(import.meta.url)(`muster-client/ui/locales/${locale}`).strings.send, strings.send);
-    for (const key of Object.keys(english).filter((key) => key in strings)) {
+    for (const key of Object.keys(english)) {
       assert.equal(typeof strings[key], typeof english[key], `${locale}: ${key}`);
       if (typeof strings[key] !== "function" || key === "error") continue;
       const argumentsIn = (text) => [21, 3].filter((n) => String(text(21, 3)).includes(n));

@@ -108,7 +108,8 @@ test("deliberate formatting works", () => {
     ["[https://b.example](https://a.example)", "<a>https://b.example (a.example)</a>", "https://b.example"],
     [
       "a|b\n-|-\n1|2\n3|4|5",
-      "<table><thead><tr><th>a</th><th>b</th></tr></thead><tbody><tr><td>1</td><td>2</td></tr></tbody></table><p>3|4|5</p>",
+      "<table><thead><tr><th>a</th><th>b</th></tr></thead>" +
+        "<tbody><tr><td>1</td><td>2</td></tr></tbody></table><p>3|4|5</p>",
       "a | b 1 | 2 3|4|5",
     ],
   ]) {

@@ -1,6 +1,7 @@
 // Arabic. Model-translated from the English text, and not reviewed by a native speaker.
+import type { Strings } from "../strings.js";
 import { type ErrorTexts, describeError } from "../strings/errors.js";
-import { type Translation, pluralsOf } from "../strings/translation.js";
+import { pluralsOf } from "../strings/translation.js";
 
 const plural = pluralsOf("ar");
 const reactions = plural({ one: "تفاعل واحد", two: "تفاعلان", few: "# تفاعلات", many: "# تفاعلًا", other: "# تفاعل" });
@@ -37,7 +38,7 @@ const errors: ErrorTexts = {
   muted: "تم كتمك هنا.",
 };
 
-export const strings: Translation = {
+export const strings: Strings = {
   error: (name, message) => describeError(errors, name, message),
   back: "رجوع",
   cancel: "إلغاء",

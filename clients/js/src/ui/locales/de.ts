@@ -1,6 +1,7 @@
 // German. Model-translated from the English text, and not reviewed by a native speaker.
+import type { Strings } from "../strings.js";
 import { type ErrorTexts, describeError } from "../strings/errors.js";
-import { type Translation, pluralsOf } from "../strings/translation.js";
+import { pluralsOf } from "../strings/translation.js";
 
 const plural = pluralsOf("de");
 const reactions = plural({ one: "# Reaktion", other: "# Reaktionen" });
@@ -37,7 +38,7 @@ const errors: ErrorTexts = {
   muted: "Du bist hier stummgeschaltet.",
 };
 
-export const strings: Translation = {
+export const strings: Strings = {
   error: (name, message) => describeError(errors, name, message),
   back: "Zurück",
   cancel: "Abbrechen",

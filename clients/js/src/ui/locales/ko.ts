@@ -1,6 +1,7 @@
 // Korean. Model-translated from the English text, and not reviewed by a native speaker.
+import type { Strings } from "../strings.js";
 import { type ErrorTexts, describeError } from "../strings/errors.js";
-import { type Translation, pluralsOf } from "../strings/translation.js";
+import { pluralsOf } from "../strings/translation.js";
 
 const plural = pluralsOf("ko");
 const reactions = plural({ other: "반응 #개" });
@@ -37,7 +38,7 @@ const errors: ErrorTexts = {
   muted: "여기에서 채팅이 제한되었습니다.",
 };
 
-export const strings: Translation = {
+export const strings: Strings = {
   error: (name, message) => describeError(errors, name, message),
   back: "뒤로",
   cancel: "취소",

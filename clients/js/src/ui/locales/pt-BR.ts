@@ -1,6 +1,7 @@
 // Brazilian Portuguese. Model-translated from the English text, and not reviewed by a native speaker.
+import type { Strings } from "../strings.js";
 import { type ErrorTexts, describeError } from "../strings/errors.js";
-import { type Translation, pluralsOf } from "../strings/translation.js";
+import { pluralsOf } from "../strings/translation.js";
 
 const plural = pluralsOf("pt-BR");
 const reactions = plural({ one: "# reação", other: "# reações" });
@@ -37,7 +38,7 @@ const errors: ErrorTexts = {
   muted: "Silenciaram você aqui.",
 };
 
-export const strings: Translation = {
+export const strings: Strings = {
   error: (name, message) => describeError(errors, name, message),
   back: "Voltar",
   cancel: "Cancelar",

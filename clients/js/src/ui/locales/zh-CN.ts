@@ -1,6 +1,7 @@
 // Simplified Chinese. Model-translated from the English text, and not reviewed by a native speaker.
+import type { Strings } from "../strings.js";
 import { type ErrorTexts, describeError } from "../strings/errors.js";
-import { type Translation, pluralsOf } from "../strings/translation.js";
+import { pluralsOf } from "../strings/translation.js";
 
 const plural = pluralsOf("zh-CN");
 const reactions = plural({ other: "# 个回应" });
@@ -37,7 +38,7 @@ const errors: ErrorTexts = {
   muted: "你在此处已被禁言。",
 };
 
-export const strings: Translation = {
+export const strings: Strings = {
   error: (name, message) => describeError(errors, name, message),
   back: "返回",
   cancel: "取消",

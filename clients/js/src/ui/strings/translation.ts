@@ -1,10 +1,3 @@
-import type { Strings } from "../strings.js";
-
-type Text<T> = T extends Record<string, string> ? Record<string, string> : T;
-
-/** The text of one language. A key that it lacks stays English, and one that the kit lacks is ignored. */
-export type Translation = { [Key in keyof Strings]?: Text<Strings[Key]> } & Record<string, unknown>;
-
 /** A text for each of a language's plural categories, with `#` for the number. A missing one is like `other`. */
 type Forms = Partial<Record<Intl.LDMLPluralRule, string>> & { other: string };
 
