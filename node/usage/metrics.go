@@ -15,7 +15,7 @@ const (
 	maxAppLabels = 20       // apps that get a series of their own
 	otherApps    = "$other" // the label of all other apps, which is not a valid app name
 
-	// After a measurement, the collector pauses for minPause or for pauseFactor times as long as the measurement worked,
+	// After a measurement, the collector pauses for minPause or for pauseFactor times as long as it has worked,
 	// whichever is longer. That limits it to 1% of one CPU core.
 	minPause    = time.Minute
 	pauseFactor = 100

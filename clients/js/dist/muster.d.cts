@@ -3650,17 +3650,17 @@ export declare class Outbox {
   /** Queues the new items of an outbox push. */
   take({ epoch, reset, gap, entries }: Partial<OutboxPush>, conn?: unknown): void;
 }
-/** A log entry whose `body` has your type. Any client can send any JSON, so check bodies that you don't trust. */
-interface Entry<Body = unknown> extends Omit<RoomMessage, "body"> {
-  /** The content of a message. It is absent if the message was deleted, and in entries that are not messages. */
-  body?: Body;
-}
 /** A file of an unsent message, on this device. */
 interface MessageUpload {
   /** The contents, for a preview. They are missing if another page has attached the file and no cache has it. */
   readonly data?: Blob | undefined;
   /** The part that has been uploaded, from 0 to 1. */
   readonly progress: number;
+}
+/** A log entry whose `body` has your type. Any client can send any JSON, so check bodies that you don't trust. */
+interface Entry<Body = unknown> extends Omit<RoomMessage, "body"> {
+  /** The content of a message. It is absent if the message was deleted, and in entries that are not messages. */
+  body?: Body;
 }
 /** A message to display: either a log entry, or one of this user's messages that is not in the log yet. */
 interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {

@@ -4169,6 +4169,11 @@ function useMentionPicker(room, beforeCaret, picked, onPick) {
 		})
 	};
 }
+// src/ui/excerpt.ts
+function excerptOf(message, strings) {
+	if (message.deleted) return strings.deleted;
+	return displayText((0, __muster_stores_cjs.previewOfMessage)(message) || message.files?.[0]?.name);
+}
 // src/ui/lastmessage.ts
 function useLast({ room, last }) {
 	return useStoreOf(__muster_stores_cjs.lastMessageStore, room) ?? last;
@@ -4661,10 +4666,6 @@ const TICKS = {
 	read: "checks"
 };
 const ListActionsContext = /* @__PURE__ */ (0, react.createContext)({});
-function excerptOf(message, strings) {
-	if (message.deleted) return strings.deleted;
-	return displayText((0, __muster_stores_cjs.previewOfMessage)(message) || message.files?.[0]?.name);
-}
 const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message }) => {
 	const { text, mentions, links } = (0, __muster_stores_cjs.readBody)(message);
 	const { strings } = useKit();

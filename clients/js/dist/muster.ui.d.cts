@@ -241,6 +241,200 @@ interface MarkdownProps {
 }
 /** A user's text as Markdown, with its mentions highlighted. */
 export declare const Markdown: (props: MarkdownProps) => ReactNode;
+declare const TICKS: {
+  readonly sending: "clock";
+  readonly sent: "check";
+  readonly delivered: "checks";
+  readonly read: "checks";
+};
+/** A message's text and files. Replace it to show custom bodies. */
+export declare const MessageContent: (props: {
+  message: Message$1;
+}) => import("react").ReactNode;
+/** A message's reactions, each of which the user can toggle, and the number of its replies. */
+export declare const Reactions: (props: {
+  message: Message$1;
+}) => import("react").ReactNode;
+interface MessageActionsProps {
+  message: Message$1;
+  /** Your own items for the menu. */
+  menu?: readonly (MenuItem | false | undefined)[] | undefined;
+}
+/** The buttons that appear on a message under the pointer or with the focus. */
+export declare const MessageActions: (props: MessageActionsProps) => import("react").ReactNode;
+interface MessageProps {
+  message: Message$1;
+  /** Whether it follows a recent message of the same author, so that it needs no name and picture. */
+  continued?: boolean;
+  /** How far one of the user's own messages has come. */
+  progress?: keyof typeof TICKS | undefined;
+  /** For a reply, whether to show what it answers, and that message if it is loaded. */
+  quote?: Message$1 | boolean | undefined;
+}
+/** One message, with its author, time, ticks, reactions and actions. */
+export declare const Message: (props: MessageProps) => import("react").ReactNode;
+interface MessageListProps {
+  /** A room ID, or `{ user }` for a direct room. */
+  room: Place$1;
+  /**
+   * A message to scroll to. Pass a new object to scroll again. By default it opens where the user left it, or else at
+   * the first unread message.
+   */
+  show?: {
+    offset: number;
+  } | undefined;
+  /** Called with a message's offset when the user wants to see its replies. `at` leads to the first unread one. */
+  onThread?: ((offset: number, at?: number) => void) | undefined;
+  /** Called when the user has marked a message as unread, so that you can close the room. */
+  onMarkUnread?: (() => void) | undefined;
+}
+/** The messages of a room. It enters the room, loads pages as the user scrolls, and marks what they see as read. */
+export declare const MessageList: (props: MessageListProps) => ReactNode;
+interface ThreadPanelProps {
+  room: string;
+  /** The offset of the message that started the thread. */
+  offset: number;
+  /** The offset of a reply to open at. */
+  at?: number | undefined;
+  onClose?: (() => void) | undefined;
+}
+/** A message with its replies, and a composer for them. */
+export declare const ThreadPanel: (props: ThreadPanelProps) => ReactNode;
+type ReportDialogProps = {
+  message: Pick<Message$1, "room" | "offset">;
+  reaction?: string;
+  reactor?: string;
+} | {
+  user: string;
+} | {
+  room: string;
+};
+/** Asks why a message, a reaction, a user or a room should be reported, and sends the report. */
+export declare const ReportDialog: (props: ReportDialogProps) => import("react").ReactNode;
+/** A log entry that records who has joined or left, or a new title. */
+export declare const Notice: (props: {
+  message: Message$1;
+}) => ReactNode;
+interface NewChatDialogProps {
+  /** The kind of the rooms that it creates. Default: `group`. */
+  groupKind?: string | undefined;
+  /** A room whose members to offer, beside those of the latest groups. */
+  room?: string | undefined;
+  onOpen(room: Place$1): void;
+}
+/** Starts a direct chat with one user, or creates a group. Show it with {@link Kit#showDialog}. */
+export declare const NewChatDialog: (props: NewChatDialogProps) => ReactNode;
+interface MemberProps {
+  room: string;
+  user: string;
+  role?: "member" | "moderator" | "owner" | undefined;
+  /** Called when the user wants to write to the member. */
+  onMessage?: ((user: string) => void) | undefined;
+}
+/** One member, with their presence, role and menu. */
+export declare const Member: (props: MemberProps) => ReactNode;
+interface MembersPanelProps extends Pick<MemberProps, "room" | "onMessage"> {
+  onClose?: (() => void) | undefined;
+}
+/** The members of a room. Moderators can add and remove them. */
+export declare const MembersPanel: (props: MembersPanelProps) => ReactNode;
+interface AvatarProps {
+  user?: string | undefined;
+  /** Without a `user`, the room to show an icon for. */
+  room?: string | undefined;
+  /** Whether to watch the user and show their status. */
+  status?: boolean;
+  /** Replaces the profile's picture or the group's icon, and loads from any origin. An empty string shows none. */
+  picture?: string | undefined;
+}
+/** A user's picture or initials, or a group's icon. */
+export declare const Avatar: (props: AvatarProps) => ReactNode;
+/** A user's state and status text, or when they were last seen. */
+export declare const LastSeen: (props: {
+  user: string;
+}) => ReactNode;
+/** Who is typing in a room. While nobody is, it shows its children. */
+export declare const Typing: (props: {
+  room: string | undefined;
+  children?: ReactNode;
+}) => ReactNode;
+/** The users who have a room open. It does not make this user one of them. */
+export declare const WhoIsHere: (props: {
+  room: string;
+}) => ReactNode;
+interface ReactorsDialogProps {
+  message: Pick<Message$1, "room" | "offset">;
+}
+/** Lists who has reacted to a message. Show it with {@link Kit#showDialog}. */
+export declare const ReactorsDialog: (props: ReactorsDialogProps) => import("react").ReactNode;
+interface SearchResultProps {
+  message: Entry;
+  /** Whether to name the message's conversation. */
+  showRoom: boolean;
+  onSelect(): void;
+}
+/** One message that a search has found. */
+export declare const SearchResult: (props: SearchResultProps) => ReactNode;
+interface SearchProps {
+  /** The room to search. Default: all conversations. */
+  room?: string | undefined;
+  onSelect(message: Entry): void;
+  /** Returns other results for a query, which appear above the messages. */
+  otherResults?: ((query: string) => ReactNode) | undefined;
+  /** What to show while the field is empty. */
+  children?: ReactNode;
+}
+/** A search field with its results. The server must index the rooms: see its setting `search`. */
+export declare const Search: (props: SearchProps) => ReactNode;
+interface ChatSettingsDialogProps {
+  room: string;
+  /** Your own content, below the fields. */
+  children?: ReactNode;
+}
+/** Sets a conversation's notifications, and renames or opens a group. Show it with {@link Kit#showDialog}. */
+export declare const ChatSettingsDialog: (props: ChatSettingsDialogProps) => ReactNode;
+/** Sets the user's default notification level and quiet hours. Show it with {@link Kit#showDialog}. */
+export declare const NotificationsDialog: (props: object) => ReactNode;
+interface SupportChatProps {
+  /** The kind of the lobbies that are cases. It needs the seat type `customer`, and an exclusive `group`. */
+  kind: string;
+  /** The case to show, for example to its agent. By default, the case in which the user has a seat. */
+  lobby?: Lobby | undefined;
+  /** Your own buttons for the header. */
+  children?: ReactNode;
+}
+/** A customer's chat with an agent. It returns to the open case after a reload. See docs/guides/support-desk.md. */
+export declare const SupportChat: (props: SupportChatProps) => ReactNode;
+/** A thread to open, and the reply to open it at. */
+interface ThreadRef {
+  offset: number;
+  at?: number;
+}
+interface ThreadListProps {
+  room: string;
+  /** Called with the props for a `ThreadPanel`. */
+  onOpen(thread: ThreadRef): void;
+  onClose?: (() => void) | undefined;
+}
+/** A panel with a room's threads, most recent reply first. */
+export declare const ThreadList: (props: ThreadListProps) => import("react").ReactNode;
+declare namespace parts_d_exports {
+  export { Attachment, Attachments, Avatar, BotStatus, ChatSettingsDialog, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, EmojiPicker, ForwardDialog, Header, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, NotificationsDialog, PinnedBar, Reactions, ReactorsDialog, ReportDialog, Search, SearchResult, Seat, Sidebar, SupportChat, ThreadList, ThreadPanel, Typing, WhoIsHere };
+}
+/** Returns a name or title without control characters, isolated so that it cannot reorder the text around it. */
+export declare function displayText(text: unknown): string;
+interface Formats {
+  time(at: number): string;
+  /** Such as "Today" or "March 3". */
+  day(at: number): string;
+  /** The time for today, and otherwise the weekday or date. */
+  brief(at: number): string;
+  full(at: number): string;
+  ago(at: number, now: number): string;
+  list(names: readonly string[]): string;
+  number(n: number): string;
+  bytes(size: number): string;
+}
 /** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the last midnight in UTC. */
 type Bucket = "recently" | "week" | "month" | "long_ago";
 /** The English text of all components. Names, lists, numbers of seconds and dates arrive already formatted. */
@@ -453,202 +647,6 @@ export declare const english: {
 };
 /** All text that the components show. */
 type Strings = typeof english;
-declare const TICKS: {
-  readonly sending: "clock";
-  readonly sent: "check";
-  readonly delivered: "checks";
-  readonly read: "checks";
-};
-/** Returns a message as one line of plain text. */
-export declare function excerptOf(message: Omit<Message$1, "state">, strings: Strings): string;
-/** A message's text and files. Replace it to show custom bodies. */
-export declare const MessageContent: (props: {
-  message: Message$1;
-}) => import("react").ReactNode;
-/** A message's reactions, each of which the user can toggle, and the number of its replies. */
-export declare const Reactions: (props: {
-  message: Message$1;
-}) => import("react").ReactNode;
-interface MessageActionsProps {
-  message: Message$1;
-  /** Your own items for the menu. */
-  menu?: readonly (MenuItem | false | undefined)[] | undefined;
-}
-/** The buttons that appear on a message under the pointer or with the focus. */
-export declare const MessageActions: (props: MessageActionsProps) => import("react").ReactNode;
-interface MessageProps {
-  message: Message$1;
-  /** Whether it follows a recent message of the same author, so that it needs no name and picture. */
-  continued?: boolean;
-  /** How far one of the user's own messages has come. */
-  progress?: keyof typeof TICKS | undefined;
-  /** For a reply, whether to show what it answers, and that message if it is loaded. */
-  quote?: Message$1 | boolean | undefined;
-}
-/** One message, with its author, time, ticks, reactions and actions. */
-export declare const Message: (props: MessageProps) => import("react").ReactNode;
-interface MessageListProps {
-  /** A room ID, or `{ user }` for a direct room. */
-  room: Place$1;
-  /**
-   * A message to scroll to. Pass a new object to scroll again. By default it opens where the user left it, or else at
-   * the first unread message.
-   */
-  show?: {
-    offset: number;
-  } | undefined;
-  /** Called with a message's offset when the user wants to see its replies. `at` leads to the first unread one. */
-  onThread?: ((offset: number, at?: number) => void) | undefined;
-  /** Called when the user has marked a message as unread, so that you can close the room. */
-  onMarkUnread?: (() => void) | undefined;
-}
-/** The messages of a room. It enters the room, loads pages as the user scrolls, and marks what they see as read. */
-export declare const MessageList: (props: MessageListProps) => ReactNode;
-interface ThreadPanelProps {
-  room: string;
-  /** The offset of the message that started the thread. */
-  offset: number;
-  /** The offset of a reply to open at. */
-  at?: number | undefined;
-  onClose?: (() => void) | undefined;
-}
-/** A message with its replies, and a composer for them. */
-export declare const ThreadPanel: (props: ThreadPanelProps) => ReactNode;
-type ReportDialogProps = {
-  message: Pick<Message$1, "room" | "offset">;
-  reaction?: string;
-  reactor?: string;
-} | {
-  user: string;
-} | {
-  room: string;
-};
-/** Asks why a message, a reaction, a user or a room should be reported, and sends the report. */
-export declare const ReportDialog: (props: ReportDialogProps) => import("react").ReactNode;
-/** A log entry that records who has joined or left, or a new title. */
-export declare const Notice: (props: {
-  message: Message$1;
-}) => ReactNode;
-interface NewChatDialogProps {
-  /** The kind of the rooms that it creates. Default: `group`. */
-  groupKind?: string | undefined;
-  /** A room whose members to offer, beside those of the latest groups. */
-  room?: string | undefined;
-  onOpen(room: Place$1): void;
-}
-/** Starts a direct chat with one user, or creates a group. Show it with {@link Kit#showDialog}. */
-export declare const NewChatDialog: (props: NewChatDialogProps) => ReactNode;
-interface MemberProps {
-  room: string;
-  user: string;
-  role?: "member" | "moderator" | "owner" | undefined;
-  /** Called when the user wants to write to the member. */
-  onMessage?: ((user: string) => void) | undefined;
-}
-/** One member, with their presence, role and menu. */
-export declare const Member: (props: MemberProps) => ReactNode;
-interface MembersPanelProps extends Pick<MemberProps, "room" | "onMessage"> {
-  onClose?: (() => void) | undefined;
-}
-/** The members of a room. Moderators can add and remove them. */
-export declare const MembersPanel: (props: MembersPanelProps) => ReactNode;
-interface AvatarProps {
-  user?: string | undefined;
-  /** Without a `user`, the room to show an icon for. */
-  room?: string | undefined;
-  /** Whether to watch the user and show their status. */
-  status?: boolean;
-  /** Replaces the profile's picture or the group's icon, and loads from any origin. An empty string shows none. */
-  picture?: string | undefined;
-}
-/** A user's picture or initials, or a group's icon. */
-export declare const Avatar: (props: AvatarProps) => ReactNode;
-/** A user's state and status text, or when they were last seen. */
-export declare const LastSeen: (props: {
-  user: string;
-}) => ReactNode;
-/** Who is typing in a room. While nobody is, it shows its children. */
-export declare const Typing: (props: {
-  room: string | undefined;
-  children?: ReactNode;
-}) => ReactNode;
-/** The users who have a room open. It does not make this user one of them. */
-export declare const WhoIsHere: (props: {
-  room: string;
-}) => ReactNode;
-interface ReactorsDialogProps {
-  message: Pick<Message$1, "room" | "offset">;
-}
-/** Lists who has reacted to a message. Show it with {@link Kit#showDialog}. */
-export declare const ReactorsDialog: (props: ReactorsDialogProps) => import("react").ReactNode;
-interface SearchResultProps {
-  message: Entry;
-  /** Whether to name the message's conversation. */
-  showRoom: boolean;
-  onSelect(): void;
-}
-/** One message that a search has found. */
-export declare const SearchResult: (props: SearchResultProps) => ReactNode;
-interface SearchProps {
-  /** The room to search. Default: all conversations. */
-  room?: string | undefined;
-  onSelect(message: Entry): void;
-  /** Returns other results for a query, which appear above the messages. */
-  otherResults?: ((query: string) => ReactNode) | undefined;
-  /** What to show while the field is empty. */
-  children?: ReactNode;
-}
-/** A search field with its results. The server must index the rooms: see its setting `search`. */
-export declare const Search: (props: SearchProps) => ReactNode;
-interface ChatSettingsDialogProps {
-  room: string;
-  /** Your own content, below the fields. */
-  children?: ReactNode;
-}
-/** Sets a conversation's notifications, and renames or opens a group. Show it with {@link Kit#showDialog}. */
-export declare const ChatSettingsDialog: (props: ChatSettingsDialogProps) => ReactNode;
-/** Sets the user's default notification level and quiet hours. Show it with {@link Kit#showDialog}. */
-export declare const NotificationsDialog: (props: object) => ReactNode;
-interface SupportChatProps {
-  /** The kind of the lobbies that are cases. It needs the seat type `customer`, and an exclusive `group`. */
-  kind: string;
-  /** The case to show, for example to its agent. By default, the case in which the user has a seat. */
-  lobby?: Lobby | undefined;
-  /** Your own buttons for the header. */
-  children?: ReactNode;
-}
-/** A customer's chat with an agent. It returns to the open case after a reload. See docs/guides/support-desk.md. */
-export declare const SupportChat: (props: SupportChatProps) => ReactNode;
-/** A thread to open, and the reply to open it at. */
-interface ThreadRef {
-  offset: number;
-  at?: number;
-}
-interface ThreadListProps {
-  room: string;
-  /** Called with the props for a `ThreadPanel`. */
-  onOpen(thread: ThreadRef): void;
-  onClose?: (() => void) | undefined;
-}
-/** A panel with a room's threads, most recent reply first. */
-export declare const ThreadList: (props: ThreadListProps) => import("react").ReactNode;
-declare namespace parts_d_exports {
-  export { Attachment, Attachments, Avatar, BotStatus, ChatSettingsDialog, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, EmojiPicker, ForwardDialog, Header, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, NotificationsDialog, PinnedBar, Reactions, ReactorsDialog, ReportDialog, Search, SearchResult, Seat, Sidebar, SupportChat, ThreadList, ThreadPanel, Typing, WhoIsHere };
-}
-/** Returns a name or title without control characters, isolated so that it cannot reorder the text around it. */
-export declare function displayText(text: unknown): string;
-interface Formats {
-  time(at: number): string;
-  /** Such as "Today" or "March 3". */
-  day(at: number): string;
-  /** The time for today, and otherwise the weekday or date. */
-  brief(at: number): string;
-  full(at: number): string;
-  ago(at: number, now: number): string;
-  list(names: readonly string[]): string;
-  number(n: number): string;
-  bytes(size: number): string;
-}
 /** What {@link ChatProvider} gives to the components. */
 interface Kit {
   strings: Strings;
@@ -728,6 +726,8 @@ export declare function Placeholder({ view, empty }: {
 export declare function ShowMore({ list }: {
   list: ListView;
 }): ReactNode;
+/** Returns a message as one line of plain text. */
+export declare function excerptOf(message: Omit<Message$1, "state">, strings: Strings): string;
 /** Your own components, by the name of the one that each replaces. It receives the same props. */
 type Components = { [Name in keyof typeof parts_d_exports]?: ComponentType<ComponentProps<(typeof parts_d_exports)[Name]>>; };
 interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins"> {

@@ -1748,6 +1748,11 @@ function useMentionPicker(room, beforeCaret, picked, onPick) {
 		})
 	};
 }
+// src/ui/excerpt.ts
+function excerptOf(message, strings) {
+	if (message.deleted) return strings.deleted;
+	return displayText(previewOfMessage(message) || message.files?.[0]?.name);
+}
 // src/ui/lastmessage.ts
 function useLast({ room, last }) {
 	return useStoreOf(lastMessageStore, room) ?? last;
@@ -2240,10 +2245,6 @@ const TICKS = {
 	read: "checks"
 };
 const ListActionsContext = /* @__PURE__ */ createContext({});
-function excerptOf(message, strings) {
-	if (message.deleted) return strings.deleted;
-	return displayText(previewOfMessage(message) || message.files?.[0]?.name);
-}
 const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message }) => {
 	const { text, mentions, links } = readBody(message);
 	const { strings } = useKit();

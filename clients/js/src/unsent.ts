@@ -1,7 +1,7 @@
 import type { DurableQueue, DurableWrite } from "./durable.js";
 import type { MusterError } from "./error.js";
 import type * as wire from "./wire.js";
-import type { WriteData } from "./writes.js";
+import type { MessageUpload, WriteData } from "./writes.js";
 
 const MAX_FAILED = 50; // messages that a room keeps showing
 const MAX_FIRST_IDS = 2_000;
@@ -10,14 +10,6 @@ const MAX_FIRST_IDS = 2_000;
 export interface Entry<Body = unknown> extends Omit<wire.RoomMessage, "body"> {
   /** The content of a message. It is absent if the message was deleted, and in entries that are not messages. */
   body?: Body;
-}
-
-/** A file of an unsent message, on this device. */
-export interface MessageUpload {
-  /** The contents, for a preview. They are missing if another page has attached the file and no cache has it. */
-  readonly data?: Blob | undefined;
-  /** The part that has been uploaded, from 0 to 1. */
-  readonly progress: number;
 }
 
 /** A message to display: either a log entry, or one of this user's messages that is not in the log yet. */

@@ -4,9 +4,9 @@ import { type MusterError, asError, fault } from "./error.js";
 import type { Files } from "./files.js";
 import type { SendOptions } from "./options.js";
 import { type SavedFiles, isLocalId, newLocalId } from "./savedfiles.js";
-import type { Message, MessageUpload } from "./unsent.js";
+import type { Message } from "./unsent.js";
 import type * as wire from "./wire.js";
-import type { Departure, Write } from "./writes.js";
+import type { Departure, MessageUpload, Write } from "./writes.js";
 
 const PROGRESS_STEP = 0.05; // each step renders the room's messages
 

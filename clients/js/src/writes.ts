@@ -6,7 +6,6 @@ import { backoff } from "./retry.js";
 import { REMOVES_IF } from "./rules.js";
 import type { Session } from "./session.js";
 import { messageId } from "./tab.js";
-import type { MessageUpload } from "./unsent.js";
 import type * as wire from "./wire.js";
 
 const UNKNOWN_TARGET = 102;
@@ -62,6 +61,14 @@ export interface WriteData extends WriteOptions {
   sentAt?: number;
   /** For a join, the lobbies that the client was in when it was cancelled. */
   lobbies?: string[];
+}
+
+/** A file of an unsent message, on this device. */
+export interface MessageUpload {
+  /** The contents, for a preview. They are missing if another page has attached the file and no cache has it. */
+  readonly data?: Blob | undefined;
+  /** The part that has been uploaded, from 0 to 1. */
+  readonly progress: number;
 }
 
 /** @internal */

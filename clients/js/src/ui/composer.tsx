@@ -10,7 +10,8 @@ import { Button, Dots, Icon, IconButton } from "./controls.js";
 import { EmojiButton } from "./emoji.js";
 import { displayText } from "./format.js";
 import { useMentionPicker } from "./mentions.js";
-import { excerptOf, isEditable } from "./message.js";
+import { excerptOf } from "./excerpt.js";
+import { isEditable } from "./message.js";
 import { RecordButton, RecordingBar, useRecorder } from "./voice.js";
 
 const LEAVING_MS = 200;

@@ -7,7 +7,7 @@ import { useStore, useStoreOf } from "./context.js";
 import { Button, Icon, Placeholder } from "./controls.js";
 import { displayText, isReadableId, matches } from "./format.js";
 import { useLast } from "./lastmessage.js";
-import { excerptOf } from "./message.js";
+import { excerptOf } from "./excerpt.js";
 import { Avatar, Typing } from "./presence.js";
 
 const PAGE = 50; // conversations; each one on screen watches a profile and a presence

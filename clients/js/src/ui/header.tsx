@@ -8,7 +8,7 @@ import { replaceable, useConnectionProblem, useEnding, useKit, useStoreOf } from
 import { Icon, IconButton } from "./controls.js";
 import { useTitle } from "./conversations.js";
 import { Menu, type MenuItem } from "./dialogs.js";
-import { excerptOf } from "./message.js";
+import { excerptOf } from "./excerpt.js";
 import { useSafetyItems } from "./moderation.js";
 import { Avatar, LastSeen, Typing, WhoIsHere } from "./presence.js";
 import { ChatSettingsDialog } from "./settings.js";

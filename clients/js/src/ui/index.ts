@@ -10,7 +10,7 @@ export { Button, Icon, IconButton, Placeholder, ShowMore } from "./controls.js";
 export { placeOf, useTitle } from "./conversations.js";
 export { Dialog, FormDialog, Menu, Panel } from "./dialogs.js";
 export { displayText } from "./format.js";
-export { excerptOf } from "./message.js";
+export { excerptOf } from "./excerpt.js";
 export { ChatProvider } from "./provider.js";
 export { english } from "./strings.js";
 export type { AttachmentProps } from "./attachments.js";

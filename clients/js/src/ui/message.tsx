@@ -1,20 +1,20 @@
 import { createContext, useContext } from "react";
 import type { Message as MessageData } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { allows, isMarkdown, permissionsStore, pinsStore, previewOfMessage, readBody, resend } from "../stores/index.js";
+import { allows, isMarkdown, permissionsStore, pinsStore, readBody, resend } from "../stores/index.js";
 import { Attachments } from "./attachments.js";
 import { allowsByWildcard } from "./caps.js";
 import { replaceable, useAuthor, useKit, useMe, useNames, useStoreOf } from "./context.js";
 import { Badges, Button, Dots, Icon, IconButton } from "./controls.js";
 import { Menu, type MenuItem } from "./dialogs.js";
 import { EmojiButton } from "./emoji.js";
+import { excerptOf } from "./excerpt.js";
 import { displayText } from "./format.js";
 import { ForwardDialog } from "./forward.js";
 import { Markdown } from "./markdown.js";
 import { useSafetyItems } from "./moderation.js";
 import { Avatar, hueOf } from "./presence.js";
 import { ReactorsDialog } from "./reactors.js";
-import type { Strings } from "./strings.js";
 import { UnreadThreadsContext } from "./threads.js";
 
 const EVERYONE = ["room", "channel", "everyone", "here"].map((name) => ({ user: "room", name }));
@@ -29,12 +29,6 @@ export interface ListActions {
   jump?: ((offset: number) => void) | undefined;
 }
 export const ListActionsContext = /* @__PURE__ */ createContext<ListActions>({});
-
-/** Returns a message as one line of plain text. */
-export function excerptOf(message: Omit<MessageData, "state">, strings: Strings): string {
-  if (message.deleted) return strings.deleted;
-  return displayText(previewOfMessage(message) || message.files?.[0]?.name);
-}
 
 /** A message's text and files. Replace it to show custom bodies. */
 export const MessageContent = replaceable<{ message: MessageData }>("MessageContent", ({ message }) => {

@@ -8,7 +8,7 @@ import { Button } from "./controls.js";
 import { Panel } from "./dialogs.js";
 import { type ListActions, ListActionsContext } from "./message.js";
 import { savePlace, savedPlace } from "./places.js";
-import type { Target } from "./target.js";
+import type { Target } from "./scrolling.js";
 import { UnreadThreadsContext, refOf, useUnreadThreadsIn } from "./threads.js";
 import { Timeline } from "./timeline.js";
 

@@ -1,6 +1,6 @@
 import type { Muster } from "../index.js";
 import type { Place } from "../stores/index.js";
-import type { Target } from "./target.js";
+import type { Target } from "./scrolling.js";
 
 const placesByClient = /* @__PURE__ */ new WeakMap<Muster, Map<string, Target>>();
 

@@ -3,7 +3,6 @@ import type { VirtualizerHandle } from "virtua";
 import type { Message } from "../index.js";
 import { isVisible } from "./controls.js";
 import { isMessage } from "./notices.js";
-import type { Target } from "./target.js";
 
 const END_PX = 24; // closer than this counts as being at the end
 const SETTLE_MS = 200;
@@ -14,6 +13,15 @@ export const useBeforePaint = typeof document === "undefined" ? useEffect : useL
 
 /** Returns the offset of the last stored message, or 0. */
 export const lastOffset = (rows: readonly Message[]): number => rows.findLast(({ offset }) => offset)?.offset ?? 0;
+
+/** A message to scroll to. Each request is a new object, so that the same message can be shown twice. */
+export interface Target {
+  offset: number;
+  /** Whether it is the first unread message, rather than one that the user has asked for. */
+  unread?: boolean;
+  /** For the place where the user left the list: how far the message was above the top edge, in pixels. */
+  abovePx?: number;
+}
 
 /** The messages of a room or thread, and how to load others. */
 export interface Pages {

@@ -5,7 +5,7 @@ import { conversationsStore } from "../stores/index.js";
 import { replaceable, useAuthor, useKit, useStoreOf } from "./context.js";
 import { Placeholder, ShowMore } from "./controls.js";
 import { useTitle } from "./conversations.js";
-import { excerptOf } from "./message.js";
+import { excerptOf } from "./excerpt.js";
 import { Avatar } from "./presence.js";
 
 export interface SearchResultProps {

@@ -3,18 +3,9 @@ import type { Message } from "../index.js";
 import { useMe } from "./context.js";
 import { isVisible } from "./controls.js";
 import { isMessage } from "./notices.js";
-import { type Scrolling, lastOffset, useBeforePaint } from "./scrolling.js";
+import { type Scrolling, type Target, lastOffset, useBeforePaint } from "./scrolling.js";
 
 const MAX_FOLLOWED = 30; // messages that arrive at once; more than these would pass the screen unseen
-
-/** A message to scroll to. Each request is a new object, so that the same message can be shown twice. */
-export interface Target {
-  offset: number;
-  /** Whether it is the first unread message, rather than one that the user has asked for. */
-  unread?: boolean;
-  /** For the place where the user left the list: how far the message was above the top edge, in pixels. */
-  abovePx?: number;
-}
 
 export interface TargetOptions {
   rows: readonly Message[];

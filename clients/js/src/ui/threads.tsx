@@ -5,7 +5,7 @@ import { conversationsStore } from "../stores/index.js";
 import { replaceable, useIsBlocked, useKit, useStoreOf } from "./context.js";
 import { Badges, Icon, Placeholder, ShowMore } from "./controls.js";
 import { Panel } from "./dialogs.js";
-import { excerptOf } from "./message.js";
+import { excerptOf } from "./excerpt.js";
 import { Avatar } from "./presence.js";
 
 const NONE: readonly wire.RoomThread[] = [];

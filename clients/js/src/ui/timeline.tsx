@@ -6,10 +6,11 @@ import { type Place, membersStore } from "../stores/index.js";
 import { useAuthor, useKit, useMe, useStoreOf } from "./context.js";
 import { Badges, IconButton, Placeholder, isVisible } from "./controls.js";
 import { daysBetween } from "./format.js";
-import { Message, type MessageProps, excerptOf } from "./message.js";
+import { excerptOf } from "./excerpt.js";
+import { Message, type MessageProps } from "./message.js";
 import { Notice, isMessage, listedEntries } from "./notices.js";
-import { type Pages, type Scrolling, useScrolling } from "./scrolling.js";
-import { type Target, type TargetOptions, useTarget } from "./target.js";
+import { type Pages, type Scrolling, type Target, useScrolling } from "./scrolling.js";
+import { type TargetOptions, useTarget } from "./target.js";
 
 const RUN_MS = 300_000; // messages of one author that are closer than this form a run
 const BUFFER_PX = 600; // rows this close to the view are measured in advance, so that fast scrolling does not jump
