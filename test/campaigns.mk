@@ -15,7 +15,7 @@ COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schem
 
 ## sim: the seeded simulators, many seeds; SEEDS=n for the pure cores, SHELLS=n for what is around them, RAFT=n for the Raft host
 sim:
-	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby|Backfill)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/chat/search ./actors/lobby ./actors/directory ./actors/match ./actors/files ./cluster/health
+	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby|Backfill|LargeCluster)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/chat/search ./actors/lobby ./actors/directory ./actors/match ./actors/files ./cluster/health
 	MUSTER_SEEDS=$(SHELLS) $(GO) test -timeout 4h -run 'Sim$$|TestHistories$$' ./actors ./edge ./cluster/meta
 	MUSTER_SEEDS=$(RAFT) $(GO) test -timeout 8h -run 'TestSim$$' ./cluster
 

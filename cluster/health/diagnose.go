@@ -122,7 +122,7 @@ func (s *subject) add(witness string, o Observation) {
 
 // agree sets Delays to the worst that a quorum of the witnesses has seen, or that all have seen if they are fewer.
 func (s *subject) agree(quorum int) {
-	s.Delays = map[Path]Delay{}
+	s.Delays = Delays{}
 	for path, seen := range s.seen {
 		if len(seen) == 0 {
 			continue

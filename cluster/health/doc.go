@@ -7,6 +7,7 @@
 // its own copy.
 //
 //	meter.go     the waits on one path
+//	delays.go    their encoding
 //	schedule.go  when to probe, and which probes to omit
 //	monitor.go   one node's peers, and the messages between nodes
 //	diagnose.go  from observations to a symptom

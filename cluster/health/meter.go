@@ -34,9 +34,9 @@ const (
 
 // Delay describes how long an observer has waited on one path during the last window.
 type Delay struct {
-	Silent  time.Duration `json:"silent,omitempty"`  // the current wait
-	Slowest time.Duration `json:"slowest,omitempty"` // the longest completed wait
-	Total   time.Duration `json:"total,omitempty"`   // all waits, including the current one
+	Silent  time.Duration // the current wait
+	Slowest time.Duration // the longest completed wait
+	Total   time.Duration // all waits, including the current one
 }
 
 func (d Delay) longest() time.Duration { return max(d.Silent, d.Slowest) }
@@ -77,6 +77,23 @@ func (m *meter) end(now time.Duration) {
 	m.excusedUntil = 0
 	m.headStart = 0
 	m.endedAt = now
+}
+
+func (m *meter) lastWait() time.Duration {
+	if len(m.waits) == 0 {
+		return 0
+	}
+	last := m.waits[len(m.waits)-1]
+	return last.to - last.from
+}
+
+// repeatLastWait counts an omitted probe like the last one, so that the total stays comparable with that of a node that
+// gets every probe.
+func (m *meter) repeatLastWait(now time.Duration) {
+	wait := m.lastWait()
+	if wait > 0 && now-wait >= m.waits[len(m.waits)-1].to+MinPause {
+		m.waits = append(m.waits, span{now - wait, now})
+	}
 }
 
 // isWell reports whether the last probe succeeded, and no outage has been excused since.

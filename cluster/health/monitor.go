@@ -21,7 +21,7 @@ const (
 type Status struct {
 	Incarnation uint64        `json:"incarnation,omitempty"` // 0 if unknown
 	Clients     bool          `json:"clients,omitempty"`     // its role is to take clients
-	Addrs       [Paths]string `json:"addrs"`                 // where to dial it; "" if peers must not
+	Addrs       [Paths]string `json:"addrs,omitzero"`        // where to dial it; "" if peers must not
 	CPU         float64       `json:"cpu,omitempty"`         // the processors that it has used recently
 	Behind      bool          `json:"behind,omitempty"`      // writes arrive faster than its store can compact them
 	Yielding    bool          `json:"yielding,omitempty"`    // it cannot take over work, whatever its verdict
@@ -35,11 +35,11 @@ type Peer struct {
 
 // Observation is one witness's view of a node.
 type Observation struct {
-	Status  Status         `json:"status"`
-	Core    bool           `json:"core,omitempty"`
-	Leaving bool           `json:"leaving,omitempty"` // the process has announced a graceful stop
-	Exempt  bool           `json:"exempt,omitempty"`  // the process does not know the probes
-	Delays  map[Path]Delay `json:"delays"`
+	Status  Status `json:"status"`
+	Core    bool   `json:"core,omitempty"`
+	Leaving bool   `json:"leaving,omitempty"` // the process has announced a graceful stop
+	Exempt  bool   `json:"exempt,omitempty"`  // the process does not know the probes
+	Delays  Delays `json:"delays"`
 }
 
 // Probe is the request on the paths Actor and Raft.
@@ -67,6 +67,9 @@ type Monitor struct {
 	resumedAt time.Duration // when this process last resumed from a stall
 	directing bool
 	calm      bool // isCalm, as of the last Tick
+
+	doubting   bool                      // it had doubts at the last Tick
+	usualWaits [Commit + 1]time.Duration // as of the last Tick
 
 	board   Board
 	boardAt time.Duration // when the board was last renewed
@@ -241,7 +244,8 @@ func (m *Monitor) observations(now time.Duration) map[string]Observation {
 	all := map[string]Observation{}
 	for name, p := range m.peers {
 		o := p.Observation
-		o.Delays = map[Path]Delay{}
+		o.Status.Addrs = [Paths]string{} // the director has them from the node itself
+		o.Delays = Delays{}
 		for path := range Paths {
 			meter := &p.meters[path]
 			if meter.reached || (meter.waiting && !path.Dials()) {
@@ -276,6 +280,8 @@ func (m *Monitor) Tick(now time.Duration, own Status, term uint64) (convicted []
 		}
 	}
 	m.calm = m.isCalm(now)
+	m.doubting = len(m.doubts(now)) > 0
+	m.updateUsualWaits()
 	m.updateStanding(now, own, cutOff)
 	return convicted
 }

@@ -11,6 +11,7 @@ import (
 //
 //   - Pings pass through the Raft loop too. While they are quick and nothing is amiss, they stand in for the path Raft.
 //   - One or two core nodes, a node's sentinels, dial it regularly. The others join in when anyone doubts its ports.
+//   - In a large cluster, an ordinary answer also stands for the next rounds. Its many witnesses sample often enough.
 
 const (
 	// RoundStep divides the time between any two rounds.
@@ -22,6 +23,9 @@ const (
 	rareDialEvery = 10 * time.Second // by other nodes than the sentinels, which may be down or unaffected by a fault
 	maxSentinels  = 2
 
+	largeCluster = 6                      // core nodes
+	answerLife   = 900 * time.Millisecond // with a pause and a slow answer, still less than cutOffAfter
+
 	quickPong  = 30 * time.Millisecond  // less than would add up to slowLimit / slowFactor in a window
 	slowMemory = 20                     // a slower pong is remembered for this many times its round trip
 	doubtAfter = 200 * time.Millisecond // of silence on a path
@@ -29,8 +33,9 @@ const (
 
 	// A fault is noticed later if it begins while probes are omitted, on average by this much. The next probe's silence
 	// starts that much earlier.
-	pingHeadStart = 150 * time.Millisecond
-	dialHeadStart = 400 * time.Millisecond
+	pingHeadStart  = 150 * time.Millisecond
+	dialHeadStart  = 400 * time.Millisecond
+	reuseHeadStart = 400 * time.Millisecond
 )
 
 // rounds are the starts of the rounds in a cycle, and its end. Uneven gaps and a prime length, in steps, keep them from
@@ -79,9 +84,40 @@ func (m *Monitor) Begin(now time.Duration, name string, path Path) (send bool) {
 	case path.Dials() && now >= p.doubtedUntil && now-meter.endedAt < rareDialEvery && !m.isSentinel(name):
 		meter.headStart = dialHeadStart
 		return false
+	case m.canReuseAnswer(now, p, path):
+		meter.repeatLastWait(now)
+		meter.headStart = reuseHeadStart
+		return false
 	}
 	meter.begin(now)
 	return true
+}
+
+// canReuseAnswer reports whether a path's last answer can stand for this round. It compares with the other nodes, so
+// that a cluster that is slow everywhere does not add to its load by probing more.
+func (m *Monitor) canReuseAnswer(now time.Duration, p *peer, path Path) bool {
+	carriesNews := m.doubting || (m.directing && path == Actor)
+	if len(m.cores) < largeCluster || path > Commit || carriesNews || !m.Board(now).allWell() {
+		return false
+	}
+	meter := &p.meters[path]
+	ordinary := max(quickPong, 2*m.usualWaits[path])
+	missesPongs := p.Core && now-p.pongAt > PingEvery+ordinary
+	return now-meter.endedAt < answerLife && meter.lastWait() <= ordinary && !missesPongs
+}
+
+// updateUsualWaits finds the median of the core nodes' last waits.
+func (m *Monitor) updateUsualWaits() {
+	for path := range m.usualWaits {
+		waits := []time.Duration{0} // this node's own
+		for _, p := range m.peers {
+			if p.Core {
+				waits = append(waits, p.meters[path].lastWait())
+			}
+		}
+		slices.Sort(waits)
+		m.usualWaits[path] = waits[len(waits)/2]
+	}
 }
 
 func (p *peer) pongsQuickly(now time.Duration) bool {

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"muster/test/testkit/simtest"
 )
 
 // calmWorld returns a cluster of core nodes that has been well for a while.
@@ -86,6 +88,9 @@ func TestOmittedProbesDelayNoQuarantine(t *testing.T) {
 	}{
 		{"freeze", 3, freeze, 2350 * time.Millisecond},
 		{"Raft port", 3, block(Raft), 2450 * time.Millisecond},
+		{"freeze", 7, freeze, 2350 * time.Millisecond},
+		{"actor port", 7, block(Actor), 2450 * time.Millisecond},
+		{"hung disk", 7, hangDisk, 3650 * time.Millisecond},
 		{"client port", 3, block(Client), 5275 * time.Millisecond},
 		{"client port", 7, block(Client), 5050 * time.Millisecond},
 	} {
@@ -105,4 +110,45 @@ func TestOmittedProbesDelayNoQuarantine(t *testing.T) {
 			t.Errorf("%s: the limit is %v", c.name, c.most)
 		}
 	}
+}
+
+func TestALargeClusterProbesLessEvenIfItIsSlow(t *testing.T) {
+	const cores, most = 9, 11
+	for _, lag := range []time.Duration{0, 50 * time.Millisecond} {
+		w := calmWorld(1, cores)
+		for _, n := range w.nodes {
+			n.sent = [Paths]int{}
+			n.lag = lag
+		}
+		w.run(10*second, idle)
+		witness := w.pick(func(n *node) bool { return n != w.director })
+		for _, path := range []Path{Actor, Raft, Commit} {
+			if sent := witness.sent[path] / (cores - 1); sent > most {
+				t.Errorf("lag %v: %d probes per node on path %d in 10 s; want at most %d", lag, sent, path, most)
+			}
+		}
+	}
+}
+
+func TestOmittedProbesCountTowardTheTotal(t *testing.T) {
+	total := func(cores int) time.Duration {
+		w := calmWorld(1, cores)
+		for _, n := range w.nodes {
+			n.sync = 100 * time.Millisecond
+		}
+		w.run(12*second, idle)
+		return w.director.monitor.gatherEvidence(w.now, Status{}).nodes[1].Delays[Commit].Total
+	}
+	if small, large := total(5), total(7); (large - small).Abs() > small/4 {
+		t.Errorf("equal disks add up to %v among five nodes, and to %v among seven", small, large)
+	}
+}
+
+func TestLargeClusterSim(t *testing.T) {
+	eachScenario := simtest.Options{Seeds: uint64(len(scenarios))}
+	simtest.Run(t, eachScenario, func(_ *testing.T, seed uint64) (_, failure string) {
+		defer simtest.Recover(&failure)
+		scenarios[seed%uint64(len(scenarios))].run(calmWorld(seed, 7))
+		return "", ""
+	})
 }
