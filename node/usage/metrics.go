@@ -15,8 +15,8 @@ const (
 	maxAppLabels = 20       // apps that get a series of their own
 	otherApps    = "$other" // the label of all other apps, which is not a valid app name
 
-	// After a measurement, the collector pauses for minPause or for pauseFactor times as long as it has worked,
-	// whichever is longer. That limits it to 1% of one CPU core.
+	// After a measurement, the collector pauses for at least minPause, and until all its pauses add up to pauseFactor
+	// times its work. That limits it to 1% of one CPU core.
 	minPause    = time.Minute
 	pauseFactor = 100
 )
@@ -86,8 +86,9 @@ func (c *Collector) Run(ctx context.Context, log *slog.Logger) {
 		} else if ctx.Err() == nil {
 			log.Warn("cannot measure disk usage for the metrics", "error", err)
 		}
+		worked := time.Since(start) - paced.paused
 		select {
-		case <-time.After(max(minPause, pauseFactor*(time.Since(start)-paced.paused))):
+		case <-time.After(max(minPause, pauseFactor*worked-paced.paused)):
 		case <-ctx.Done():
 			return
 		}

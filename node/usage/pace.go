@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	rowsPerPause = 100 // a few milliseconds of work
-	scanPause    = 50 * time.Millisecond
+	rowsPerPause = 50 // a few milliseconds of work
+	scanPause    = 100 * time.Millisecond
 )
 
 // pace slows down a measurement that nobody waits for. At full speed, it would compete with messages for seconds, and
