@@ -29,7 +29,7 @@ func (n *Node) ReviewPush(
 		err       error
 	}
 	result := make(chan verdict, 1)
-	n.Do(link.ShardOf(of.App, link.KindUser, of.User), func(s *shard.Shard, now time.Time) {
+	n.DoInBackground(link.ShardOf(of.App, link.KindUser, of.User), func(s *shard.Shard, now time.Time) {
 		v := verdict{err: shard.ErrNotLeader} // the result if the shard panics
 		defer func() { result <- v }()
 		why := n.notifiers[s.ID].Review(core.Key{App: of.App, ID: of.User}, &e, of.At, d, now)

@@ -38,7 +38,7 @@
 //	events.go, eventtail.go             the event log
 //	node.go, links.go, edges.go         the node, its links and leases, and announcements
 //	grace.go                            when the failure grace starts, and when it does not count
-//	mailbox.go, outlet.go               the way in and the way out
+//	mailbox.go, inbox.go, outlet.go     the way in and the way out
 //
 // # Commit, then publish, then reply
 //

@@ -146,7 +146,8 @@ type Node struct {
 	gone      map[core.Edge]time.Time                     // when edge processes were found dead
 	downlinks atomic.Pointer[map[core.Edge]link.Downlink] // a copy of links for readers
 
-	recovering chan struct{} // has a token for each shard in RunRecovery
+	backgroundSlots chan *slot    // see inbox
+	recovering      chan struct{} // has a token for each shard in RunRecovery
 }
 
 // stormCounts is a shard's part of the storm guard's counts.
@@ -166,6 +167,7 @@ func NewNode(cfg Config, install func(*Shard)) (*Node, error) {
 	}
 	n := &Node{cfg: cfg, created: time.Now(), links: map[core.Edge]*edgeLink{}, gone: map[core.Edge]time.Time{}}
 	n.recovering = make(chan struct{}, runtime.GOMAXPROCS(0))
+	n.backgroundSlots = newBackgroundSlots()
 	n.publishLinks()
 	for i := range n.shards {
 		s := newShard(n, uint32(i))
@@ -183,9 +185,9 @@ func (n *Node) Start() (err error) {
 	n.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return logger }))
 	shrinkRegistry(n.system)
 	for i, s := range n.shards {
-		n.loops.Go(s.loop)
+		n.loops.Go(func() { s.inbox.serve(s.quit) })
 		props := actor.PropsFromFunc(s.receive, actor.WithSupervisor(&s.faults),
-			actor.WithMailbox(func() actor.Mailbox { return &s.mailbox }))
+			actor.WithMailbox(func() actor.Mailbox { return s.inbox }))
 		if n.pids[i], err = n.system.Root.SpawnNamed(props, fmt.Sprintf("s%02d", i)); err != nil {
 			return fmt.Errorf("actors: shard %d: %w", i, err)
 		}
@@ -253,7 +255,12 @@ func (n *Node) Do(shard uint32, do func(s *Shard, now time.Time), failed func(er
 		failed(ErrNotLeader)
 		return
 	}
-	n.post(shard, &request{do, failed})
+	n.post(shard, &request{do: do, failed: failed})
+}
+
+// DoInBackground is like Do, but lets other shards' commands go first. The shard must exist.
+func (n *Node) DoInBackground(shard uint32, do func(s *Shard, now time.Time), failed func(error)) {
+	n.post(shard, &request{do: do, failed: failed, background: true})
 }
 
 func (n *Node) post(shard uint32, msg any) { n.system.Root.Send(n.pids[shard], msg) }

@@ -27,9 +27,8 @@ type Shard struct {
 	On      Hooks
 
 	node     *Node
-	mailbox  mailbox
-	waits    codel.Queue   // of the requests in the mailbox
-	wake     chan struct{} // signals that the mailbox has work
+	inbox    *inbox
+	waits    codel.Queue // of the requests in the mailbox
 	quit     chan struct{}
 	ctx      actor.Context
 	props    *actor.Props
@@ -69,17 +68,17 @@ type (
 	flush struct{}
 	// request runs a function in the turn of an open shard. If the shard is closed, it calls failed instead.
 	request struct {
-		do     func(s *Shard, now time.Time)
-		failed func(error)
+		do         func(s *Shard, now time.Time)
+		failed     func(error)
+		background bool // see inbox
 	}
 )
 
 func newShard(n *Node, id uint32) *Shard {
-	s := &Shard{ID: id, Config: &n.cfg, Stats: &n.stats, node: n, wake: make(chan struct{}, 1),
-		quit: make(chan struct{})}
+	s := &Shard{ID: id, Config: &n.cfg, Stats: &n.stats, node: n, quit: make(chan struct{})}
+	s.inbox = newInbox(n.backgroundSlots, s.isBackground)
 	s.edges = edgeTable{shard: s, known: map[core.Edge]bool{}, lostAt: map[core.Edge]time.Time{}}
 	s.timers.shard, s.faults.shard, s.events.shard = s, s, s
-	s.mailbox.begin = func() { s.wake <- struct{}{} }
 	s.props = actor.PropsFromProducer(
 		func() actor.Actor { return s.spawning },
 		actor.WithMailbox(func() actor.Mailbox { return &s.spawning.mailbox }))
@@ -140,19 +139,6 @@ func (s *Shard) ReportLoad(sessions, lost uint64) (allSessions, allLost uint64) 
 	counts.sessions.Store(sessions)
 	counts.lost.Store(lost)
 	return counts.cluster.sessions, counts.cluster.lost
-}
-
-// loop is the shard's goroutine. It lives as long as the shard, because a new stack would have to grow for each
-// message.
-func (s *Shard) loop() {
-	for {
-		select {
-		case <-s.wake:
-			s.mailbox.run()
-		case <-s.quit:
-			return
-		}
-	}
 }
 
 func (s *Shard) receive(ctx actor.Context) {
