@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
-	"strings"
 )
 
 // manifestWith returns the package.json in a directory with further fields. An empty string removes its field. The
@@ -68,16 +67,4 @@ func (r *release) dart() ([]byte, error) {
 	addresses := optional("homepage: %q\n", r.project.Homepage) + optional("repository: %q\n", r.project.Repository)
 	pubspec = bytes.Replace(pubspec, []byte("publish_to: none\n"), []byte(addresses), 1)
 	return r.tarGzip(slices.Concat([]file{{name: "pubspec.yaml", text: pubspec}}, documents, code))
-}
-
-// goModule returns the part of the module that the Go SDK needs, for a replace directive. It has no tests, because they
-// import the server, and "go mod tidy" reads the tests of imported packages.
-func (r *release) goModule() ([]byte, error) {
-	files, err := r.sources(".", "LICENSE", "go.mod", "go.sum", "clients/go", "clients/wire")
-	if err != nil {
-		return nil, err
-	}
-	return r.tarGzip(under("muster-go/", slices.DeleteFunc(files, func(f file) bool {
-		return strings.HasSuffix(f.name, "_test.go") || strings.Contains(f.name, "/testdata/")
-	})))
 }
