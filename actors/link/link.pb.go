@@ -9310,6 +9310,7 @@ type Ask struct {
 	//	*Ask_Export
 	//	*Ask_PushTest
 	//	*Ask_BotRooms
+	//	*Ask_FirstUse
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9706,6 +9707,15 @@ func (x *Ask) GetBotRooms() *BotRooms {
 	return nil
 }
 
+func (x *Ask) GetFirstUse() []byte {
+	if x != nil {
+		if x, ok := x.What.(*Ask_FirstUse); ok {
+			return x.FirstUse
+		}
+	}
+	return nil
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -9858,6 +9868,10 @@ type Ask_BotRooms struct {
 	BotRooms *BotRooms `protobuf:"bytes,390,opt,name=bot_rooms,json=botRooms,proto3,oneof"`
 }
 
+type Ask_FirstUse struct {
+	FirstUse []byte `protobuf:"bytes,477,opt,name=first_use,json=firstUse,proto3,oneof"` // the 16-byte hash of an idempotency key, which is recorded if it is new; since 0.5
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -9931,6 +9945,8 @@ func (*Ask_Export) isAsk_What() {}
 func (*Ask_PushTest) isAsk_What() {}
 
 func (*Ask_BotRooms) isAsk_What() {}
+
+func (*Ask_FirstUse) isAsk_What() {}
 
 // GamesQuery asks a shard for the running games with turns that a user plays in its lobbies.
 type GamesQuery struct {
@@ -11773,7 +11789,8 @@ type Answer struct {
 	Channels           []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
 	Self               *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
 	Counted            []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
-	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: the edge nodes with which it has links
+	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"`                                   // census of a shard: the edge nodes with which it has links
+	FirstUsedAt        int64                  `protobuf:"varint,477,opt,name=first_used_at,json=firstUsedAt,proto3" json:"first_used_at,omitempty"` // first_use: Unix ms
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -12065,6 +12082,13 @@ func (x *Answer) GetEdges() []string {
 		return x.Edges
 	}
 	return nil
+}
+
+func (x *Answer) GetFirstUsedAt() int64 {
+	if x != nil {
+		return x.FirstUsedAt
+	}
+	return 0
 }
 
 // Export asks for a page of an archive. Answer.json is an archive.Page. Without room, user and erased, the page has the
@@ -12932,7 +12956,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\x87\x0e\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\xa7\x0e\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -12974,7 +12998,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\bevidence\x18\xb0\x01 \x01(\v2\x1a.muster.link.EvidenceQueryH\x00R\bevidence\x12.\n" +
 	"\x06export\x18\xcd\x01 \x01(\v2\x13.muster.link.ExportH\x00R\x06export\x125\n" +
 	"\tpush_test\x18\xe1\x01 \x01(\v2\x15.muster.link.PushTestH\x00R\bpushTest\x125\n" +
-	"\tbot_rooms\x18\x86\x03 \x01(\v2\x15.muster.link.BotRoomsH\x00R\bbotRoomsB\x06\n" +
+	"\tbot_rooms\x18\x86\x03 \x01(\v2\x15.muster.link.BotRoomsH\x00R\bbotRooms\x12\x1e\n" +
+	"\tfirst_use\x18\xdd\x03 \x01(\fH\x00R\bfirstUseB\x06\n" +
 	"\x04what\"N\n" +
 	"\n" +
 	"GamesQuery\x12\x12\n" +
@@ -13102,7 +13127,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x94\v\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xb9\v\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -13145,7 +13170,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\bchannels\x18Z \x03(\v2\x14.muster.link.ChannelR\bchannels\x12)\n" +
 	"\x04self\x18n \x01(\v2\x15.muster.link.SelfViewR\x04self\x12.\n" +
 	"\acounted\x18o \x03(\v2\x14.muster.link.CountedR\acounted\x12\x14\n" +
-	"\x05edges\x18p \x03(\tR\x05edges\x1a9\n" +
+	"\x05edges\x18p \x03(\tR\x05edges\x12#\n" +
+	"\rfirst_used_at\x18\xdd\x03 \x01(\x03R\vfirstUsedAt\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"^\n" +
@@ -13705,6 +13731,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Export)(nil),
 		(*Ask_PushTest)(nil),
 		(*Ask_BotRooms)(nil),
+		(*Ask_FirstUse)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[95].OneofWrappers = []any{
 		(*Relay_Answer)(nil),

@@ -74,6 +74,8 @@ func (s *Shard) answerQuery(q *Query, now time.Time) {
 		s.events.queryDeadLetters(q, w.DeadLetters)
 	case *link.Ask_Relay:
 		s.relay(q, w.Relay)
+	case *link.Ask_FirstUse:
+		s.Storage.Outcomes.answerFirstUse(q, w.FirstUse, now)
 	default:
 		if !slices.ContainsFunc(s.On.Query, func(answer func(*Query, time.Time) bool) bool { return answer(q, now) }) {
 			s.Stats.Malformed.Add(1)

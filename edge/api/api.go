@@ -143,6 +143,7 @@ func New(cfg Config) (*API, error) {
 	if cfg.Operators != nil {
 		cfg.Operators(a)
 	}
+	describeWebhooks(a.huma.OpenAPI())
 	if err := a.serveOpenAPI(); err != nil {
 		return nil, fmt.Errorf("api: OpenAPI: %w", err)
 	}
@@ -214,6 +215,7 @@ func handle[I, O any](a *API, route access.Route, op huma.Operation, f func(cont
 		&huma.Param{Name: "X-Muster-App", In: "header", Schema: app,
 			Description: "The app (tenant) to act in, if the key is not bound to one. Defaults to \"default\"."},
 		&huma.Param{Name: "app", In: "query", Schema: app, Description: "An alternative to the X-Muster-App header."})
+	describeIdempotencyKey(&op)
 	a.addRights(&op, reflect.TypeFor[I]())
 	declared := declaredRoute{Route: route, upload: takesBinary(&op), transfer: takesBinary(&op) || returnsBinary(&op)}
 	declared.waits = slices.Contains(longPolls, op.OperationID)
@@ -271,6 +273,8 @@ type caller struct {
 	app     string // the app to act in; empty on an operator's route
 	bound   bool   // the caller can act only in that app
 	strict  bool   // see strictHeader
+
+	idempotency idempotencyKey
 
 	log    access.Log     // how the route is logged
 	action actions.Action // the entry for the action log, while the handler runs

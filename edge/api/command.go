@@ -13,7 +13,8 @@ import (
 	"muster/edge/request/runner"
 )
 
-// checkCommand fills in the app and the node's settings in from, and then authorizes and validates the command.
+// checkCommand fills in the app and the node's settings in from, and the client ID of an idempotency key in c. It
+// authorizes and validates the command.
 func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Command) error {
 	from.App, from.Subscription = appOf(ctx), a.cfg.Subscription
 	from.Level, from.Files = a.cfg.Level, a.cfg.Files
@@ -23,6 +24,9 @@ func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Co
 	c.Strict = callerOf(ctx).strict
 	line := request.Of(c)
 	if err := restrictToServer(ctx, from, c); err != nil {
+		return err
+	}
+	if err := a.applyIdempotencyKey(ctx, from.User, c); err != nil {
 		return err
 	}
 	if bad := line.Check(*from, c); bad != nil {

@@ -19,6 +19,7 @@
 //	authorize.go, record.go                        what a route's declaration implies: scopes and the action log
 //	routes.go, params.go, message.go, command.go   commands: their operations, parameters and bodies; running one
 //	dialects.go, floats.go                         JSON as other languages write it
+//	idempotency.go                                 the header Idempotency-Key
 //	plainsend.go                                   a shortcut for the most frequent command
 //	users.go, item.go                              user IDs; the items of a batch
 //	presence.go, lists.go, rooms.go                reading presence and occupants
@@ -30,6 +31,7 @@
 //	relations.go, contacts.go                      privacy rules, blocks and contacts
 //	publish.go, outbox.go, push.go                 the outbox; test push notifications
 //	events.go, stream.go, cursor.go                the event feed
+//	webhooks.go, eventtypes.go                     the OpenAPI description of webhooks, hooks and events
 //	archives.go                                    the calls of muster export and muster import
 //	operator.go, actions.go, health.go             operations for operators
 package api

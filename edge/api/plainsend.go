@@ -45,7 +45,7 @@ func servePlainSend(a *API, w http.ResponseWriter, r *http.Request) bool {
 		r.Body = io.NopCloser(bytes.NewReader(data))
 		return false
 	}
-	m.Room, m.ClientId = room, newID(m.ClientId)
+	m.Room, m.ClientId = room, defaultID(r.Context(), m.ClientId)
 	reply, err := a.sendCommand(r.Context(), user, &wire.Command{Method: &wire.Command_Send{Send: m}})
 	if err != nil {
 		failure := Fail(wire.CodeInternal, 0, "")

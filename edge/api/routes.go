@@ -109,7 +109,7 @@ func (a *API) addCommandRoutes() {
 		Body command[wire.RoomCreate, *wire.RoomCreate]
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
-		m.ClientId = newID(m.ClientId)
+		m.ClientId = defaultID(ctx, m.ClientId)
 		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomCreate()}, err
 	})
@@ -138,7 +138,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.SendReply, *wire.SendReply], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		m.ClientId = newID(m.ClientId)
+		m.ClientId = defaultID(ctx, m.ClientId)
 		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Send{Send: m}})
 		return reply[wire.SendReply, *wire.SendReply]{r.GetSend()}, err
 	})
@@ -289,7 +289,7 @@ func (a *API) addCommandRoutes() {
 		Body command[wire.RoomJoin, *wire.RoomJoin]
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
-		m.ClientId = newID(m.ClientId)
+		m.ClientId = defaultID(ctx, m.ClientId)
 		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomJoin()}, err
 	})
@@ -560,7 +560,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.UploadReply, *wire.UploadReply], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		m.ClientId = newID(m.ClientId)
+		m.ClientId = defaultID(ctx, m.ClientId)
 		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Upload{Upload: m}})
 		return reply[wire.UploadReply, *wire.UploadReply]{r.GetUpload()}, err
 	})
@@ -593,7 +593,7 @@ func (a *API) addCommandRoutes() {
 		m := in.Body.message()
 		m.Room = in.Room
 		m.Offset = in.Offset
-		m.ClientId = newID(m.ClientId)
+		m.ClientId = defaultID(ctx, m.ClientId)
 		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Edit{Edit: m}})
 		return reply[wire.SendReply, *wire.SendReply]{r.GetEdit()}, err
 	})

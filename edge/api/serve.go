@@ -136,6 +136,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // dispatch passes an admitted request to its handler.
 func (a *API) dispatch(w *recorder, r *http.Request, route string, from *caller) {
 	from.request = r
+	from.idempotency = a.readIdempotencyKey(r, route)
 	ctx := context.WithValue(r.Context(), callerKey{}, from)
 	if route == eventsRoute && wantsStream(r) {
 		ctx, stop := a.whileAuthorized(ctx, w, route)

@@ -29,7 +29,7 @@ var conventions = []string{
 		"with the key of `muster serve --dev`:",
 	"Requests and replies are JSON. Fields that end in `_at` are Unix milliseconds, and those that end in `_ms` are " +
 		"durations. A failure has an error status and an [Error](objects.md#error-object) as its body. After a " +
-		"timeout or a retryable error, repeat the request with the same `client_id`.",
+		"timeout or a retryable error, repeat the request with the same `client_id` or `Idempotency-Key` header.",
 	"Code generators can read the OpenAPI document as [JSON](openapi.json) or [YAML](openapi.yaml).",
 	"Paths that begin with `docs/` are pages of the manual, which is in the release's `muster-VERSION-site.tar.gz`.",
 }

@@ -36,6 +36,9 @@ const (
 	defaultAddress = "API=http://127.0.0.1:8001"
 )
 
+// commonParameters are described once, in the introduction.
+var commonParameters = []string{"app", "X-Muster-App", "Idempotency-Key"}
+
 var shellVariable = regexp.MustCompile(`\$[A-Z_]+`)
 
 // Parse reads an OpenAPI document in JSON.
@@ -95,7 +98,7 @@ func (r *Reference) writeOperation(w writer, op *operation) {
 	rows := [][]string{{"Parameter", "Type", "Description"}}
 	for _, in := range []string{"path", "query", "header"} {
 		for _, p := range op.Parameters {
-			if p.In == in && p.Name != "app" && p.Name != "X-Muster-App" { // the introduction describes these two
+			if p.In == in && !slices.Contains(commonParameters, p.Name) {
 				rows = append(rows, r.row("`"+p.Name+"` ("+in+")", p.Schema, p.Description, p.Required && in != "path"))
 			}
 		}

@@ -3724,7 +3724,7 @@ type PublishRequest struct {
 	Class string `json:"class,omitzero"`
 	// An idempotency key: a UUIDv7 or ULID. Repeating it within 24 hours does not create a second entry for any
 	// recipient who already has one.
-	ClientID string `json:"client_id"`
+	ClientID string `json:"client_id,omitzero"`
 	// If set, the entry replaces an older entry with the same key, unless a device has already acknowledged that
 	// entry.
 	CollapseKey string `json:"collapse_key,omitzero"`

@@ -19,6 +19,11 @@ const users: string[] | null | undefined = publish.users;
 const rooms = (error: components["schemas"]["Error"]) => error.lobbies?.map((lobby) => lobby.room);
 // @ts-expect-error: a user ID is a string
 const wrong: Body<"publish"> = { ...publish, users: [1] };
+
+type Batch = webhooks["webhook"]["post"]["requestBody"]["content"]["application/json"];
+const offsets = (batch: Batch): number[] => batch.events.map((e) => (e.type === "room.edit" ? e.data.offset : 0));
+// @ts-expect-error: the data depends on the type
+const mixed = (batch: Batch): number[] => batch.events.map((e) => (e.type === "user.online" ? e.data.offset : 0));
 `;
 const file = join(directory, "api.ts");
 writeFileSync(file, astToString(await generate(pathToFileURL(document))) + usage);

@@ -81,7 +81,7 @@ func writeRoute(g *protogen.GeneratedFile, c command, r route) error {
 	}
 	g.P("handle(a, ", declaration, ", huma.Operation{\n", operation, "}, func(ctx context.Context, in *struct {\n",
 		h.input, "}) (", output, ", error) {")
-	g.P(build, "\n", h.assign, when(r.NewClientID, "m.ClientId = newID(m.ClientId)\n"),
+	g.P(build, "\n", h.assign, when(r.NewClientID, "m.ClientId = defaultID(ctx, m.ClientId)\n"),
 		fmt.Sprintf(result, "a.sendCommand(ctx, "+h.user+", "+c.wrapped()+")"), "\n})\n")
 	return nil
 }
