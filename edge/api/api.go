@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -20,7 +19,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
-	"github.com/danielgtaylor/huma/v2/yaml"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"golang.org/x/sync/errgroup"
@@ -32,7 +30,6 @@ import (
 	"muster/edge/feature/bots"
 	"muster/edge/pass"
 	"muster/edge/request"
-	"muster/internal/apidocs"
 	"muster/internal/release"
 )
 
@@ -130,23 +127,13 @@ func New(cfg Config) (*API, error) {
 		cfg.Actions = actions.New(actions.Config{Call: cfg.Caller.Call, Now: cfg.Now, Log: cfg.Log})
 	}
 	installHumaErrors()
-	a := &API{cfg: cfg, mux: http.NewServeMux(), routes: map[string]declaredRoute{}, stopStreams: make(chan struct{})}
+	a := withOperations(cfg)
 	a.SetKeys(cfg.Keys)
 	var err error
 	if a.metrics, err = newMetrics(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("api: %w", err)
 	}
-	a.huma = humago.New(a.mux, humaConfig())
-	for _, add := range operations {
-		add(a)
-	}
-	if cfg.Operators != nil {
-		cfg.Operators(a)
-	}
-	describeWebhooks(a.huma.OpenAPI())
-	if err := a.serveOpenAPI(); err != nil {
-		return nil, fmt.Errorf("api: OpenAPI: %w", err)
-	}
+	a.serveOpenAPI()
 	a.relaxEnums()
 	Health(a.mux, cfg.Ready)
 	a.passes = pass.New(cfg.GameSecrets, cfg.Caller.Call, cfg.Now)
@@ -155,6 +142,19 @@ func New(cfg Config) (*API, error) {
 		a.mux.Handle("GET /metrics", promhttp.HandlerFor(cfg.Gatherer, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}))
 	}
 	return a, nil
+}
+
+// withOperations returns an API that has its operations, but cannot serve them yet.
+func withOperations(cfg Config) *API {
+	a := &API{cfg: cfg, mux: http.NewServeMux(), routes: map[string]declaredRoute{}, stopStreams: make(chan struct{})}
+	a.huma = humago.New(a.mux, humaConfig())
+	for _, add := range operations {
+		add(a)
+	}
+	if cfg.Operators != nil {
+		cfg.Operators(a)
+	}
+	return a
 }
 
 func humaConfig() huma.Config {
@@ -372,79 +372,6 @@ var allShards = func() (all []uint32) {
 	}
 	return all
 }()
-
-// serveOpenAPI renders the document once, with its schemas in a stable order. It serves it as JSON, as YAML and as
-// a page for people.
-func (a *API) serveOpenAPI() error {
-	asJSON, err := marshalOpenAPI(a.huma.OpenAPI())
-	if err != nil {
-		return err
-	}
-	// The conversion to YAML takes longer than the rest of New, so it waits for the first request.
-	serveYAML := sync.OnceValue(func() http.HandlerFunc {
-		var asYAML bytes.Buffer
-		_ = yaml.Convert(&asYAML, bytes.NewReader(asJSON)) // fails only on invalid JSON
-		return staticHandler("application/openapi+yaml", asYAML.Bytes())
-	})
-	page := sync.OnceValue(func() []byte {
-		reference, _ := apidocs.Parse(asJSON) // fails only on invalid JSON
-		return reference.HTML()
-	})
-	a.mux.HandleFunc("GET /v1/openapi.html", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Security-Policy", apidocs.ContentSecurityPolicy())
-		scheme := "http://"
-		if r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" {
-			scheme = "https://"
-		}
-		staticHandler("text/html; charset=utf-8", apidocs.WithAddress(page(), scheme+r.Host))(w, r)
-	})
-	a.mux.HandleFunc("GET /v1/openapi.json", staticHandler("application/openapi+json", asJSON))
-	a.mux.HandleFunc("GET /v1/openapi.yaml", func(w http.ResponseWriter, r *http.Request) { serveYAML()(w, r) })
-	return nil
-}
-
-// marshalOpenAPI renders the document in the form that code generators need, which differs from the schemas that
-// validate requests. The items of a batch have their type, although any value is accepted. A field's default is in its
-// description, because generators make a field with the keyword "default" required.
-func marshalOpenAPI(doc *huma.OpenAPI) ([]byte, error) {
-	original := map[*huma.Schema]huma.Schema{}
-	var adapt func(*huma.Schema)
-	adapt = func(s *huma.Schema) {
-		if _, done := original[s]; done || s == nil {
-			return
-		}
-		original[s] = *s
-		if len(s.AnyOf) == 2 && s.AnyOf[1].Description == invalidItem {
-			*s = *s.AnyOf[0]
-			s.Description = invalidItem
-		}
-		if s.Default != nil {
-			s.Description, s.Default = fmt.Sprintf("%s The default is %v.", s.Description, s.Default), nil
-		}
-		adapt(s.Items)
-		for _, field := range s.Properties {
-			adapt(field)
-		}
-	}
-	for _, s := range doc.Components.Schemas.Map() {
-		adapt(s)
-	}
-	for _, path := range doc.Paths {
-		for _, op := range []*huma.Operation{path.Post, path.Put, path.Patch} {
-			if op != nil && op.RequestBody != nil {
-				for _, content := range op.RequestBody.Content {
-					adapt(content.Schema)
-				}
-			}
-		}
-	}
-	defer func() {
-		for s, was := range original {
-			*s = was
-		}
-	}()
-	return json.MarshalIndent(doc, "", "  ")
-}
 
 func staticHandler(contentType string, data []byte) http.HandlerFunc {
 	tag := fmt.Sprintf("%q", fmt.Sprintf("%x", sha256.Sum256(data))[:16])

@@ -31,7 +31,7 @@
 //	relations.go, contacts.go                      privacy rules, blocks and contacts
 //	publish.go, outbox.go, push.go                 the outbox; test push notifications
 //	events.go, stream.go, cursor.go                the event feed
-//	webhooks.go, eventtypes.go                     the OpenAPI description of webhooks, hooks and events
+//	openapi.go, webhooks.go, eventtypes.go         the OpenAPI document, with webhooks, hooks and events
 //	archives.go                                    the calls of muster export and muster import
 //	operator.go, actions.go, health.go             operations for operators
 package api

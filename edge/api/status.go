@@ -47,7 +47,7 @@ type claimPath struct {
 }
 
 // relaxEnums stops huma from validating the enums in command bodies. Package request validates them instead, as it does
-// for sockets, so "DND" and "" are accepted too. The OpenAPI document is rendered before this runs, so it still lists
+// for sockets, so "DND" and "" are accepted too. The OpenAPI document has schemas of its own, so it still lists
 // the usual spellings.
 func (a *API) relaxEnums() {
 	schemas := a.huma.OpenAPI().Components.Schemas
