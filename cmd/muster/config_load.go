@@ -13,8 +13,10 @@ import (
 // setting is one of Config, as a source of settings sees it.
 type setting struct{ config.Setting }
 
-func settings() (list []setting) {
-	for _, s := range config.Settings(Config{}) {
+func settings() []setting {
+	all := config.Settings(Config{})
+	list := make([]setting, 0, len(all))
+	for _, s := range all {
 		list = append(list, setting{s})
 	}
 	return list

@@ -23,6 +23,7 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"muster/internal/release"
@@ -42,14 +43,22 @@ type Setting struct {
 	index    []int
 }
 
-// Settings returns the settings of a struct or of a pointer to one, in the order of its fields.
+// Settings returns the settings of a struct or of a pointer to one, in the order of its fields. The caller must not
+// modify them.
 func Settings(of any) []Setting {
 	t := reflect.TypeOf(of)
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	return collectSettings(t, nil)
+	list, ok := settingsByType.Load(t)
+	if !ok {
+		list, _ = settingsByType.LoadOrStore(t, collectSettings(t, nil))
+	}
+	return list.([]Setting)
 }
+
+// settingsByType caches Settings, because a program would otherwise parse all tags again and again as it starts.
+var settingsByType sync.Map
 
 func collectSettings(t reflect.Type, at []int) (list []Setting) {
 	for i := range t.NumField() {
