@@ -2,7 +2,6 @@ package docs
 
 import (
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,8 +15,8 @@ import (
 )
 
 // The backend and the page of docs/getting-started/presence.md, made as a reader makes them.
-func testStartGuide(t *testing.T, b *chrome.Browser) {
-	site := b.At(runBlocks(t, testkit.CodeBlocks(t, "docs/getting-started/presence.md")).free("127.0.0.1:3000"))
+func testStartGuide(t *testing.T, b *chrome.Browser, m mode) {
+	site := b.At(runBlocks(t, m.blocks(t, "docs/getting-started/presence.md")).free("127.0.0.1:3000"))
 	ann, bob := site.Open(t, "/?as=ann"), site.Open(t, "/?as=bob")
 	for _, tab := range []*chrome.Tab{ann, bob} {
 		tab.Eventually("both are here", chrome.HasText("#here", "ann, bob"))
@@ -34,15 +33,15 @@ func testStartGuide(t *testing.T, b *chrome.Browser) {
 }
 
 // The backend and the page of docs/getting-started/chat.md.
-func testChatGuide(t *testing.T, b *chrome.Browser) {
-	blocks := testkit.CodeBlocks(t, "docs/getting-started/chat.md")
+func testChatGuide(t *testing.T, b *chrome.Browser, m mode) {
+	blocks := m.blocks(t, "docs/getting-started/chat.md")
 	blocks = slices.DeleteFunc(blocks, func(b testkit.Block) bool { return b.NotRun })
-	production := slices.IndexFunc(blocks,
+	initAt := slices.IndexFunc(blocks,
 		func(b testkit.Block) bool { return strings.HasPrefix(b.Text, "muster init") })
 	service := chrome.StartPushService(t)
 	flags := strings.Replace(strings.Join(service.Flags(), " "), ":", `':'`, 1) // keeps its port from being replaced
 	blocks[0].Text = strings.TrimSpace(blocks[0].Text) + " " + flags + "\n"
-	desk := runBlocks(t, blocks[:production])
+	desk := runBlocks(t, blocks[:initAt])
 	backend, rooms := desk.free("127.0.0.1:3000"), "http://"+desk.free("127.0.0.1:8001")+"/v1/rooms"
 	// The helpers for notifications use this URL as a blank page of the site.
 	if err := os.WriteFile(filepath.Join(desk.folder, "muster.js"), []byte("// blank\n"), 0o600); err != nil {
@@ -65,8 +64,8 @@ func testChatGuide(t *testing.T, b *chrome.Browser) {
 	bob.Click("#notify")
 	bob.Eventually("subscribed", chrome.Not(chrome.Visible("#notify")))
 	tap := bob.AwaitPush(service, "Ann Lee · team:new: later", func() { // the first room's next push would take 30 s
-		testkit.CallMethod(t, http.MethodPost, rooms, `{"room":"team:new","members":["ann","bob"]}`)
-		testkit.CallMethod(t, http.MethodPost, rooms+"/team:new/messages?user=ann",
+		m.post(t, rooms, `{"room":"team:new","members":["ann","bob"]}`)
+		m.post(t, rooms+"/team:new/messages?user=ann",
 			`{"body":{"text":"later"},"preview":"later"}`)
 	})
 	bob.Do(chromedp.Navigate(tap))
@@ -74,8 +73,8 @@ func testChatGuide(t *testing.T, b *chrome.Browser) {
 }
 
 // The backend, the page and the game server of docs/getting-started/game.md.
-func testGameGuide(t *testing.T, b *chrome.Browser) {
-	blocks := testkit.CodeBlocks(t, "docs/getting-started/game.md")
+func testGameGuide(t *testing.T, b *chrome.Browser, m mode) {
+	blocks := m.blocks(t, "docs/getting-started/game.md")
 	// No clock is to end the game on a slow machine.
 	patient := strings.NewReplacer("25_000", "600_000",
 		"countdown_ms=3000", "countdown_ms=0\n  - tug:lobby.lease_ms=300000")
@@ -110,11 +109,15 @@ func testGameGuide(t *testing.T, b *chrome.Browser) {
 }
 
 // The page of docs/guides/turn-based-games.md, with the backend of the presence tutorial.
-func testTurnsGuide(t *testing.T, b *chrome.Browser) {
-	blocks := testkit.CodeBlocks(t, "docs/guides/turn-based-games.md")
+func testTurnsGuide(t *testing.T, b *chrome.Browser, m mode) {
+	blocks := m.blocks(t, "docs/guides/turn-based-games.md")
 	blocks[0].Text = strings.Replace(blocks[0].Text, "turn_ms=60000", "turn_ms=3000000", 1) // for a slow machine
-	server := slices.DeleteFunc(testkit.CodeBlocks(t, "docs/getting-started/presence.md"),
+	server := slices.DeleteFunc(m.blocks(t, "docs/getting-started/presence.md"),
 		func(b testkit.Block) bool { return b.File != "server.mjs" })
+	if m == production {
+		caps := productionCaps(t, "docs/guides/turn-based-games.md")
+		server[0].Text = strings.Replace(server[0].Text, `"--"`, `"--caps", "`+caps+`", "--"`, 1)
+	}
 	site := b.At(runBlocks(t, append(server, blocks...)).free("127.0.0.1:3000"))
 	ann := site.Open(t, "/?as=ann")
 	ann.Eventually("she waits", chrome.HasText("#news", "Waiting for an opponent"))

@@ -18,9 +18,9 @@ import (
 // print, and a story uses the result in a browser.
 var guides = []struct {
 	page   string
-	story  func(*testing.T, *chrome.Browser) // for a page that builds a whole site
-	pasted func(*app)                        // for a page whose html and tsx blocks go into the reader's app
-	unrun  int                               // blocks that need a phone or a provider's keys
+	story  func(*testing.T, *chrome.Browser, mode) // for a page that builds a whole site
+	pasted func(*app)                              // for a page whose html and tsx blocks go into the reader's app
+	unrun  int                                     // blocks that need a phone or a provider's keys
 }{
 	{page: "getting-started/presence.md", story: testStartGuide},
 	{page: chatGuide, story: testChatGuide},
@@ -60,16 +60,25 @@ func TestGuidesInBrowsers(t *testing.T) {
 		}
 		t.Run(guide.page, func(t *testing.T) {
 			t.Parallel()
-			switch {
-			case guide.page == chatGuide:
-				guide.story(t, chrome.Start(t))
-			case guide.story != nil:
-				guide.story(t, b)
-			default:
+			if guide.story == nil {
 				guide.pasted(startApp(t, b, guide.page, components, shared))
+				return
+			}
+			for name, m := range map[string]mode{"development": development, "production": production} {
+				t.Run(name, func(t *testing.T) {
+					if guide.page == chatGuide {
+						guide.story(t, chrome.Start(t), m)
+					} else {
+						guide.story(t, b, m)
+					}
+				})
 			}
 		})
 	}
+	t.Run("README.md", func(t *testing.T) {
+		t.Parallel()
+		testReadmeInProduction(t, b)
+	})
 }
 
 func TestGuidesLeadOn(t *testing.T) {
