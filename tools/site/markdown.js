@@ -55,8 +55,17 @@ markdown.renderer.rules.code_inline = (tokens, at) => {
   const { content } = tokens[at];
   return `<code${/^\S{1,30}$/.test(content) ? ' class="name"' : ""}>${markdown.utils.escapeHtml(content)}</code>`;
 };
-// A wide table scrolls by itself, also by keyboard.
-markdown.renderer.rules.table_open = () => '<div class="table" tabindex="0"><table>';
+// A wide table scrolls by itself, also by keyboard. On a phone, one with long texts shows each row as a block instead.
+markdown.renderer.rules.table_open = (tokens, at) => {
+  const end = tokens.findIndex((token, i) => i > at && token.type === "table_close");
+  const table = tokens.slice(at, end);
+  const cells = (/** @type {string} */ type) =>
+    table.flatMap((token, i) => (token.type === type ? [{ token, text: plainText(table[i + 1]) }] : []));
+  const [head, body] = [cells("th_open"), cells("td_open")];
+  const stacked = head.length > 2 && body.some(({ text }) => text.length > 50);
+  if (stacked) for (const [i, { token }] of body.entries()) token.attrSet("data-label", head[i % head.length].text);
+  return `<div class="table${stacked ? " stacked" : ""}" tabindex="0"><table>`;
+};
 markdown.renderer.rules.table_close = () => "</table></div>";
 markdown.renderer.rules.heading_close = (tokens, at) => {
   const id = markdown.utils.escapeHtml(String(tokens[at - 2].attrGet("id")));

@@ -42,4 +42,10 @@ func TestSite(t *testing.T) {
 	tab.Require("the theme is kept", `getComputedStyle(document.documentElement).colorScheme === "dark"`)
 	tab.Click("#site-menu")
 	tab.Eventually("the menu shows the page", chrome.Visible("#site-pages [aria-current]"))
+
+	tab.Click(`#site-pages a[href="configuration.html"]`)
+	tab.Eventually("the settings need no scrolling to the side", `document.readyState === "complete" &&
+		document.title.startsWith("Configuration") && [...document.querySelectorAll(".table")]
+			.filter((table) => table.textContent.includes("Same on"))
+			.map((table) => table.scrollWidth <= table.clientWidth).reduce((a, b) => a && b)`)
 }
