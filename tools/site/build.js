@@ -6,6 +6,7 @@
 //   manual.js     the pages, and the navigation that docs/README.md defines
 //   markdown.js   how a page is rendered, and where its links lead
 //   sources.js    pages for the source files that the manual links to
+//   sdks/         the SDKs' reference, from their source
 //   llms.js       llms.txt
 //   layouts/      the frame around each page; browser/ has its style and script
 //   search/       the search, which ask.js runs in a terminal

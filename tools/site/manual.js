@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import MarkdownIt from "markdown-it";
+import { sdkOverview, sdkPages } from "./sdks/pages.js";
 
 /** @typedef {ReturnType<InstanceType<typeof MarkdownIt>["parse"]>[number]} Token */
 /**
@@ -87,9 +88,10 @@ export function readManual() {
     .filter((file) => file.endsWith(".md") && !file.includes("node_modules"));
   /** @type {Map<string, Page>} */
   const pages = new Map();
-  const files = new Set(["README.md", ...below.sort()]);
+  const generated = sdkPages(read(sdkOverview));
+  const files = new Set(["README.md", ...below.sort(), ...generated.keys()]);
   for (const file of files) {
-    const page = parsePage(file, read(file));
+    const page = parsePage(file, generated.get(file) ?? read(file));
     pages.set(file, page);
     for (const to of linkedFiles(page)) if (to.endsWith(".md") && existsSync(path.join(root, to))) files.add(to);
   }

@@ -10,6 +10,8 @@ const passageWords = 50;
 
 /** Readers most often want the hand-written pages about using Muster. The first matching pattern applies. */
 const weights = /** @type {[RegExp, number][]} */ ([
+  [/^docs\/reference\/sdks\/(js-server|go-backend|python)\.md/, 0], // they repeat the HTTP API
+  [/^docs\/reference\/sdks\//, 0.4],
   [/^docs\/reference\/(protocol\/|api\/objects)/, 0.55],
   [/^docs\/reference\/api\//, 0.7],
   [/^docs\/reference\/(configuration|errors|protocol|glossary)\.md/, 0.85],

@@ -25,6 +25,7 @@ function build(name, env = {}) {
 }
 
 const site = build("first");
+const { pages, order } = readManual();
 const endingIn = (/** @type {string} */ suffix) => [...site].filter(([file]) => file.endsWith(suffix));
 
 test("every link is relative and has a target, and nothing is loaded from elsewhere", () => {
@@ -56,7 +57,6 @@ test("the deployment files and examples can be used from the site's directory", 
 });
 
 test("the navigation has every page of the manual", () => {
-  const { pages, order } = readManual();
   const inManual = /^docs\/(getting-started|guides|reference|operations|internals)\//;
   const missing = [...pages.keys()].filter((file) => inManual.test(file) && !order.includes(file));
   assert.deepEqual(missing, [], `add these to ${contents}`);
@@ -67,7 +67,7 @@ test("llms.txt has a title, a summary, and lists of links to Markdown", () => {
   const [head, ...sections] = (site.get("llms.txt") ?? "").split("\n\n## ");
   assert.match(head, /^# Muster\n\n> .+\.$/);
   const items = sections.flatMap((section) => section.trim().split("\n").slice(2));
-  assert.equal(items.length, readManual().order.length);
+  assert.equal(items.length, order.length);
   for (const item of items) {
     const url = /^- \[[^\]]+\]\((\S+\.md)\)(: .+)?$/.exec(item)?.[1] ?? "";
     assert.match(site.get(url.replace(project.homepage ?? "", "").replace(/^\//, "")) ?? "", /^# /, item);
