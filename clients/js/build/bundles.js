@@ -67,13 +67,9 @@ export function bundleMinifiedClient() {
   return bundle("index", {}, MINIFIED);
 }
 
-/** Returns muster.lexer.js, which the element loads for the first text in full Markdown. */
+/** Returns muster.lexer.js, which the element loads for the first formatted text. */
 export function bundleLexer() {
-  return bundle(
-    "ui/lexer",
-    { plugins: [dropMarkedInstance()] },
-    { postBanner: licenseBanner(["marked"]), ...MINIFIED },
-  );
+  return bundle("ui/lexer", {}, { postBanner: licenseBanner(["marked"]), ...MINIFIED });
 }
 
 /** Returns muster.picker.js: the emoji picker's library, as a function that takes the element's copy of Preact. */
@@ -87,21 +83,6 @@ export async function bundlePicker() {
   });
   const [{ code }] = (await build.generate({ format: "cjs", ...MINIFIED })).output;
   return `${licenseBanner(["frimousse"])}export default function(require,exports={}){${code}\nreturn exports}\n`;
-}
-
-/**
- * Returns a plugin that removes the default instance from the end of marked. The kit needs only the lexer, and the
- * instance would keep the HTML renderer in the bundle.
- * @returns {Plugin}
- */
-function dropMarkedInstance() {
-  const instance = /var \w+=new \w+;function \w+\(\w+,\w+\)\{return \w+\.parse\(.*export\{(.*?)\}/s;
-  /** @type {(all: string, exports: string) => string} */
-  const exportClasses = (_, exports) => `export{${exports.split(",").filter((one) => / as [A-Z]/.test(one))}}`;
-  return {
-    name: "drop-marked-instance",
-    transform: (code, id) => (id.endsWith("marked.esm.js") ? code.replace(instance, exportClasses) : null),
-  };
 }
 
 /**

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createElement } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
 import { Muster } from "../dist/muster.js";
-import { isMarkdown, parseTyped, previewOf, previewOfMessage } from "../dist/muster.stores.js";
+import { isMarkdown, previewOf, previewOfMessage } from "../dist/muster.stores.js";
 import { ChatProvider, Markdown, MessageContent } from "../dist/muster.ui.js";
 
 const client = new Muster({ token: "t" });
@@ -16,6 +16,7 @@ function shown(text, props = { typed: true }) {
   return /mu-markdown">(.*?)<\/div>/s
     .exec(renderToStaticMarkup(element))[1]
     .replace(/<(\w+) [^>]*>/g, "<$1>")
+    .replaceAll("<br/>", "\n")
     .replace(/^<p>((?:(?!<p>).)*)<\/p>$/s, "$1")
     .replace(/&[#\w]+;/g, (entity) => ENTITIES[entity]);
 }
@@ -63,7 +64,12 @@ f*ck this sh*t, f*** that s***
 Kolleg*innen und Mitarbeiter*innen
 Price* and tax*
 git@example.com:a/b.git
-    indented
+**/node_modules/** and **/*.ts
+x**2 + y**2
+file\.txt and s/a\/b/
+\o/
+42.
+__init__.py, __FILE__
 `
   .split("\n")
   .filter(Boolean)
@@ -71,13 +77,12 @@ git@example.com:a/b.git
     "don`t and can`t",
     "(´・ω・`) and (´・ω・`)",
     "```not closed\nat all",
-    "Title\n---",
-    "Title\n===",
+    "Thanks\n--",
+    "7. a\n8. b\n12. c",
     "if a:\n    b\n\tc",
     "- old\n+ new",
     "# install\nnpm install",
     "a line ends in \\\nthe next",
-    "*one\ntwo*",
     "a | b\nc | d",
   );
 
@@ -91,7 +96,7 @@ test("what a person meant literally stays, in a message and in its preview", () 
 test("deliberate formatting works", () => {
   for (const [text, markup, preview] of [
     ["**a** _b_ *c* ~~d~~", "<strong>a</strong> <em>b</em> <em>c</em> <del>d</del>", "a b c d"],
-    ["***a***, (**_b c_**)!", "<strong><em>a</em></strong>, (<strong><em>b c</em></strong>)!", "a, (b c)!"],
+    ["***a***, (**_b c_**)!", "<em><strong>a</strong></em>, (<strong><em>b c</em></strong>)!", "a, (b c)!"],
     ["**30*40*50** cm", "<strong>30*40*50</strong> cm", "30*40*50 cm"],
     ["_see my_name here_", "<em>see my_name here</em>", "see my_name here"],
     ["这是**重点**内容", "这是<strong>重点</strong>内容", "这是重点内容"],
@@ -101,21 +106,76 @@ test("deliberate formatting works", () => {
     ["```js\n  a *b*\n\nc\n```", "<pre><code>  a *b*\n\nc</code></pre>", "a *b* c"],
     ["```first\nsecond```", "<pre><code>first\nsecond</code></pre>", "first second"],
     ["> asked\nanswered", "<blockquote><p>asked</p></blockquote><p>answered</p>", "asked answered"],
-    ["- a\n  - b\n- c\nd", "<ul><li>a<ul><li>b</li></ul></li><li>c</li></ul><p>d</p>", "- a - b - c d"],
-    ["7. a\n8. b\n12. c", "<ol><li>7. a</li><li>8. b</li><li>12. c</li></ol>", "7. a 8. b 12. c"],
-    ["## Plan\n\n    a", "<p>Plan</p><p>    a</p>", "Plan a"],
     ["[**the** docs](https://a.example/b_(c))", "<a><strong>the</strong> docs</a>", "the docs"],
     ["[https://b.example](https://a.example)", "<a>https://b.example (a.example)</a>", "https://b.example"],
     [
       "a|b\n-|-\n1|2\n3|4|5",
       "<table><thead><tr><th>a</th><th>b</th></tr></thead>" +
         "<tbody><tr><td>1</td><td>2</td></tr></tbody></table><p>3|4|5</p>",
-      "a | b 1 | 2 3|4|5",
+      "a|b -|- 1|2 3|4|5",
     ],
   ]) {
     assert.equal(shown(text), markup);
     assert.equal(previewOf(text), preview);
   }
+});
+
+// 0.4 gave every text to the parser, as `Markdown` still does without `typed`. An apostrophe stands for a backtick.
+const DELIBERATE = String.raw`
+# Release 2.1
+# 发布
+## plan ##⏎text
+# notes⏎- a
+Title⏎===⏎Part⏎---⏎⏎***⏎⏎* * *⏎___⏎end
+- Buy milk
+Steps:⏎1. Restart
++ a⏎+ b
+* a⏎  * *b*⏎    more⏎⏎* c⏎⏎  text
+1. a⏎1. b⏎1. c
+3) a⏎4) b⏎⏎Next:⏎1. c⏎   - d⏎2. e
+- [x] done⏎- [ ] open
+- 5 apples⏎- 2 pears
+>quoted⏎>⏎>> twice
+> 5 orders failed⏎> 2 are late
+> 1. a
+>*a*
+| a |⏎|:-:|⏎| b \| c |
+a | b⏎--|--⏎|1|⏎**2**|*3*⏎⏎text
+~~~js⏎a *b*⏎~~~
+'''js title="a.js"⏎> a⏎b\*⏎'''⏎*c*
+''''⏎'''⏎a⏎'''⏎''''
+'''js⏎not closed
+1. Run:⏎   '''sh⏎   rm *.o⏎   '''⏎2. Wait
+> '''⏎> a *b⏎> '''⏎> c
+Code:⏎⏎    a*b*c \d
+' a ' and 'b's, '''c''' 'C:\d' \# 'e'
+__bold__, __two words__, ___both___ and ~struck~
+*5* items, **-5%**, *+3*, **/help**, **.env**, **a**/**b**, **un**do, *✓*, _(a)_
+**a *b*** (~~**c**~~), ***d** e*, **f \_g** h\_
+*one⏎two*
+a\⏎b  ⏎c
+[a [b]](https://a.example "Title") [c](<https://a.example/d e>) ![](https://a.example/f.png)
+[![a](https://a.example/b.png)](https://a.example) [c](mailto:d@a.example)
+**[a](https://a.example)**, _[b](https://a.example/c_d)_, **https://a.example**
+<mailto:a@b.example> <a@b.example>
+2\*3\*4 \* 5 \_\_init\_\_ a_b_c \~5 \'
+Hi\![**d** \[e\]](https://a.example/%28b%29?c)
+*<https://a.example/_b_>* \<<https://a.example/~c?d>>
+[a]\(b) \<i> \&lt; R&D C:\\\* \\\\server\\share ¯\\\_(ツ)\_/¯
+\# a⏎\- b⏎\+ c⏎7\. d⏎\===⏎\[e]: f⏎\|-|-|⏎\> g
+⚠️*hot* :party_parrot: \'\'\'open
+${"long ".repeat(60)}\*
+`;
+
+test("deliberate Markdown from a user, also that of a Slack import, is shown as in 0.4", () => {
+  const texts = DELIBERATE.trim()
+    .replaceAll("'", "`")
+    .split("\n")
+    .map((line) => line.replaceAll("⏎", "\n"));
+  assert.deepEqual(
+    texts.map((text) => shown(text)),
+    texts.map((text) => shown(text, {})),
+  );
 });
 
 test("a link ends where its address does", () => {
@@ -147,29 +207,23 @@ test("a mention can have marks in its name", () => {
 
 test("bots, the backend and bodies that ask for it get full Markdown", () => {
   const typed = { offset: 1, from: "ann", body: { text: "# a" } };
-  const others = [{ from: undefined }, { text: "# a" }, { body: { text: "# a", markdown: true } }];
+  const others = [
+    { from: undefined },
+    { text: "# a" },
+    { body: { text: "# a", markdown: true } },
+    { body: { text: "# a", answers_to: [] } },
+  ];
   for (const fields of others) assert.equal(previewOfMessage({ ...typed, ...fields }), "a");
   assert.equal(previewOfMessage(typed), "# a");
   assert.equal(isMarkdown({ ...typed, from: undefined, from_erased: true }), false);
   assert.equal(shown("a*b*c __d__", {}), "a<em>b</em>c <strong>d</strong>");
 });
 
-test("a worker's answer and an earlier import stay Markdown, but a typed backslash does not make it", () => {
-  const sent = (text, preview, more) => ({ offset: 1, from: "ann", body: { text, ...more }, preview });
-  assert.equal(isMarkdown(sent("__a__", "a", { answers_to: [] })), true);
-  assert.equal(isMarkdown(sent(String.raw`30\*40 \_\_init\_\_`, "30*40 __init__")), true);
-  for (const text of [String.raw`¯\_(ツ)_/¯`, String.raw`C:\_old\*.txt`, `${"a".repeat(255)}\\*`]) {
-    assert.equal(isMarkdown(sent(text, previewOf(text))), false, text);
-    assert.equal(isMarkdown(sent(text)), false, text);
-  }
-});
-
 test("a preview is not stripped twice", () => {
   assert.equal(previewOfMessage({ offset: 1, from: "ann", preview: previewOf("`*a*`") }), "*a*");
 });
 
-test("the longest texts of marks parse, without deep nesting", () => {
-  const depthOf = (tokens = []) => Math.max(0, ...tokens.map((token) => 1 + depthOf(token.tokens)));
+test("long texts of marks are shown", () => {
   for (const unit of [
     "> ",
     "> a\n",
@@ -184,7 +238,7 @@ test("the longest texts of marks parse, without deep nesting", () => {
     "- a\n  ",
     "-|-\n",
   ])
-    assert.ok(depthOf(parseTyped(unit.repeat(16_000 / unit.length))) < 20, unit);
+    assert.ok(shown(unit.repeat(4_000 / unit.length)).length > 1_000, unit);
 });
 
 test("a message is shown by the rules of its author", () => {

@@ -1,14 +1,15 @@
 import type { Message } from "../index.js";
-import { parseTyped, textOf } from "./typed.js";
+import { unmask } from "./masks.js";
+import { maskLiterals } from "./typed.js";
 
 const MAX_PREVIEW = 256; // characters; the server's limit
 const MAX_MENTIONS = 50;
 
 /** The standard message body. A body can have other fields beside these. */
 export interface MessageBody {
-  /** The message. Bots write Markdown, and people only its unmistakable marks: see {@link isMarkdown}. */
+  /** The message, as Markdown. Marks that a person meant literally stay: see {@link isMarkdown}. */
   text: string;
-  /** Whether `text` is full Markdown, although a user sent it. */
+  /** Whether all marks in `text` are Markdown, although a user sent it. */
   markdown?: boolean;
   /** Set in a forwarded copy, which does not name the original's author. */
   forwarded?: boolean;
@@ -58,35 +59,29 @@ export function readBody(
 
 type Authored = Pick<Message, "body" | "text" | "preview" | "from" | "from_erased" | "offset">;
 
-/** Returns whether a message's own preview has dropped an escape, which shows that its sender meant Markdown. */
-function meansEscapes(message: Authored): boolean {
-  const escaped = /\\[!-/:-@[-`{-~]/.exec(readBody(message).text.slice(0, MAX_PREVIEW))?.[0];
-  return !!escaped && !!message.preview && !message.preview.includes(escaped);
-}
-
 /**
- * Returns whether a message is full Markdown: its body says so, it was streamed, or a bot's worker or your backend sent
- * it. So is one whose `preview` omits its escapes, as in the Slack exports that 0.4 converted.
+ * Returns whether all marks in a message are Markdown, even those of `30*40*50`: its body says so, it was streamed, or
+ * a bot's worker or your backend sent it.
  */
 export function isMarkdown(message: Authored): boolean {
   const { body, text, from, from_erased, offset } = message;
   const { markdown, answers_to } = Object(body);
   const fromBackend = !!offset && !from && !from_erased;
-  return fromBackend || text !== undefined || markdown === true || !!answers_to || meansEscapes(message);
+  return fromBackend || text !== undefined || markdown === true || !!answers_to;
 }
 
 function stripMarkdown(text: string): string {
   return text
     .slice(0, 4 * MAX_PREVIEW)
     .replace(/^(```.*|#{1,6} |> )/gm, "")
-    .replace(/!?\[([^\]]+)\]\([^)]+\)/g, "$1")
+    .replace(/!?\[([^\]]+)\]\((?:[^()]|\([^()]*\))+\)/g, "$1")
     .replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3")
     .replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2");
 }
 
 /** Returns a text as one line without its formatting, short enough for a message's `preview`. */
 export function previewOf(text: string, { markdown = false } = {}): string {
-  return toOneLine(markdown ? stripMarkdown(text) : textOf(parseTyped(text)));
+  return toOneLine(markdown ? stripMarkdown(text) : unmask(stripMarkdown(maskLiterals(text, true))));
 }
 
 /** Returns a message as one line without its formatting, for a quote or a list. */

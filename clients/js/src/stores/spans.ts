@@ -1,122 +1,118 @@
+// Finds the marks within a paragraph that a person meant literally.
+import { mask } from "./masks.js";
 import { leadingUrl, UNSPACED } from "./urls.js";
 
-/** A part of a paragraph. */
-export type Span =
-  | { type: "text" | "codespan"; text: string }
-  | { type: "strong" | "em" | "del"; tokens: Span[] }
-  | { type: "link"; href: string; text: string; tokens: Span[] };
-
-const STYLES: Record<string, ("strong" | "em" | "del")[] | undefined> = {
-  "*": ["em"],
-  _: ["em"],
-  "**": ["strong"],
-  "***": ["em", "strong"],
-  "~~": ["del"],
-};
-
-const WIDE_PUNCTUATION = "、。，．：；！？（）「」『』【】《》";
-const OPENING = String.raw`\s(["'“‘„«»¿¡—–*_~${WIDE_PUNCTUATION}`;
-const CLOSING = String.raw`\s)\]"'“”’«».,:;!?…—–*_~،؛؟।${WIDE_PUNCTUATION}\p{Extended_Pictographic}`;
-const BEFORE_MARK = new RegExp(`^$|[${OPENING}]$`, "u");
-const AFTER_MARK = new RegExp(`^$|^[${CLOSING}]|^-[^-]`, "u");
-const UNSPACED_LETTER = new RegExp(`[${UNSPACED}]`, "u");
-const STARTS_PHRASE = /^[\p{L}\p{N}\p{Sc}\p{Extended_Pictographic}"'“‘„«¿¡「『【《([<@#`*_~]/u;
-const HAS_WORD = /[\p{L}\p{N}\p{Extended_Pictographic}]/u;
-const FACTOR_OR_IDENTIFIER = /^\*[\d.,]+\*$|^_[^\s_]+_\S+$/;
+const ENDS_WORD = /[\p{L}\p{N}]$/u;
+const STARTS_WORD = /^[\p{L}\p{N}]/u;
+const ENDS_UNSPACED = new RegExp(`[${UNSPACED}]$`, "u");
+const HAS_WORD = /[\p{L}\p{N}\p{So}]/u;
+const SPECIAL_NAMES =
+  "init|main|name|file|line|func|all|doc|dict|class|new|del|call|str|repr|len|eq|lt|add|hash|iter|next|enter|exit|" +
+  "slots|future|version|pycache|proto|tests|mocks|dev|attribute|[gs]et(?:attr|item)?";
+const IDENTIFIER_OR_GLOB = new RegExp(String.raw`^(?:__(?:${SPECIAL_NAMES})__|_+[a-z\d]+_[a-z\d]\w*|\*+/.*/\*+)$`, "i");
 
 const SYNTAX = new RegExp(
   [
-    String.raw`(?<=^|[${OPENING}${UNSPACED}/=])\x60(?<code>[^\s\x60](?:[^\x60\n]*[^\s\x60])?)\x60(?!\x60)`,
-    String.raw`(?<!\x60)(?<ticks>\x60{2,3})(?!\x60) ?(?<longCode>.{1,500}?) ?(?<!\x60)\k<ticks>(?!\x60)`,
-    String.raw`(?:(?<!\S)!)?\[(?<label>[^[\]\n]+)\]` +
-      String.raw`\((?<target>(?:https?://|mailto:)(?:[^\s()]|\([^\s()]*\)){1,2000})\)`,
-    String.raw`<(?<bracketed>https?://[^\s<>]+)>`,
-    String.raw`(?<![A-Za-z0-9@./])(?<url>[Hh]ttps?://|[Ww]ww\.)`,
-    String.raw`(?<![\w.+@:/-])(?<email>[A-Za-z0-9][\w.+-]*@[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)*\.[A-Za-z]{2,})` +
-      String.raw`(?![\w@-]|:\S)`,
-    // A backslash is an escape only around a phrase that would be formatted, and after the number of a list item.
-    String.raw`(?<!\S)\\(?<escaped>[*_\x60])(?<phrase>[\p{L}\p{N}][^\\\n]*)\\\k<escaped>(?![\p{L}\p{N}\\])`,
-    String.raw`^(?<number>\d+)\\\.(?= )`,
-    String.raw`(?<mark>\*+|_+|~+|\n)`,
+    String.raw`\\[!-/:-@[-\x60{-~]|~{3,}`,
+    // A backtick is also an apostrophe, and the second eye of (´・ω・`).
+    String.raw`(?=\x60)(?<![\p{sc=Latin}\p{sc=Cyrillic}\d\x60]|´\S{0,6})` +
+      String.raw`(?<ticks>\x60+)(?<code>[^\x60][^]{0,2000}?)(?<!\x60)\k<ticks>(?!\x60)`,
+    String.raw`<https?:[^\s<>]+>|(?<url>https?://|www\.)`,
+    String.raw`(?<run>\*+|_+|~+)`,
+    // A lone backtick, git@host:path and a[0](b).
+    String.raw`\x60{3,}|(?<literal>\x60|@(?=[\w.-]+:[\w/~])|\](?=\((?! *<?(?:https?|mailto):)))`,
   ].join("|"),
-  "gmu",
+  "giu",
 );
 
-const plain = (text: string): Span => ({ type: "text", text });
-const link = (href: string, text: string): Span => ({ type: "link", href, text, tokens: [plain(text)] });
+const PATH_OR_SHRUG = /(?<!\\)(?:\\\\)*\\[\p{L}\p{N}]|\b[A-Z]:\\(?!\\)|\\_\(.\)_/u;
+const NEEDLESS_ESCAPE = /\\\\|(?<= )\\$|\\(?=["'/?]|\.[a-z*])/gm;
+const RARE_ESCAPE = /(?<!^\d+)\\(?![*_`])/gm;
 
-/** Returns the span for a match that is neither a mark nor a bare URL. */
-function spanOf(groups: Record<string, string | undefined>): Span {
-  const { code, longCode, label, target = "", bracketed, email, escaped, phrase, number } = groups;
-  if (label) return { type: "link", href: target, text: label, tokens: parseSpans(label, true) };
-  if (bracketed) return link(bracketed, bracketed);
-  if (email) return link(`mailto:${email}`, email);
-  if (escaped) return plain(escaped + phrase + escaped);
-  if (number) return plain(`${number}.`);
-  return { type: "codespan", text: code ?? longCode ?? "" };
+/** Masks the backslashes of paths and patterns. A program that escapes Markdown leaves none before a letter. */
+function maskBackslashes(text: string): string {
+  const isRaw = PATH_OR_SHRUG.test(text.replace(/`[^`]*`/g, ""));
+  const masked = text.replace(/\S+/g, (word) => (PATH_OR_SHRUG.test(word) ? word.replace(/\\[*_~]*/g, mask) : word));
+  return masked.replace(isRaw ? RARE_ESCAPE : NEEDLESS_ESCAPE, (found) => (found.length > 1 ? found : mask(found)));
 }
 
-/** Only bold text can touch a word of a script without spaces. There, `*` multiplies and `~~` softens a sentence. */
-const touchesWord = (mark: string, neighbor: string) => mark.startsWith("**") && UNSPACED_LETTER.test(neighbor);
-
-function canOpen(mark: string, before: string, after: string): boolean {
-  return (BEFORE_MARK.test(before) || touchesWord(mark, before.slice(-1))) && STARTS_PHRASE.test(after);
+/** A run of one of the marks for emphasis, and the text around it. */
+interface Run {
+  marks: string;
+  at: number;
+  before: string;
+  after: string;
+  /** How many of its marks have no partner. */
+  unpaired: number;
 }
 
-function canClose(mark: string, before: string, after: string): boolean {
-  return !/[\s\\/(]$/.test(before) && (AFTER_MARK.test(after) || touchesWord(mark, after.charAt(0)));
+/** Only bold text can start within a script without spaces. There, `*` multiplies and `~~` softens a sentence. */
+function canOpen({ marks, before, after }: Run): boolean {
+  if (ENDS_WORD.test(before) && !(marks.startsWith("**") && ENDS_UNSPACED.test(before))) return false;
+  if (marks.length > 1) return /^\S/.test(after);
+  const isFactor = /\d $|\)$/.test(before) && /^[\d(]/.test(after);
+  const isFace = /[-^>;]$/.test(before) && !STARTS_WORD.test(after);
+  return !isFactor && !isFace && /^(?:[^\s.,;/)^]|\.\.)/.test(after);
 }
 
-/** Joins neighboring texts, so that a mention whose name has a mark stays in one piece. */
-function joinTexts(spans: Span[]): Span[] {
-  const joined: Span[] = [];
-  for (const span of spans) {
-    const last = joined.at(-1);
-    if (span.type === "text" && last?.type === "text") last.text += span.text;
-    else if (span.type !== "text" || span.text) joined.push(span);
-  }
-  return joined;
+function canClose({ marks, before, after }: Run): boolean {
+  if (/[\s(]$/.test(before)) return false;
+  return marks.startsWith("**") || !(STARTS_WORD.test(after) || /^(?:\(|\.[a-z])/.test(after));
 }
 
-/** Splits a paragraph that a person typed. A pair of marks formats whole words, and any other mark is text. */
-export function parseSpans(text: string, inLink = false): Span[] {
-  const spans: Span[] = [];
-  const open = new Map<string, { span: number; at: number }>(); // the marks that await their partner
-  const syntax = new RegExp(SYNTAX);
-
-  const addMark = (mark: string, at: number) => {
-    const end = at + mark.length;
-    const before = text.slice(Math.max(0, at - 2), at);
-    const after = text.slice(end, end + 2);
-    const first = open.get(mark);
-    if (!first || !canClose(mark, before, after)) {
-      if (STYLES[mark] && canOpen(mark, before, after)) open.set(mark, { span: spans.length, at });
-      return void spans.push(plain(mark));
+/** Pairs the runs that surround whole words. */
+function pairRuns(text: string, runs: Run[]): void {
+  for (const mark of "*_~") {
+    const open: Run[] = [];
+    for (const run of runs.filter(({ marks }) => marks.startsWith(mark))) {
+      while (run.unpaired && open.length && canClose(run)) {
+        const first = open.pop() as Run;
+        const phrase = text.slice(first.at, run.at + run.marks.length);
+        if (!HAS_WORD.test(phrase) || IDENTIFIER_OR_GLOB.test(phrase)) break;
+        const paired = Math.min(first.unpaired, run.unpaired);
+        first.unpaired -= paired;
+        run.unpaired -= paired;
+        if (first.unpaired) open.push(first);
+      }
+      if (run.unpaired && canOpen(run)) open.push(run);
     }
-    for (const [other, { span }] of open) if (span >= first.span) open.delete(other);
-    const phrase = text.slice(first.at, end);
-    if (!HAS_WORD.test(phrase) || FACTOR_OR_IDENTIFIER.test(phrase)) return void spans.push(plain(mark));
-    let tokens = joinTexts(spans.splice(first.span).slice(1));
-    for (const type of STYLES[mark] ?? []) tokens = [{ type, tokens }];
-    spans.push(...tokens);
-  };
-  const addUrl = (at: number, scheme: string) => {
-    const found = leadingUrl(text.slice(at));
-    const url = open.has("_") ? found?.replace(/_$/, "") : found;
-    spans.push(url ? link(/^w/i.test(url) ? `http://${url}` : url, url) : plain(scheme));
-    syntax.lastIndex = at + (url ?? scheme).length;
-  };
+  }
+}
 
+/** Splits a paragraph into its runs and the text between them. Code, URLs and escapes contain no runs. */
+function splitAtRuns(text: string, strip: boolean): (string | Run)[] {
+  const parts: (string | Run)[] = [];
+  const syntax = new RegExp(SYNTAX);
   let done = 0;
   for (let match = syntax.exec(text); match; match = syntax.exec(text)) {
-    const { groups = {}, index } = match;
-    spans.push(plain(text.slice(done, index)));
-    if (groups.mark === "\n") for (const mark of "*_") open.delete(mark); // italics end with their line
-    if (groups.mark) addMark(groups.mark, index);
-    else if (inLink && (groups.url || groups.email || groups.bracketed)) spans.push(plain(match[0]));
-    else if (groups.url) addUrl(index, groups.url);
-    else spans.push(spanOf(groups));
-    done = syntax.lastIndex;
+    const { run, url, code, literal } = match.groups ?? {};
+    const at = match.index;
+    const address = url && leadingUrl(text.slice(at));
+    const isItalic = address?.endsWith("_") && /(?<!\w)_\S/.test(text.slice(0, at));
+    const found = (isItalic ? address?.replace(/_+$/, "") : address) || match[0];
+    parts.push(text.slice(done, at));
+    done = at + found.length;
+    syntax.lastIndex = done;
+    const before = text.slice(Math.max(0, at - 2), at);
+    if (run) parts.push({ marks: run, at, before, after: text.slice(done, done + 2), unpaired: run.length });
+    else if (literal || (code && strip)) parts.push(mask(code ?? found));
+    else parts.push(found);
   }
-  return joinTexts([...spans, plain(text.slice(done))]);
+  return [...parts, text.slice(done)];
+}
+
+/** Masks the literal marks in a paragraph. With `strip`, it also removes those of emphasis and code. */
+export function maskSpans(paragraph: string, strip: boolean): string {
+  const text = maskBackslashes(paragraph);
+  const parts = splitAtRuns(text, strip);
+  const runs = parts.filter((part) => typeof part !== "string");
+  pairRuns(text, runs);
+  const writeRun = ({ marks, before, after, unpaired }: Run) => {
+    if (strip) return mask(marks.slice(0, unpaired));
+    // The parser needs these for bullets, rules and email addresses, and never takes them for emphasis.
+    const standsAlone = !/\S$/.test(before) && !/^\S/.test(after);
+    const joinsWords = marks.startsWith("_") && ENDS_WORD.test(before) && STARTS_WORD.test(after);
+    return unpaired < marks.length || standsAlone || joinsWords ? marks : mask(marks);
+  };
+  return parts.map((part) => (typeof part === "string" ? part : writeRun(part))).join("");
 }

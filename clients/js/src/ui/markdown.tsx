@@ -1,6 +1,7 @@
 import type { MarkedToken, Token } from "marked";
 import { Fragment, type ReactNode, createElement, useMemo } from "react";
-import { type Mention, type TypedToken, parseTyped, splitMentions } from "../stores/index.js";
+import { type Mention, maskLiterals, splitMentions } from "../stores/index.js";
+import { unmask } from "../stores/masks.js";
 import { replaceable, useMe } from "./context.js";
 import { safeUrl } from "./format.js";
 import { type Lex, useLexer } from "./lexer.js";
@@ -23,12 +24,22 @@ function countCells(text: string): number {
   return cells;
 }
 
+/** Restores the masked marks in all strings of some tokens. */
+function unmaskAll(node: object): void {
+  for (const [key, value] of Object.entries(node)) {
+    if (typeof value === "string") Reflect.set(node, key, unmask(value));
+    else if (value) unmaskAll(value);
+  }
+}
+
 function parse(text: string, lex: Lex): Token[] | undefined {
   const paragraphs = text.replace(/^```[^`\n]*\n[^`]*^```$/gm, "").split("\n\n");
   const hasTooManyMarks = (paragraph: string) => paragraph.split(/[*_~`[\]<]/).length > MAX_MARKS;
   if (TOO_DEEP.test(text) || paragraphs.some(hasTooManyMarks) || countCells(text) > MAX_CELLS) return undefined;
   try {
-    return lex(text);
+    const tokens = lex(text);
+    if (unmask(text) !== text) unmaskAll(tokens);
+    return tokens;
   } catch {
     return undefined;
   }
@@ -53,8 +64,7 @@ export function Link({ url, text, children = text }: { url: string; text: string
   );
 }
 
-type Tokens = (Token | TypedToken)[];
-type Cell = { tokens: Tokens };
+type Cell = { tokens: Token[] };
 type RenderText = (text: string) => ReactNode;
 
 const inOrder = (nodes: ReactNode[]) => createElement(Fragment, null, ...nodes);
@@ -67,8 +77,8 @@ function renderTable({ header, rows }: { header: Cell[]; rows: Cell[][] }, plain
 }
 
 /** Creates elements from tokens. No text becomes HTML, and a picture becomes a link, so that nothing is fetched. */
-function render(tokens: Tokens = [], plain: RenderText): ReactNode {
-  const renderOne = (token: MarkedToken | TypedToken): ReactNode => {
+function render(tokens: Token[] = [], plain: RenderText): ReactNode {
+  const renderOne = (token: MarkedToken): ReactNode => {
     const inner = "tokens" in token && render(token.tokens, plain);
     switch (token.type) {
       case "space": return null;
@@ -79,15 +89,11 @@ function render(tokens: Tokens = [], plain: RenderText): ReactNode {
       case "code": return <pre dir="ltr"><code>{token.text}</code></pre>;
       case "codespan": return <code>{token.text}</code>;
       case "escape": return token.text;
-      case "link":
-        if ("raw" in token && !safeUrl(token.href)) return token.raw;
-        return <Link url={token.href} text={token.text}>{inner}</Link>;
+      case "link": return safeUrl(token.href) ? <Link url={token.href} text={token.text}>{inner}</Link> : token.raw;
       case "image": return safeUrl(token.href) ? <Link url={token.href} text={token.text || token.href} /> : token.raw;
       case "list_item": return <li>{inner}</li>;
       case "checkbox": return token.checked ? "☑ " : "☐ ";
       case "table": return renderTable(token, plain);
-      case "bullets": return <ul dir="auto">{inner}</ul>;
-      case "numbers": return <ol dir="auto" className="mu-numbered">{inner}</ol>;
       case "list": {
         const items = render(token.items, plain);
         if (!token.ordered) return <ul dir="auto">{items}</ul>;
@@ -95,10 +101,10 @@ function render(tokens: Tokens = [], plain: RenderText): ReactNode {
         const paddingInlineStart = `${String(start + token.items.length).length + 1.5}ch`; // fits the widest number
         return <ol dir="auto" start={start} style={{ paddingInlineStart }}>{items}</ol>;
       }
-      default: return inner || plain("raw" in token ? token.raw : token.text);
+      default: return inner || plain(token.raw);
     }
   };
-  return inOrder((tokens as (MarkedToken | TypedToken)[]).map(renderOne));
+  return inOrder((tokens as MarkedToken[]).map(renderOne));
 }
 
 export interface MarkdownProps {
@@ -110,8 +116,9 @@ export interface MarkdownProps {
 
 /** A user's text as Markdown, with its mentions highlighted. */
 export const Markdown = replaceable<MarkdownProps>("Markdown", ({ text, mentions = [], typed }) => {
-  const lex = useLexer(!typed);
-  const tokens = useMemo(() => (typed ? parseTyped(text) : lex && parse(text, lex)), [text, typed, lex]);
+  const source = useMemo(() => (typed ? maskLiterals(text) : text), [text, typed]);
+  const lex = useLexer(source);
+  const tokens = useMemo(() => parse(source, lex), [source, lex]);
   const me = useMe();
   const mention = ({ user, name }: Mention) =>
     <span className="mu-mention" data-me={user === me || user === "room" || undefined}>@{name}</span>;
