@@ -2,6 +2,7 @@ import { endsWithSession } from "./claims.js";
 import type { Answer, Method, Params } from "./conn.js";
 import { MusterError } from "./error.js";
 import type { UndoCommand, UndoContext } from "./queuerules.js";
+import { awaitsUploads, canBeOvertaken, followsUploads } from "./uploadorder.js";
 import { idField, isObsolete, precedesClose, subjectsOf, undoOf, undoRuleOf } from "./queuerules.js";
 import { reasonOf } from "./retry.js";
 import { type Note, type Saved, SavedWrites } from "./savedwrites.js";
@@ -168,12 +169,16 @@ export class DurableQueue extends WriteQueue {
   override pump(): void {
     this.#pull();
     const held = new Set<unknown>();
+    const heldByUploads = new Set<unknown>(); // by the messages that wait for their own files or for earlier ones
     const replaced = this.findReplaced();
     for (const write of this.#host.session.conn ? [...this.list] : []) {
       if (replaced.has(write)) continue;
       const [needs, holds] = subjectsOf(write.data);
-      if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
-      for (const subject of holds) held.add(subject);
+      const needsAny = (subjects: Set<unknown>) => needs.some((subject) => subject && subjects.has(subject));
+      const isBehindUpload = followsUploads(write.data) && needsAny(heldByUploads);
+      if (!isBehindUpload && !needsAny(held) && this.#isDue(write)) this.send(write);
+      const yields = (isBehindUpload || awaitsUploads(write.data)) && canBeOvertaken(write.data);
+      for (const subject of holds) (yields ? heldByUploads : held).add(subject);
     }
   }
   #isDue(write: DurableWrite): boolean {

@@ -5,6 +5,7 @@ import type { Files } from "./files.js";
 import type { SendOptions } from "./options.js";
 import { type SavedFiles, isLocalId, newLocalId } from "./savedfiles.js";
 import type { Message } from "./unsent.js";
+import { awaitsUploads } from "./uploadorder.js";
 import type * as wire from "./wire.js";
 import type { Departure, MessageUpload, Write } from "./writes.js";
 
@@ -34,7 +35,6 @@ type GivenFile = NonNullable<SendOptions["files"]>[number];
 
 const isBlob = (file: unknown): file is Blob => typeof file === "object" && !!file && "slice" in file;
 const fileIdsOf = ({ data }: Write) => (data.params as wire.Send).files ?? [];
-const awaitsUploads = (write: Write) => !!write.data.localIds && fileIdsOf(write).some(isLocalId);
 
 /** Describes a file of a message. A retry names the files of `failed` by their IDs. */
 function describeFile(file: GivenFile, failed: Message | undefined): [wire.Attachment | undefined, Blob | undefined] {
@@ -142,7 +142,7 @@ export class UploadQueue extends DurableQueue {
     write.uploads = ids.map((id, i) => ({ data: blobs?.[i], progress: isLocalId(id) ? 0 : 1 }));
     if (!blobs) return void this.#load(write);
     for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], data);
-    if (!awaitsUploads(write)) return;
+    if (!awaitsUploads(write.data)) return;
     void this.#lock(write, job);
     void this.#run(write, job, () => this.#uploadAll(write, job));
   }
@@ -163,7 +163,7 @@ export class UploadQueue extends DurableQueue {
   }
 
   protected override send(write: Write): void {
-    if (!awaitsUploads(write)) return super.send(write);
+    if (!awaitsUploads(write.data)) return super.send(write);
     this.updateJobs();
     const job = this.#jobs.get(write);
     if (!job || job.uploading) return;

@@ -31,6 +31,24 @@ test("a message with a file holds back only its own room", async (t) => {
   assert.deepEqual(socket.of("send")[1].send.files, ["f1"]);
 });
 
+test("other writes overtake an upload and the messages behind it, but leaving the room waits", async () => {
+  const muster = client();
+  const socket = await up(muster);
+  muster.send(ROOM, "file", { files: [newFile()] }).catch(() => {});
+  muster.send(ROOM, "later").catch(() => {});
+  const deleted = muster.commands.delete({ room: ROOM, offset: 1 });
+  muster.commands.roomQuit({ room: ROOM }).catch(() => {});
+  muster.commands.roomJoin({ room: ROOM }).catch(() => {});
+  await turn();
+  socket.say({ id: socket.of("delete")[0].id, delete: {} });
+  await deleted;
+  await turn();
+  assert.deepEqual(
+    ["send", "room.quit", "room.join"].flatMap((method) => socket.of(method)),
+    [],
+  );
+});
+
 test("an upload starts again after the client has closed and connected", async (t) => {
   const muster = client();
   muster.send(ROOM, "file", { files: [newFile()] }).catch(() => {});
