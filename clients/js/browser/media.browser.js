@@ -26,29 +26,81 @@ async function takeCommands(t, page) {
   return counts;
 }
 
-test("joins, new roles and departures are applied without fetching the room again", async (t) => {
-  const [me, first, ...others] = newUsers(7);
-  const room = await newRoom([me]);
-  const page = await open(t, me, room);
+/** Opens a room with a clock that `settle` advances, so that it also returns the commands that a timer delays. */
+async function openWithClock(t, user, room) {
+  await site.post(room, "", "loaded");
+  await site.api(`rooms/${room}/read?user=${user}`, { offset: (await site.api(`rooms/${room}`)).head });
+  const page = await site.open(t, "/token");
+  await page.clock.install();
+  await page.goto(`${site.origin}/fixtures.html?as=${user}&room=${room}`);
+  await see(page.locator("article").getByText("loaded"));
+  const settle = async () => {
+    await page.clock.runFor(2_100);
+    return takeCommands(t, page);
+  };
+  const untilQuiet = () => until(async () => Object.keys(await settle()).length, 0);
+  await untilQuiet();
+  return { page, settle, untilQuiet };
+}
+
+/** Adds a member whose ID sorts last, so that the first page of a large room's members lacks them. */
+async function addMember(room, name) {
+  const user = `z${randomUUID()}`;
+  await site.api(`users/${user}/profile`, { name }, "PUT");
+  await site.api(`rooms/${room}/members`, { users: [user] });
+  return user;
+}
+
+/** Returns the commands that a step causes. It repeats one that was so slow that the client probed its connection. */
+async function costOf(settle, step) {
+  let round = 0;
+  return until(async () => {
+    await step(++round);
+    const sent = await settle();
+    return !sent.ping && sent;
+  });
+}
+
+for (const [kind, size, messages, request] of [
+  ["a small room", 3, 0, "profiles"],
+  ["a large new room", 150, 0, "profiles"],
+  ["a large room with a history", 150, 150, "room.get"],
+]) {
+  test(`a join costs one request in ${kind}`, async (t) => {
+    const members = newUsers(size);
+    const room = await newRoom(members);
+    for (let i = 0; i < messages; i += 10) await Promise.all(newUsers(10).map((text) => site.post(room, "", text)));
+    const { page, settle } = await openWithClock(t, members[0], room);
+    const sent = await costOf(settle, async (round) => {
+      await addMember(room, `Nina ${round}`);
+      await see(page.getByText(`${size + round} members`));
+      if (request === "profiles") await see(page.locator(".mu-notice", { hasText: `Nina ${round}` }));
+    });
+    assert.deepEqual(sent, { [request]: 1 });
+  });
+}
+
+test("the open list of members also watches a new one, and follows roles and departures", async (t) => {
+  const members = newUsers(2);
+  const room = await newRoom(members);
+  const { page, settle, untilQuiet } = await openWithClock(t, members[0], room);
   await button(page, "Members").click();
   const rows = page.locator(".mu-panel li");
-  await until(() => rows.count(), 1);
-  await see(page.getByText("1 member", { exact: true }));
-  await site.post(room, "", "loaded");
-  await see(page.locator("article").getByText("loaded"));
-  await takeCommands(t, page);
+  await until(() => rows.getByText(/online|offline/i).count(), 2);
+  await untilQuiet();
 
-  for (const [i, user] of [first, ...others].entries()) {
-    await site.api(`rooms/${room}/members`, { users: [user] });
-    await see(page.getByText(`${i + 2} members`));
-  }
-  await site.api(`rooms/${room}/members`, { users: [first], role: "moderator" });
-  await see(rows.getByText("Moderator"));
-  await site.api(`rooms/${room}/members/remove`, { users: [others[0]] });
-  await see(page.getByText("6 members"));
-  await until(() => rows.count(), 6);
-  const sent = await takeCommands(t, page);
-  assert.deepEqual([sent["room.get"], sent["room.members"]], [undefined, undefined]);
+  const sent = await costOf(settle, async () => {
+    const users = [await addMember(room, "Nina")];
+    await see(rows.filter({ hasText: "Nina" }).getByText("offline"));
+    await see(page.getByText("3 members"));
+    await site.api(`rooms/${room}/members`, { users, role: "moderator" });
+    await see(rows.getByText("Moderator"));
+    await site.api(`rooms/${room}/members/remove`, { users });
+    await see(page.getByText("2 members"));
+    await until(() => rows.count(), 2);
+    await until(() => page.evaluate(() => window.sent.filter((name) => name === "watch").length >= 2));
+  });
+  assert.deepEqual(sent, { profiles: 1, watch: 2 }); // the second ends the watch
 });
 
 test("conversations without previews load in one request, and then follow the pushes", async (t) => {

@@ -160,6 +160,45 @@ test("messages that arrive unseen stay unread, and the list shows the first of t
   });
 });
 
+test("messages that a search result skips, or that pass an idle user, stay unread", async (t) => {
+  const user = await createUser("Gus");
+  const room = await createRoom("Busy", [user]);
+  const first = await site.post(room, "", "First");
+  await postMany(room, 100);
+  await site.post(room, "", "needle");
+  await site.post(room, "", "Last");
+  const page = await open(t, user);
+  const unread = async () => (await conversationOf(page, room)).unread_visible;
+  await page.getByRole("searchbox").fill("needle");
+  await page
+    .locator(".mu-sidebar")
+    .getByRole("button", { name: /needle/ })
+    .click();
+  await see(row(page, "needle"));
+  await see(button(page, "103 unread"));
+  await assertAccessible(page);
+  await button(page, "103 unread").click();
+  await untilFirstUnread(page, room, first.offset, "First");
+  assert.ok((await untilReadFollowsScreen(page, room)) > 80);
+  await button(page, "Go to the latest message").click();
+  await until(unread, 0);
+
+  await page.evaluate(() => window.muster.away());
+  await postMany(room, 20);
+  await until(unread, 20);
+  await page.keyboard.press("Shift");
+  assert.equal(await unread(), 20);
+  await see(button(page, "20 unread"));
+  await button(page, "Mark as read").click();
+  await until(unread, 0);
+
+  await page.evaluate(() => window.muster.away());
+  await site.post(room, "", "Still in view");
+  await see(row(page, "Still in view"));
+  await page.keyboard.press("Shift");
+  await until(unread, 0);
+});
+
 test("a mention in a thread shows, and leads to its thread", async (t) => {
   const [user, other] = await Promise.all(["Cy", "Dee"].map(createUser));
   const room = await createRoom("Plans", [user, other], { threads: true });

@@ -16,9 +16,10 @@ export interface ReadOptions {
   when?: () => boolean;
   /**
    * Returns the offset of the last message that is on screen, or undefined if none is. Later messages stay unread. It
-   * is checked twice per second. By default, all loaded messages count as seen.
+   * is checked twice per second. By default, all loaded messages count as seen. While `isIdle` is true, the user is not
+   * looking, and nothing is marked.
    */
-  upTo?: () => number | undefined;
+  upTo?: (isIdle: boolean) => number | undefined;
 }
 
 /** How far a log can be marked as read, and the function that does so. */
@@ -26,6 +27,8 @@ interface Readable {
   /** Identifies the log and its epoch. */
   log: string;
   offset: number;
+  /** Returns whether the entries after an offset are worth a request. A join or a reaction is never unread. */
+  hasNewsAfter?(offset: number): boolean;
   mark(): void;
 }
 
@@ -49,7 +52,9 @@ export class AutoReader {
       if (!log || last === undefined || log.standIn) return undefined;
       const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
       const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
-      return { log: `${room} ${log.epoch}`, offset, mark };
+      const hasNewsAfter = (marked: number) =>
+        !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && !m.members);
+      return { log: `${room} ${log.epoch}`, offset, hasNewsAfter, mark };
     });
   }
   /** Like {@link AutoReader#add}, for a thread. One `read` runs at a time, so a burst of replies costs few writes. */
@@ -80,12 +85,14 @@ export class AutoReader {
     const { input } = this.#client;
     let done = { log: "", offset: 0 }; // what was last marked. Marking it again would undo the user's "mark as unread".
     const check = () => {
-      const seen = upTo ? upTo() : Infinity;
+      const isIdle = this.#client.hidden || input.isAway || input.idleMs >= idleMs;
+      const seen = upTo ? upTo(isIdle) : Infinity;
       const readable = seen === undefined ? undefined : find(seen);
-      if (!readable || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
+      if (!readable || isIdle) return;
       const { offset } = readable;
       const log = `${this.#client.writes.user} ${readable.log}`;
-      const isDone = log === done.log && (upTo ? offset <= done.offset : offset === done.offset);
+      const isCovered = () => offset <= done.offset || readable.hasNewsAfter?.(done.offset) === false;
+      const isDone = log === done.log && (upTo ? isCovered() : offset === done.offset);
       if (isDone || when?.() === false) return;
       done = { log, offset };
       readable.mark();

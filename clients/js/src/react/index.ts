@@ -129,7 +129,7 @@ export function useReadWhileVisible<Body>(
   useEffect(() => {
     const target = user ? { user } : place;
     const when = conditional ? () => latest.current.when?.() ?? true : undefined;
-    const upTo = limited ? () => latest.current.upTo?.() : undefined;
+    const upTo = limited ? (isIdle: boolean) => latest.current.upTo?.(isIdle) : undefined;
     return target ? muster.readWhileVisible(target, { idleMs, when, upTo }) : undefined;
   }, [muster, place, user, idleMs, conditional, limited]);
 }

@@ -1,4 +1,4 @@
-import type { Entry, wire } from "../index.js";
+import type { Entry, Message, wire } from "../index.js";
 
 /** The first members of a room, sorted by user ID. `next` is the ID after which the others follow. */
 export interface MemberPage {
@@ -20,14 +20,31 @@ export function membersAfter(page: MemberPage, { members = [], offset }: Entry):
   return [...byUser.values()].sort((a, b) => (a.user < b.user ? -1 : 1));
 }
 
+/** Returns the members before an offset, as far as some entries name them. */
+function membersIn(log: readonly Message[], before: number): Set<string> {
+  const users = new Set<string>();
+  for (const { user, role } of log.flatMap(({ offset = before, members = [] }) => (offset < before ? members : []))) {
+    if (role) users.add(user);
+    else users.delete(user);
+  }
+  return users;
+}
+
 /**
  * Returns a room's state after an entry that changes other users' memberships, or undefined if it must be fetched.
  * An entry gives only the new role, so a join looks like a demotion. `page` tells them apart, from before or after it.
+ * So does `log`, if its entries name all members.
  */
-export function stateAfter(state: wire.RoomState, entry: Entry, page?: MemberPage): wire.RoomState | undefined {
+export function stateAfter(
+  state: wire.RoomState,
+  entry: Entry,
+  page: MemberPage | undefined,
+  log: readonly Message[],
+): wire.RoomState | undefined {
   const { offset, count = state.count } = entry;
   if (offset <= (state.head ?? 0)) return state;
   if (state.lobby) return undefined;
+  const logged = membersIn(log, offset);
   let members = state.members ?? 0;
   for (const { user, role } of entry.members ?? []) {
     if (!role) {
@@ -36,6 +53,8 @@ export function stateAfter(state: wire.RoomState, entry: Entry, page?: MemberPag
       const { since = offset } = page.items.find((member) => member.user === user) ?? {};
       if (since > offset) return undefined;
       if (since === offset) members++;
+    } else if (logged.size === state.members) {
+      if (!logged.has(user)) members++;
     } else {
       return undefined;
     }

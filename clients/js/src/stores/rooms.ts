@@ -143,7 +143,8 @@ function roomState(hub: Hub, room: string | undefined): Source<ListState<wire.Ro
     items: [await hub.muster.commands.roomGet({ room }, { signal })],
   });
   return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
-    const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room));
+    const log = hub.muster.room(entry.room)?.newer ? NONE : hub.muster.messages(entry.room);
+    const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
     return after && [after];
   });
 }

@@ -47,7 +47,9 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }: MessageList
   const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
   const unreadThreads = useUnreadThreadsIn(view.room);
   const [paused, pause] = useReadingPause(view.messages); // reading would clear a "mark as unread"
-  const reads = paused || (lobby && !lobby.conversation) ? undefined : view.room; // other lobbies keep no positions
+  const [jumps, setJumps] = useState(0); // in flight; their messages appear before the list knows where to go
+  const keepsPositions = !lobby || lobby.conversation;
+  const reads = keepsPositions && !paused && !jumps ? view.room : undefined;
   useStoreOf(timelineStore, threads ? place : undefined, { top_level: true }); // it filters the shared messages
   const [opened, setOpened] = useState<Target>();
   const [jumped, setJumped] = useState<Target | false>();
@@ -78,7 +80,8 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }: MessageList
       openThread: hasThreads ? openThread : undefined,
       jump: (to) => attempt(async () => {
         setJumped((before) => before ?? false);
-        const offset = await muster.jump(room, to);
+        setJumps((n) => n + 1);
+        const offset = await muster.jump(room, to).finally(() => setJumps((n) => n - 1));
         setJumped(offset ? { offset } : false);
       }),
     };
@@ -88,7 +91,8 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }: MessageList
   return (
     <ListActionsContext.Provider value={actions}>
       <UnreadThreadsContext.Provider value={unreadThreads}>
-        <Timeline label={strings.messages} view={view} reads={reads} unread={listed?.unread_visible ?? 0}
+        <Timeline label={strings.messages} view={view} reads={reads}
+          read={listed?.read ?? 0} unread={listed?.unread_visible ?? 0}
           target={jumped || opened} quotes more={more} newer={newer} onPlace={(at) => savePlace(muster, place, at)}
           load={(direction) => muster[direction](room)} toLatest={() => muster.jump(room, "latest")}
           loadUnread={(after) => muster.jump(room, Math.max(after, listed?.read ?? 0) + 1)} />
@@ -134,8 +138,8 @@ export const ThreadPanel = replaceable<ThreadPanelProps>("ThreadPanel", ({ room,
   return (
     <Panel key={`${room} ${offset}`} title={strings.thread} onClose={onClose} actions={follow}>
       <ListActionsContext.Provider value={actions}>
-        <Timeline label={strings.replies(replies)} view={view} reads={thread} unread={view.unread}
-          target={target} quotes={false} more={more} newer={newer}
+        <Timeline label={strings.replies(replies)} view={view} reads={thread} read={Math.max(view.read, offset)}
+          unread={view.unread} target={target} quotes={false} more={more} newer={newer}
           loadUnread={async (after) => thread?.jump(Math.max(after, view.read) + 1)}
           load={async (direction) => thread?.[direction]()} toLatest={async () => thread?.jump("latest")} />
       </ListActionsContext.Provider>

@@ -42,6 +42,8 @@ export interface Scrolling {
   props: { ref: RefObject<VirtualizerHandle | null>; shift: boolean; onScroll(): void; onResize(): void };
   /** Returns the offset of the last message whose end is in view, or undefined while the list is moving to one. */
   lastSeen(): number | undefined;
+  /** Returns the offset of the topmost message in view, or Infinity if there is none. */
+  firstSeen(): number;
   /** Stops following and loading messages until the next call of `toEnd` or `toIndex`. */
   hold(): void;
   isHeld(): boolean;
@@ -117,6 +119,7 @@ export function useScrolling(rows: readonly Message[], pages: Pages, scroller: R
     isAtEnd: () => now.following,
     props: { ref, shift, onScroll, onResize: () => (pin(), loadNearby()) },
     lastSeen,
+    firstSeen: () => (ref.current && topMessage(ref.current, now.rows)?.offset) ?? Infinity,
     hold() {
       now.held = true;
       follow(false);

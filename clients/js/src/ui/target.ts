@@ -36,7 +36,7 @@ const isOnScreen = (element: Element | null) => !!element && !document.hidden &&
  * Scrolls to the wanted message, or to the first one that arrived while the list was hidden or disconnected, and
  * returns it. Until the list is there, it is on hold, so that nothing counts as seen.
  */
-export function useTarget(options: TargetOptions): Target | undefined {
+export function useTarget(options: TargetOptions): [target: Target | undefined, showUnread: (after: number) => void] {
   const { rows, wanted, status, newer, scrolling, scroller, loadUnread } = options;
   const me = useMe();
   const [found, setFound] = useState<{ target: Target; replaces: Target | undefined }>();
@@ -79,7 +79,12 @@ export function useTarget(options: TargetOptions): Target | undefined {
     if (missed && !missed.loading && status === "ready" && isOnScreen(scroller.current)) void showMissed(missed);
     now.waiting = scrolling.isHeld();
   });
-  return target;
+  const showUnread = (after: number) => {
+    now.missed = { after };
+    scrolling.hold();
+    void showMissed(now.missed);
+  };
+  return [target, showUnread];
 }
 
 /** Renders again when the tab or the list may have become visible, if the list is waiting for that. */

@@ -4,12 +4,13 @@ import type { Message as MessageData, Thread, Ticks, ViewState } from "../index.
 import { useMuster, useReadWhileVisible } from "../react/index.js";
 import { type Place, membersStore } from "../stores/index.js";
 import { useAuthor, useKit, useMe, useStoreOf } from "./context.js";
-import { Badges, IconButton, Placeholder, isVisible } from "./controls.js";
+import { Badges, Button, Icon, IconButton, Placeholder, isVisible } from "./controls.js";
 import { daysBetween } from "./format.js";
 import { excerptOf } from "./excerpt.js";
 import { Message, type MessageProps } from "./message.js";
 import { Notice, isMessage, listedEntries } from "./notices.js";
 import { type Pages, type Scrolling, type Target, useScrolling } from "./scrolling.js";
+import { useSkipped } from "./skipped.js";
 import { type TargetOptions, useTarget } from "./target.js";
 
 const RUN_MS = 300_000; // messages of one author that are closer than this form a run
@@ -20,6 +21,8 @@ export interface TimelineProps extends Pages, Pick<TargetOptions, "loadUnread"> 
   view: ViewState & { room?: string | undefined; messages: readonly MessageData[]; ticks?: Ticks | undefined };
   /** What to mark as read, as far as the user has seen it. */
   reads: Place | Thread | undefined;
+  /** The read position. */
+  read: number;
   /** The number of unread messages. */
   unread: number;
   target: Target | undefined;
@@ -72,7 +75,7 @@ function progressOf({ state, offset = Infinity, deleted }: MessageData, ticks?: 
 
 /** The virtual list of messages that rooms and threads share. */
 export function Timeline(props: TimelineProps): ReactNode {
-  const { label, view, reads, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
+  const { label, view, reads, read, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
   const { strings, attempt } = useKit();
   const me = useMe();
   const scroller = useRef<HTMLElement>(null);
@@ -80,15 +83,23 @@ export function Timeline(props: TimelineProps): ReactNode {
   const rows = useMemo(() => listedEntries(view.messages, members), [view.messages, members]);
   const scrolling = useScrolling(rows, pages, scroller);
   const keyboard = useArrowKeys(rows, scrolling);
-  const target = useTarget({ rows, wanted, status: view.status, newer: pages.newer, scrolling, scroller, loadUnread });
+  const [target, showUnread] =
+    useTarget({ rows, wanted, status: view.status, newer: pages.newer, scrolling, scroller, loadUnread });
+  const skipped = useSkipped({ rows, more: pages.more, read, unread, target, scrolling });
+  const { after: skippedAfter } = skipped;
   // The client would mark a page as read when it arrives, before the list has moved to its first unread message.
   const muster = useMuster();
   const isCurrent = () => view.status === "ready" || (view.status === "stale" && !muster.connected);
   const isSeen = () => isCurrent() && !!scroller.current && isVisible(scroller.current);
-  useReadWhileVisible(isCurrent() ? reads : undefined, { when: isSeen, upTo: scrolling.lastSeen });
+  const upTo = (isIdle: boolean) => (isSeen() ? skipped.readableUpTo(isIdle) : undefined);
+  useReadWhileVisible(isCurrent() ? reads : undefined, { when: isSeen, upTo });
   const last = rows.at(-1);
   const sending = last?.state === "sending" && last.key;
-  const toEnd = () => (pages.newer ? attempt(() => toLatest().then(scrolling.toEnd)) : scrolling.toEnd());
+  const toEnd = () => {
+    skipped.dismiss();
+    if (pages.newer) attempt(() => toLatest().then(scrolling.toEnd));
+    else scrolling.toEnd();
+  };
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new message of the user's own scrolls
   useEffect(() => void (sending && toEnd()), [sending]);
 
@@ -114,6 +125,12 @@ export function Timeline(props: TimelineProps): ReactNode {
         </Virtualizer>
       </section>
       {!rows.length && <Placeholder view={view} empty={strings.noMessages} />}
+      {reads && skippedAfter !== undefined && (
+        <div className="mu-skipped">
+          <Button primary onClick={() => showUnread(skippedAfter)}><Icon name="down" />{strings.unread(unread)}</Button>
+          <Button onClick={toEnd}>{strings.markRead}</Button>
+        </div>
+      )}
       {!scrolling.atEnd && <IconButton className="mu-to-end" icon="down" label={strings.toLatest} onClick={toEnd} />}
       {!scrolling.atEnd && <span className="mu-to-end-count"><Badges unread={unread} /></span>}
       {view.status !== "loading" && <Announcer last={pages.newer ? undefined : last} />}

@@ -189,6 +189,7 @@ export const strings: Strings = {
 
   whoReacted: "عرض المتفاعلين",
   reactions: "التفاعلات",
+  markRead: "تحديد كمقروءة",
   markUnread: "تحديد كغير مقروءة",
   forward: "إعادة توجيه",
   forwardTo: "إعادة التوجيه إلى",

@@ -169,6 +169,7 @@ export const strings: Strings = {
 
   whoReacted: "Reaktionen ansehen",
   reactions: "Reaktionen",
+  markRead: "Als gelesen markieren",
   markUnread: "Als ungelesen markieren",
   forward: "Weiterleiten",
   forwardTo: "Weiterleiten an",

@@ -173,6 +173,7 @@ export const strings: Strings = {
 
   whoReacted: "Ver quién reaccionó",
   reactions: "Reacciones",
+  markRead: "Marcar como leído",
   markUnread: "Marcar como no leído",
   forward: "Reenviar",
   forwardTo: "Reenviar a",

@@ -169,6 +169,7 @@ export const strings: Strings = {
 
   whoReacted: "Voir qui a réagi",
   reactions: "Réactions",
+  markRead: "Marquer comme lu",
   markUnread: "Marquer comme non lu",
   forward: "Transférer",
   forwardTo: "Transférer à",

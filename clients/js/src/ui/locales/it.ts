@@ -169,6 +169,7 @@ export const strings: Strings = {
 
   whoReacted: "Vedi chi ha reagito",
   reactions: "Reazioni",
+  markRead: "Segna come letto",
   markUnread: "Segna come non letto",
   forward: "Inoltra",
   forwardTo: "Inoltra a",

@@ -167,6 +167,7 @@ export const strings: Strings = {
 
   whoReacted: "リアクションした人を見る",
   reactions: "リアクション",
+  markRead: "既読にする",
   markUnread: "未読にする",
   forward: "転送",
   forwardTo: "転送先",

@@ -167,6 +167,7 @@ export const strings: Strings = {
 
   whoReacted: "반응한 사람 보기",
   reactions: "반응",
+  markRead: "읽음으로 표시",
   markUnread: "읽지 않음으로 표시",
   forward: "전달",
   forwardTo: "전달 대상",

@@ -169,6 +169,7 @@ export const strings: Strings = {
 
   whoReacted: "Ver quem reagiu",
   reactions: "Reações",
+  markRead: "Marcar como lida",
   markUnread: "Marcar como não lida",
   forward: "Encaminhar",
   forwardTo: "Encaminhar para",

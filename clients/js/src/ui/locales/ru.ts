@@ -179,6 +179,7 @@ export const strings: Strings = {
 
   whoReacted: "Кто отреагировал",
   reactions: "Реакции",
+  markRead: "Отметить как прочитанное",
   markUnread: "Отметить как непрочитанное",
   forward: "Переслать",
   forwardTo: "Переслать в чат",

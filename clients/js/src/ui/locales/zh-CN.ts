@@ -162,6 +162,7 @@ export const strings: Strings = {
 
   whoReacted: "查看回应者",
   reactions: "表情回应",
+  markRead: "标为已读",
   markUnread: "标为未读",
   forward: "转发",
   forwardTo: "转发给",

@@ -26,6 +26,7 @@ export const messages = {
   threadMentions: (count: number): string => plural(count, "mention in a thread", "mentions in threads"),
   whoReacted: "See who reacted",
   reactions: "Reactions",
+  markRead: "Mark as read",
   markUnread: "Mark as unread",
   forward: "Forward",
   forwardTo: "Forward to",
