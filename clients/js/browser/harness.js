@@ -141,7 +141,8 @@ export class Site {
     if (pathname === "/token" && !searchParams.get("as")) return response.end(html("", "")); // as Vite would
     if (pathname === "/token") {
       const caps = searchParams.get("caps")?.split(",") ?? CAPS;
-      return response.end(await new Signer("muster-dev").sign(searchParams.get("as"), { caps }));
+      const only = searchParams.get("only")?.split(",");
+      return response.end(await new Signer("muster-dev").sign(searchParams.get("as"), { caps, only }));
     }
     const { body, headers } = this.pages.get(pathname) ?? {};
     if (body) return response.writeHead(200, { "Content-Type": "text/html", ...headers }).end(html("", body));

@@ -414,6 +414,10 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   watchProfile(user: string, listener: ProfileListener): () => void {
     return this.#client.profiles.watch(user, listener);
   }
+  /** @internal See `ProfileCache.isEmpty`. */
+  isEmptyProfile(profile: wire.Profile): boolean {
+    return this.#client.profiles.isEmpty(profile);
+  }
   /** Replaces this user's profile. The token must list `profile.set` in its `caps`. */
   setProfile({ name, picture, data }: Omit<wire.Profile, "user">): Promise<wire.Profile> {
     return this.#client.write("profile.set", { name, picture, data });

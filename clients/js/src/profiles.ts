@@ -39,6 +39,7 @@ export class ProfileCache {
   #host: ProfileHost;
   #cache = new Map<string, wire.Profile | undefined>(); // least recently used first
   #listeners = new Map<string, Set<{ notify: ProfileListener }>>();
+  #pushed = new WeakSet<wire.Profile>();
   #watches: Watches | undefined; // unset while the token does not allow `profiles`
 
   constructor(host: ProfileHost) {
@@ -55,6 +56,10 @@ export class ProfileCache {
     if (!known) this.#watches?.due.add(user);
     if (!known) this.#schedule();
     return profile;
+  }
+  /** Returns whether a profile is known to be empty. A restricted token's request also finds none outside its rooms. */
+  isEmpty(profile: wire.Profile): boolean {
+    return Object.keys(profile).length === 1 && (!this.#host.session.restricted || this.#pushed.has(profile));
   }
   #evictOne(): void {
     for (const user of this.#cache.keys()) {
@@ -106,6 +111,7 @@ export class ProfileCache {
   }
   push(profiles: wire.Profile[]): void {
     const watches = this.#watches;
+    for (const profile of profiles) this.#pushed.add(profile);
     // Profiles have no version. A reply is applied in a microtask, so this keeps the order within a frame.
     queueMicrotask(() => {
       if (watches === this.#watches) for (const profile of profiles) this.#set(profile.user, profile);

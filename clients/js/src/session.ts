@@ -5,7 +5,7 @@ import { MusterError, asError, fault, setback } from "./error.js";
 import { Pace } from "./pace.js";
 import { backoff, verdict } from "./retry.js";
 import { Patience } from "./stall.js";
-import { Token, type TokenSource, capsOf } from "./token.js";
+import { Token, type TokenSource, capsOf, isRestricted } from "./token.js";
 import type { Transport, Transports } from "./transports.js";
 import type * as wire from "./wire.js";
 
@@ -98,6 +98,8 @@ export class Session {
   declare transport: Transport;
   /** The `caps` claim of the latest token. */
   declare caps: string[] | undefined;
+  /** Whether the connection began with a token that is restricted to some rooms. */
+  declare restricted: boolean;
 
   constructor(owner: Owner, token: TokenSource, socket?: SocketClass, url?: string, transports?: Transports) {
     if (FULL) [this.#transports, this.transport] = [transports, "websocket"];
@@ -136,6 +138,7 @@ export class Session {
       if (this.#next !== placeholder) return;
       this.#token.current = token;
       if (FULL) this.caps = capsOf(token);
+      if (FULL) this.restricted = isRestricted(token);
       if (FULL) this.#owner.dialing?.(token);
       const transport = (FULL && this.#transports?.next) || "websocket";
       const Socket = FULL && transport === "sse" ? undefined : (this.#socket ?? (await nodeSocket()));

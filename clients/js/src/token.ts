@@ -23,6 +23,9 @@ export function userOf(token: string): string {
   return typeof sub === "string" ? sub : "";
 }
 
+/** @internal Returns whether a token is restricted to some rooms. */
+export const isRestricted = (token: string): boolean => "only" in claimsOf(token);
+
 /** @internal Returns the `caps` claim of a token, if it has one. */
 export function capsOf(token: string): string[] | undefined {
   const { caps } = claimsOf(token);

@@ -1,12 +1,13 @@
 import { type ReactNode, useEffect, useState } from "react";
-import type { Message } from "../index.js";
-import { useConnection, useEvent, useMuster } from "../react/index.js";
+import type { Message, Muster, wire } from "../index.js";
+import { useConnection, useEvent, useMuster, useProfiles } from "../react/index.js";
 import { readBody } from "../stores/index.js";
 import { useAuthor, useKit, useMe } from "./context.js";
 import { displayText } from "./format.js";
 import { MessageContent } from "./message.js";
 import { hueOf } from "./presence.js";
 import { loadJson, saveJson } from "./saved.js";
+import { useBeforePaint } from "./scrolling.js";
 
 const MAX_MESSAGES = 200;
 
@@ -15,6 +16,28 @@ export interface Transcript {
   user: string;
   room: string;
   messages: Message[];
+  /** The authors who have had a name. */
+  named?: string[] | undefined;
+}
+
+/**
+ * Removes the messages of the authors who have lost their profile. Once the room is gone, that is the only sign of an
+ * erasure. It returns the same object if nothing changes.
+ */
+function withoutErased(
+  muster: Muster,
+  transcript: Transcript,
+  profiles: readonly (wire.Profile | undefined)[],
+): Transcript {
+  const named = new Set(transcript.named);
+  let { messages } = transcript;
+  for (const profile of profiles) {
+    if (profile?.name) named.add(profile.user);
+    const isErased = profile && muster.isEmptyProfile(profile) && named.delete(profile.user);
+    if (isErased) messages = messages.filter(({ from }) => from !== profile.user);
+  }
+  const isSame = messages === transcript.messages && named.size === (transcript.named?.length ?? 0);
+  return isSame ? transcript : { ...transcript, messages, named: [...named] };
 }
 
 /**
@@ -39,12 +62,18 @@ export function useTranscript(kind: string, only?: string): Transcript | undefin
     const sent = entries.filter(({ state }) => state === "sent");
     if (!sent.length) return; // the client has discarded the room
     const messages = sent.filter(({ body, deleted }) => body !== undefined && !deleted).slice(-MAX_MESSAGES);
-    const latest = { user: muster.user, room, messages };
-    setTranscript(latest);
-    if (!only) saveJson("sessionStorage", key, latest);
+    const named = transcript?.named?.filter((user) => messages.some(({ from }) => from === user));
+    setTranscript({ user: muster.user, room, messages, named });
   });
   const isWanted = only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`);
-  return isWanted && !signedOut && transcript?.user === me ? transcript : undefined;
+  const own = isWanted && !signedOut && transcript?.user === me ? transcript : undefined;
+  const profiles = useProfiles([...new Set(own?.messages.flatMap(({ from }) => from ?? []))]);
+  const current = own && withoutErased(muster, own, profiles);
+  if (current !== own) setTranscript(current);
+  useBeforePaint(() => {
+    if (current && !only) saveJson("sessionStorage", key, current);
+  }, [key, only, current]);
+  return current;
 }
 
 function PastMessage({ message }: { message: Message }) {
