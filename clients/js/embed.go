@@ -27,7 +27,7 @@
 //	wire.ts, commands.ts, rules.ts     the types, methods and rules of the protocol, written by make proto
 package js
 
-import _ "embed"
+import "embed"
 
 // Source is the text of muster.js, an ES module without dependencies.
 //
@@ -44,7 +44,7 @@ var Minified []byte
 //go:embed dist/muster.picker.js
 var Picker []byte
 
-// Lexer is the text of muster.lexer.js, the parser of full Markdown.
+// Lexer is the text of muster.lexer.js, the parser of Markdown.
 //
 //go:embed dist/muster.lexer.js
 var Lexer []byte
@@ -58,6 +58,11 @@ var Chat []byte
 //
 //go:embed dist/muster.emoji.js
 var Emoji []byte
+
+// Locales holds the translations of the chat kit, as dist/muster.locale.LANGUAGE.js.
+//
+//go:embed dist/muster.locale.*.js
+var Locales embed.FS
 
 // Worker is the text of muster-sw.js, the service worker that shows pushes. It is written by hand.
 //

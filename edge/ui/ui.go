@@ -26,7 +26,36 @@ func Handler() http.Handler {
 	mux.Handle(Path+"muster.emoji.js", emoji)
 	mux.Handle(Path+"muster.picker.js", picker)
 	mux.Handle(Path+"muster.lexer.js", lexer)
+	mux.HandleFunc(Path+"locales/{file}", serveLocale)
 	return mux
+}
+
+// locales returns the handler of each translation, by its language without the region.
+var locales = sync.OnceValue(func() map[string]http.Handler {
+	handlers := map[string]http.Handler{}
+	files, _ := js.Locales.ReadDir("dist") // embedded files do not fail
+	for _, file := range files {
+		text, _ := js.Locales.ReadFile("dist/" + file.Name())
+		handlers[languageOf(strings.TrimPrefix(file.Name(), "muster.locale."))] = scriptHandler(text)
+	}
+	return handlers
+})
+
+// languageOf returns "pt" for a file name such as "pt-BR.js" or "pt_PT.js".
+func languageOf(file string) string {
+	if end := strings.IndexAny(file, "-_."); end >= 0 {
+		file = file[:end]
+	}
+	return strings.ToLower(file)
+}
+
+// serveLocale serves a translation for any region of its language, so that a page can ask for its user's locale.
+func serveLocale(w http.ResponseWriter, r *http.Request) {
+	handler, ok := locales()[languageOf(r.PathValue("file"))]
+	if !ok {
+		handler = http.NotFoundHandler()
+	}
+	handler.ServeHTTP(w, r)
 }
 
 var (

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"strings"
 	"testing"
 
 	"muster/clients/js"
@@ -29,6 +30,24 @@ func TestServesWhatTheScriptImports(t *testing.T) {
 		if w.Code != http.StatusOK || w.Header().Get("Access-Control-Allow-Origin") != "*" {
 			t.Errorf("%s: got %d with %v", match[1], w.Code, w.Header())
 		}
+	}
+}
+
+func TestServesEachTranslation(t *testing.T) {
+	names := map[string]string{"de-AT.js": "de.js", "PT_br.js": "pt-BR.js"}
+	files, _ := js.Locales.ReadDir("dist")
+	for _, file := range files {
+		name := strings.TrimPrefix(file.Name(), "muster.locale.")
+		names[name] = name
+	}
+	for asked, name := range names {
+		want, err := js.Locales.ReadFile("dist/muster.locale." + name)
+		if w := get("locales/"+asked, "Accept", "*/*"); err != nil || !bytes.Equal(w.Body.Bytes(), want) {
+			t.Errorf("%s: got status %d and error %v, want the text of %s", asked, w.Code, err, name)
+		}
+	}
+	if w := get("locales/xx.js", "Accept", "*/*"); w.Code != http.StatusNotFound {
+		t.Errorf("an unknown language: got %d, want 404", w.Code)
 	}
 }
 

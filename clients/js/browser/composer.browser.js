@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
 import { Site, assertAccessible, until } from "./harness.js";
-import { PHONE, act, button, field, gone, row, say, see } from "./steps.js";
+import { PHONE, act, button, choose, confirm, field, gone, row, say, see } from "./steps.js";
 
 const site = new Site({ fixtures: "composer.jsx" });
 before(() => site.start());
@@ -26,7 +26,7 @@ async function openRoom(t, { query = "", others = [], options, prepare } = {}) {
   await page.waitForFunction((room) => window.muster?.viewState("messages", room).status === "ready", room);
   const stored = async () => (await site.api(`rooms/${room}/messages`)).messages.filter(({ body }) => body);
   const texts = async () => (await stored()).map(({ body }) => body.text).join("|");
-  return { page, stored, texts };
+  return { page, user, room, stored, texts };
 }
 
 /** Holds the uploads of a page and its sibling tabs until `release` is called, with a status to make them fail. */
@@ -209,7 +209,7 @@ for (const searches of [true, false]) {
       const command = JSON.parse(line);
       const members = command["room.members"];
       if (members) limits.push(members.limit ?? 0);
-      if (members && !searches) members.query = undefined;
+      if (members && !searches) Object.assign(members, { query: undefined, users: undefined });
       server.send(JSON.stringify(command));
     };
     const prepare = (page) =>
@@ -257,6 +257,25 @@ test("an app adds a button, and a hook that adds link previews or cancels", asyn
   await field(page).press("ArrowUp");
   await say(page, "Hello https://example.com");
   await until(async () => (await stored()).some(({ body }) => body.text.startsWith("Hello h") && body.link));
+});
+
+test("the hook also changes or cancels a forwarded copy", async (t) => {
+  const { page, user, room } = await openRoom(t, { query: "hooks" });
+  const target = `team:${randomUUID()}`;
+  await site.api("rooms", { room: target, members: [user], document: { public: { title: "Archive" } } });
+  await see(page.getByRole("navigation").getByText("Archive"));
+  assert.equal(await button(page, "Record a voice message").count(), 0, "voice messages are opt-in");
+  await page.route("**/preview?*", (route) => route.fulfill({ json: { title: "Alps" } }));
+  for (const text of ["my password", "See https://example.com"]) {
+    await site.post(room, user, text);
+    await see(row(page, text));
+    await choose(row(page, text), "Forward");
+    await page.getByRole("checkbox", { name: "Archive" }).check();
+    await confirm(page, "Forward");
+    await gone(page.getByRole("dialog"));
+  }
+  const copy = await until(async () => (await site.api(`rooms/${target}/messages`)).messages.find((m) => m.body));
+  assert.deepEqual(copy.body, { text: "See https://example.com", forwarded: true, link: { title: "Alps" } });
 });
 
 test("a voice message is recorded, cancelled and sent, and a refused microphone is explained", async (t) => {

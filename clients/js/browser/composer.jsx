@@ -33,7 +33,7 @@ const components = {
   Composer(props) {
     const greet = () => composerStore(muster, props.room, props.thread).setText("Hello!");
     const buttons = <IconButton icon="plus" label="Greet" onClick={greet} />;
-    return <Composer {...props} beforeSend={beforeSend} buttons={buttons} />;
+    return <Composer {...props} buttons={buttons} />;
   },
   MessageContent({ message }) {
     const { title } = Object(Object(message.body).link);
@@ -48,7 +48,7 @@ const components = {
 
 document.body.style.margin = "0";
 createRoot(document.getElementById("root")).render(
-  <ChatProvider client={muster} components={query.has("hooks") ? components : undefined}>
+  <ChatProvider client={muster} {...(query.has("hooks") ? { components, beforeSend } : { voice: true })}>
     <Chat defaultRoom={query.get("room")} />
   </ChatProvider>,
 );

@@ -138,7 +138,7 @@ test("Tailwind and Bootstrap don't change the kit, and the kit doesn't change th
 });
 
 /** Seats a new customer in a case with an agent, and serves a page with the widget at the returned path. */
-async function createCase(attributes = "") {
+async function createCase(attributes = "", claims = "") {
   const [user, agent, room] = [randomUUID(), randomUUID(), `case:${randomUUID()}`];
   const caps = [...JSON.parse(/## Support chat.*?```json(.*?)```/s.exec(reference)[1]), "room.create"];
   await site.api(`users/${agent}/profile`, { name: "Maria Silva" }, "PUT");
@@ -146,13 +146,14 @@ async function createCase(attributes = "") {
   await site.api(`rooms/${room}/join?user=${user}`, { type: "customer" });
   await site.api(`rooms/${room}/join?user=${agent}`, { type: "agent" });
   const body = `<script type="module" src="http://${site.address}/v1/ui/chat.js"></script>
-    <muster-chat token-url="/token?as=${user}&caps=${caps}" support="case" floating ${attributes}></muster-chat>`;
+    <muster-chat token-url="/token?as=${user}&caps=${caps}${claims}" support="case" floating
+      ${attributes}></muster-chat>`;
   site.pages.set(`/${user}`, { body });
   return { agent, room, path: `/${user}` };
 }
 
 test("the support widget keeps its read state, stays open and keeps its transcript", async (t) => {
-  const { agent, room, path } = await createCase();
+  const { agent, room, path } = await createCase("stay-open");
   const page = await site.open(t, path);
   const unread = (count) => see(page.getByText(`Chats: ${count} unread`));
   await site.post(room, agent, "How can I help?");
@@ -179,9 +180,27 @@ test("the support widget keeps its read state, stays open and keeps its transcri
   }
   await assertAccessible(page);
 
+  await site.api(`users/${agent}`, undefined, "DELETE");
+  await gone(row(page, "It arrives today"));
+  await until(() => page.evaluate((id) => JSON.stringify(sessionStorage).includes(id), agent), false);
+  await see(row(page, "My parcel"));
+
   await page.locator("muster-chat").evaluate(({ client }) => client.bye());
   await gone(row(page, "My parcel"));
   await until(() => page.evaluate(() => JSON.stringify(sessionStorage).includes("parcel")), false);
+});
+
+test("a guest's transcript outlasts their access to the agent's profile", async (t) => {
+  const { agent, room, path } = await createCase("stay-open", "&only=case:*");
+  await site.post(room, agent, "Solved");
+  const page = await site.open(t, path);
+  await button(page, "Chats").click();
+  await see(row(page, "Solved").getByText("Maria Silva"));
+  await site.api(`rooms/${room}`, undefined, "DELETE");
+  await see(page.getByText("This conversation has ended."));
+  await page.reload();
+  await page.waitForFunction((agent) => document.querySelector("muster-chat").client?.profile(agent), agent);
+  await see(row(page, "Solved"));
 });
 
 test("the widget has methods and a position, and typing fires no shortcut of the page", async (t) => {
@@ -195,6 +214,10 @@ test("the widget has methods and a position, and typing fires no shortcut of the
     chat.open();
   });
   await see(page.getByRole("heading", { name: "Maria Silva" }));
+  await site.post(room, "", "See https://a.example/b.");
+  await see(page.getByRole("link", { name: "https://a.example/b", exact: true }));
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  assert.doesNotMatch(loaded.join(), /lexer/);
   await site.post(room, "", "Day|Hours\n-|-\nMonday|9"); // its parser loads on demand
   await see(page.getByRole("cell", { name: "Monday" }));
   await field(page).pressSequentially("/k?");
@@ -207,4 +230,10 @@ test("the widget has methods and a position, and typing fires no shortcut of the
   await until(() => field(page).inputValue(), "/k?🚀");
   await element.evaluate((chat) => chat.close());
   await gone(field(page));
+
+  await element.evaluate((chat) => {
+    chat.setAttribute("strings", "de-AT");
+    chat.open();
+  });
+  await see(field(page, "Nachricht"));
 });

@@ -417,7 +417,6 @@ test("one script tag shows a room or a support chat, under a strict content secu
   await field(kim, "How can we help?").fill("My parcel");
   await button(kim, "Start chat").click();
   await see(row(kim, "My parcel").getByRole("img", { name: "Sent" }));
-  await button(kim, "Chats").click();
   await kim.reload();
   await button(kim, "Chats").click();
   await see(kim.getByText("Waiting for an agent"));

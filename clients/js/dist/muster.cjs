@@ -4870,6 +4870,7 @@ function userOf(token) {
 	const { sub } = claimsOf(token);
 	return typeof sub === "string" ? sub : "";
 }
+const isRestricted = (token) => "only" in claimsOf(token);
 function capsOf(token) {
 	const { caps } = claimsOf(token);
 	return Array.isArray(caps) ? caps : void 0;
@@ -5012,6 +5013,7 @@ var Session = class {
 			if (this.#next !== placeholder) return;
 			this.#token.current = token;
 			this.caps = capsOf(token);
+			this.restricted = isRestricted(token);
 			this.#owner.dialing?.(token);
 			const transport = this.#transports?.next || "websocket";
 			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
@@ -7080,6 +7082,7 @@ var ProfileCache = class {
 	#host;
 	#cache = /* @__PURE__ */ new Map();
 	#listeners = /* @__PURE__ */ new Map();
+	#pushed = /* @__PURE__ */ new WeakSet();
 	#watches;
 	constructor(host) {
 		this.#host = host;
@@ -7093,6 +7096,9 @@ var ProfileCache = class {
 		if (!known) this.#watches?.due.add(user);
 		if (!known) this.#schedule();
 		return profile;
+	}
+	isEmpty(profile) {
+		return Object.keys(profile).length === 1 && (!this.#host.session.restricted || this.#pushed.has(profile));
 	}
 	#evictOne() {
 		for (const user of this.#cache.keys()) {
@@ -7142,6 +7148,7 @@ var ProfileCache = class {
 	}
 	push(profiles) {
 		const watches = this.#watches;
+		for (const profile of profiles) this.#pushed.add(profile);
 		queueMicrotask(() => {
 			if (watches === this.#watches) for (const profile of profiles) this.#set(profile.user, profile);
 		});
@@ -7616,9 +7623,11 @@ var AutoReader = class {
 			if (!log || last === void 0 || log.standIn) return void 0;
 			const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
 			const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
+			const hasNewsAfter = (marked) => !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && !m.members);
 			return {
 				log: `${room} ${log.epoch}`,
 				offset,
+				hasNewsAfter,
 				mark
 			};
 		});
@@ -7654,12 +7663,14 @@ var AutoReader = class {
 			offset: 0
 		};
 		const check = () => {
-			const seen = upTo ? upTo() : 1e400;
+			const isIdle = this.#client.hidden || input.isAway || input.idleMs >= idleMs;
+			const seen = upTo ? upTo(isIdle) : 1e400;
 			const readable = seen === void 0 ? void 0 : find(seen);
-			if (!readable || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
+			if (!readable || isIdle) return;
 			const { offset } = readable;
 			const log = `${this.#client.writes.user} ${readable.log}`;
-			if (log === done.log && (upTo ? offset <= done.offset : offset === done.offset) || when?.() === false) return;
+			const isCovered = () => offset <= done.offset || readable.hasNewsAfter?.(done.offset) === false;
+			if (log === done.log && (upTo ? isCovered() : offset === done.offset) || when?.() === false) return;
 			done = {
 				log,
 				offset
@@ -7965,6 +7976,18 @@ var Transports = class {
 		};
 	}
 };
+// src/uploadorder.ts
+const AFTER_MESSAGES = [
+	"send",
+	"scheduled",
+	"delete_all",
+	"room.clear",
+	"room.quit",
+	"room.end"
+];
+const awaitsUploads = ({ localIds, params }) => !!localIds && !!params.files?.some(isLocalId);
+const followsUploads = ({ method, params }) => AFTER_MESSAGES.includes(method) || method === "room.set" && !!params.settings?.closed;
+const canBeOvertaken = ({ method, params }) => method === "send" && !params.forward;
 // src/savedwrites.ts
 const LEGACY_KEY = "unsent";
 const keyOf = (user) => `writes.${user}`;
@@ -8153,12 +8176,16 @@ var DurableQueue = class extends WriteQueue {
 	pump() {
 		this.#pull();
 		const held = /* @__PURE__ */ new Set();
+		const heldByUploads = /* @__PURE__ */ new Set();
 		const replaced = this.findReplaced();
 		for (const write of this.#host.session.conn ? [...this.list] : []) {
 			if (replaced.has(write)) continue;
 			const [needs, holds] = subjectsOf(write.data);
-			if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
-			for (const subject of holds) held.add(subject);
+			const needsAny = (subjects) => needs.some((subject) => subject && subjects.has(subject));
+			const isBehindUpload = followsUploads(write.data) && needsAny(heldByUploads);
+			if (!isBehindUpload && !needsAny(held) && this.#isDue(write)) this.send(write);
+			const yields = (isBehindUpload || awaitsUploads(write.data)) && canBeOvertaken(write.data);
+			for (const subject of holds) (yields ? heldByUploads : held).add(subject);
 		}
 	}
 	#isDue(write) {
@@ -8449,7 +8476,6 @@ function trim(keys) {
 const PROGRESS_STEP = .05;
 const isBlob = (file) => typeof file === "object" && !!file && "slice" in file;
 const fileIdsOf = ({ data }) => data.params.files ?? [];
-const awaitsUploads = (write) => !!write.data.localIds && fileIdsOf(write).some(isLocalId);
 function describeFile(file, failed) {
 	if (isBlob(file)) {
 		const name = file.name || "file";
@@ -8553,7 +8579,7 @@ var UploadQueue = class extends DurableQueue {
 		}));
 		if (!blobs) return void this.#load(write);
 		for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], data);
-		if (!awaitsUploads(write)) return;
+		if (!awaitsUploads(write.data)) return;
 		this.#lock(write, job);
 		this.#run(write, job, () => this.#uploadAll(write, job));
 	}
@@ -8575,7 +8601,7 @@ var UploadQueue = class extends DurableQueue {
 		this.#host.queueChanged(write.data);
 	}
 	send(write) {
-		if (!awaitsUploads(write)) return super.send(write);
+		if (!awaitsUploads(write.data)) return super.send(write);
 		this.updateJobs();
 		const job = this.#jobs.get(write);
 		if (!job || job.uploading) return;
@@ -9654,6 +9680,9 @@ var Muster = class extends PresenceClient {
 	}
 	watchProfile(user, listener) {
 		return this.#client.profiles.watch(user, listener);
+	}
+	isEmptyProfile(profile) {
+		return this.#client.profiles.isEmpty(profile);
 	}
 	setProfile({ name, picture, data }) {
 		return this.#client.write("profile.set", {

@@ -4773,9 +4773,10 @@ interface ReadOptions {
   when?: () => boolean;
   /**
    * Returns the offset of the last message that is on screen, or undefined if none is. Later messages stay unread. It
-   * is checked twice per second. By default, all loaded messages count as seen.
+   * is checked twice per second. By default, all loaded messages count as seen. While `isIdle` is true, the user is not
+   * looking, and nothing is marked.
    */
-  upTo?: () => number | undefined;
+  upTo?: (isIdle: boolean) => number | undefined;
 }
 /** What an open thread shows. */
 interface ThreadState<Body = unknown> extends ViewState {

@@ -5367,6 +5367,8 @@ function userOf(token) {
 	const { sub } = claimsOf(token);
 	return typeof sub === "string" ? sub : "";
 }
+/** @internal Returns whether a token is restricted to some rooms. */
+const isRestricted = (token) => "only" in claimsOf(token);
 /** @internal Returns the `caps` claim of a token, if it has one. */
 function capsOf(token) {
 	const { caps } = claimsOf(token);
@@ -5525,6 +5527,7 @@ var Session = class {
 			if (this.#next !== placeholder) return;
 			this.#token.current = token;
 			this.caps = capsOf(token);
+			this.restricted = isRestricted(token);
 			this.#owner.dialing?.(token);
 			const transport = this.#transports?.next || "websocket";
 			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
@@ -7790,6 +7793,7 @@ var ProfileCache = class {
 	#host;
 	#cache = /* @__PURE__ */ new Map();
 	#listeners = /* @__PURE__ */ new Map();
+	#pushed = /* @__PURE__ */ new WeakSet();
 	#watches;
 	constructor(host) {
 		this.#host = host;
@@ -7804,6 +7808,10 @@ var ProfileCache = class {
 		if (!known) this.#watches?.due.add(user);
 		if (!known) this.#schedule();
 		return profile;
+	}
+	/** Returns whether a profile is known to be empty. A restricted token's request also finds none outside its rooms. */
+	isEmpty(profile) {
+		return Object.keys(profile).length === 1 && (!this.#host.session.restricted || this.#pushed.has(profile));
 	}
 	#evictOne() {
 		for (const user of this.#cache.keys()) {
@@ -7857,6 +7865,7 @@ var ProfileCache = class {
 	}
 	push(profiles) {
 		const watches = this.#watches;
+		for (const profile of profiles) this.#pushed.add(profile);
 		queueMicrotask(() => {
 			if (watches === this.#watches) for (const profile of profiles) this.#set(profile.user, profile);
 		});
@@ -8365,9 +8374,11 @@ var AutoReader = class {
 			if (!log || last === void 0 || log.standIn) return void 0;
 			const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
 			const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
+			const hasNewsAfter = (marked) => !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && !m.members);
 			return {
 				log: `${room} ${log.epoch}`,
 				offset,
+				hasNewsAfter,
 				mark
 			};
 		});
@@ -8405,12 +8416,14 @@ var AutoReader = class {
 			offset: 0
 		};
 		const check = () => {
-			const seen = upTo ? upTo() : 1e400;
+			const isIdle = this.#client.hidden || input.isAway || input.idleMs >= idleMs;
+			const seen = upTo ? upTo(isIdle) : 1e400;
 			const readable = seen === void 0 ? void 0 : find(seen);
-			if (!readable || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
+			if (!readable || isIdle) return;
 			const { offset } = readable;
 			const log = `${this.#client.writes.user} ${readable.log}`;
-			if (log === done.log && (upTo ? offset <= done.offset : offset === done.offset) || when?.() === false) return;
+			const isCovered = () => offset <= done.offset || readable.hasNewsAfter?.(done.offset) === false;
+			if (log === done.log && (upTo ? isCovered() : offset === done.offset) || when?.() === false) return;
 			done = {
 				log,
 				offset
@@ -8753,6 +8766,21 @@ var Transports = class {
 		};
 	}
 };
+// src/uploadorder.ts
+const AFTER_MESSAGES = [
+	"send",
+	"scheduled",
+	"delete_all",
+	"room.clear",
+	"room.quit",
+	"room.end"
+];
+/** @internal Returns whether a write is a message with files that are not uploaded yet. */
+const awaitsUploads = ({ localIds, params }) => !!localIds && !!params.files?.some(isLocalId);
+/** @internal Returns whether a write must follow such a message: it is one too, applies to it or could make it fail. */
+const followsUploads = ({ method, params }) => AFTER_MESSAGES.includes(method) || method === "room.set" && !!params.settings?.closed;
+/** @internal Returns whether others may overtake a write. They could delete the original of a forwarded message. */
+const canBeOvertaken = ({ method, params }) => method === "send" && !params.forward;
 // src/savedwrites.ts
 const LEGACY_KEY = "unsent";
 const keyOf = (user) => `writes.${user}`;
@@ -8959,12 +8987,16 @@ var DurableQueue = class extends WriteQueue {
 	pump() {
 		this.#pull();
 		const held = /* @__PURE__ */ new Set();
+		const heldByUploads = /* @__PURE__ */ new Set();
 		const replaced = this.findReplaced();
 		for (const write of this.#host.session.conn ? [...this.list] : []) {
 			if (replaced.has(write)) continue;
 			const [needs, holds] = subjectsOf(write.data);
-			if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
-			for (const subject of holds) held.add(subject);
+			const needsAny = (subjects) => needs.some((subject) => subject && subjects.has(subject));
+			const isBehindUpload = followsUploads(write.data) && needsAny(heldByUploads);
+			if (!isBehindUpload && !needsAny(held) && this.#isDue(write)) this.send(write);
+			const yields = (isBehindUpload || awaitsUploads(write.data)) && canBeOvertaken(write.data);
+			for (const subject of holds) (yields ? heldByUploads : held).add(subject);
 		}
 	}
 	#isDue(write) {
@@ -9268,7 +9300,6 @@ function trim(keys) {
 const PROGRESS_STEP = .05;
 const isBlob = (file) => typeof file === "object" && !!file && "slice" in file;
 const fileIdsOf = ({ data }) => data.params.files ?? [];
-const awaitsUploads = (write) => !!write.data.localIds && fileIdsOf(write).some(isLocalId);
 /** Describes a file of a message. A retry names the files of `failed` by their IDs. */
 function describeFile(file, failed) {
 	if (isBlob(file)) {
@@ -9382,7 +9413,7 @@ var UploadQueue = class extends DurableQueue {
 		}));
 		if (!blobs) return void this.#load(write);
 		for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], data);
-		if (!awaitsUploads(write)) return;
+		if (!awaitsUploads(write.data)) return;
 		this.#lock(write, job);
 		this.#run(write, job, () => this.#uploadAll(write, job));
 	}
@@ -9405,7 +9436,7 @@ var UploadQueue = class extends DurableQueue {
 		this.#host.queueChanged(write.data);
 	}
 	send(write) {
-		if (!awaitsUploads(write)) return super.send(write);
+		if (!awaitsUploads(write.data)) return super.send(write);
 		this.updateJobs();
 		const job = this.#jobs.get(write);
 		if (!job || job.uploading) return;
@@ -10698,6 +10729,10 @@ var Muster = class extends PresenceClient {
 	/** Calls a listener with a user's profile and with each change. Returns a function that unsubscribes. */
 	watchProfile(user, listener) {
 		return this.#client.profiles.watch(user, listener);
+	}
+	/** @internal See `ProfileCache.isEmpty`. */
+	isEmptyProfile(profile) {
+		return this.#client.profiles.isEmpty(profile);
 	}
 	/** Replaces this user's profile. The token must list `profile.set` in its `caps`. */
 	setProfile({ name, picture, data }) {

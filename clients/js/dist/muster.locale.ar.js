@@ -229,6 +229,7 @@ const strings = {
 	}),
 	whoReacted: "عرض المتفاعلين",
 	reactions: "التفاعلات",
+	markRead: "تحديد كمقروءة",
 	markUnread: "تحديد كغير مقروءة",
 	forward: "إعادة توجيه",
 	forwardTo: "إعادة التوجيه إلى",

@@ -212,6 +212,7 @@ const strings = {
 	}),
 	whoReacted: "Reaktionen ansehen",
 	reactions: "Reaktionen",
+	markRead: "Als gelesen markieren",
 	markUnread: "Als ungelesen markieren",
 	forward: "Weiterleiten",
 	forwardTo: "Weiterleiten an",

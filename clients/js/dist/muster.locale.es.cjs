@@ -212,6 +212,7 @@ const strings = {
 	}),
 	whoReacted: "Ver quién reaccionó",
 	reactions: "Reacciones",
+	markRead: "Marcar como leído",
 	markUnread: "Marcar como no leído",
 	forward: "Reenviar",
 	forwardTo: "Reenviar a",

@@ -214,6 +214,7 @@ const strings = {
 	}),
 	whoReacted: "Voir qui a réagi",
 	reactions: "Réactions",
+	markRead: "Marquer comme lu",
 	markUnread: "Marquer comme non lu",
 	forward: "Transférer",
 	forwardTo: "Transférer à",

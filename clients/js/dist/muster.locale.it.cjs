@@ -215,6 +215,7 @@ const strings = {
 	}),
 	whoReacted: "Vedi chi ha reagito",
 	reactions: "Reazioni",
+	markRead: "Segna come letto",
 	markUnread: "Segna come non letto",
 	forward: "Inoltra",
 	forwardTo: "Inoltra a",

@@ -193,6 +193,7 @@ const strings = {
 	threadMentions: plural({ other: "スレッド内のメンション#件" }),
 	whoReacted: "リアクションした人を見る",
 	reactions: "リアクション",
+	markRead: "既読にする",
 	markUnread: "未読にする",
 	forward: "転送",
 	forwardTo: "転送先",

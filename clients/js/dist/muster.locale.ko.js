@@ -193,6 +193,7 @@ const strings = {
 	threadMentions: plural({ other: "스레드의 멘션 #개" }),
 	whoReacted: "반응한 사람 보기",
 	reactions: "반응",
+	markRead: "읽음으로 표시",
 	markUnread: "읽지 않음으로 표시",
 	forward: "전달",
 	forwardTo: "전달 대상",

@@ -214,6 +214,7 @@ const strings = {
 	}),
 	whoReacted: "Ver quem reagiu",
 	reactions: "Reações",
+	markRead: "Marcar como lida",
 	markUnread: "Marcar como não lida",
 	forward: "Encaminhar",
 	forwardTo: "Encaminhar para",

@@ -222,6 +222,7 @@ const strings = {
 	}),
 	whoReacted: "Кто отреагировал",
 	reactions: "Реакции",
+	markRead: "Отметить как прочитанное",
 	markUnread: "Отметить как непрочитанное",
 	forward: "Переслать",
 	forwardTo: "Переслать в чат",

@@ -194,6 +194,7 @@ const strings = {
 	threadMentions: plural({ other: "话题中有 # 次提及" }),
 	whoReacted: "查看回应者",
 	reactions: "表情回应",
+	markRead: "标为已读",
 	markUnread: "标为未读",
 	forward: "转发",
 	forwardTo: "转发给",

@@ -817,7 +817,7 @@ function useReadWhileVisible(of, options = {}) {
 	(0, react.useEffect)(() => {
 		const target = user ? { user } : place;
 		const when = conditional ? () => latest.current.when?.() ?? true : void 0;
-		const upTo = limited ? () => latest.current.upTo?.() : void 0;
+		const upTo = limited ? (isIdle) => latest.current.upTo?.(isIdle) : void 0;
 		return target ? muster.readWhileVisible(target, {
 			idleMs,
 			when,

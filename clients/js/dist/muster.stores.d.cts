@@ -5,9 +5,9 @@
 import { Conversation, Entry, ListView as ListView$1, Message, Muster, MusterError, RoomOptions, Thread, ThreadState, Ticks, ViewState, ViewStatus, wire } from "./muster.cjs";
 /** The standard message body. A body can have other fields beside these. */
 interface MessageBody {
-  /** The message. Bots write Markdown, and people only its unmistakable marks: see {@link isMarkdown}. */
+  /** The message, as Markdown. Marks that a person meant literally stay: see {@link isMarkdown}. */
   text: string;
-  /** Whether `text` is full Markdown, although a user sent it. */
+  /** Whether all marks in `text` are Markdown, although a user sent it. */
   markdown?: boolean;
   /** Set in a forwarded copy, which does not name the original's author. */
   forwarded?: boolean;
@@ -41,8 +41,8 @@ interface PictureSize {
 export declare function readBody(message: Pick<Message, "body" | "text" | "preview">): Required<Omit<MessageBody, "markdown" | "forwarded">>;
 type Authored = Pick<Message, "body" | "text" | "preview" | "from" | "from_erased" | "offset">;
 /**
- * Returns whether a message is full Markdown: its body says so, it was streamed, or a bot's worker or your backend sent
- * it. So is one whose `preview` omits its escapes, as in the Slack exports that 0.4 converted.
+ * Returns whether all marks in a message are Markdown, even those of `30*40*50`: its body says so, it was streamed, or
+ * a bot's worker or your backend sent it.
  */
 export declare function isMarkdown(message: Authored): boolean;
 /** Returns a text as one line without its formatting, short enough for a message's `preview`. */
@@ -101,6 +101,8 @@ interface OutgoingMessage {
   readonly files: readonly File[];
   /** The message whose body is replaced. */
   readonly editing?: Message | undefined;
+  /** The message of which this is a copy. The server copies its files, so `files` is empty. */
+  readonly forwarding?: Message | undefined;
 }
 /**
  * Returns another body for a message, nothing to send it unchanged, or `false` to cancel it. If it cancels or throws,
@@ -247,37 +249,9 @@ export declare function messageStore(muster: Muster, { room, offset }: Partial<P
 export declare function roomStore(muster: Muster, room: string | undefined): Store<wire.RoomState | undefined>;
 /** Returns what the user may do in a room, given their role, the room's settings and the `caps` of their token. */
 export declare function permissionsStore(muster: Muster, room: string | undefined): Store<Permissions>;
-/** A part of a paragraph. */
-type Span = {
-  type: "text" | "codespan";
-  text: string;
-} | {
-  type: "strong" | "em" | "del";
-  tokens: Span[];
-} | {
-  type: "link";
-  href: string;
-  text: string;
-  tokens: Span[];
-};
-/** A part of a text that a person typed. An item of a numbered list has its number as text. */
-type TypedToken = Span | {
-  type: "code";
-  text: string;
-} | {
-  type: "paragraph" | "heading" | "blockquote" | "list_item";
-  tokens: TypedToken[];
-} | {
-  type: "bullets" | "numbers";
-  tokens: TypedToken[];
-} | {
-  type: "table";
-  header: Cell[];
-  rows: Cell[][];
-};
-type Cell = {
-  tokens: Span[];
-};
-/** Finds the formatting in a text that a person typed. It knows only the Markdown that nobody types by accident. */
-export declare const parseTyped: (text: string) => TypedToken[];
-export type { BeforeSend, ComposerSendOptions, ConversationsState, Draft, ListState, Mention, MessageBody, OutgoingMessage, Permissions, PictureSize, Place, PreparedFile, Store, TypedToken, Upload };
+/**
+ * Returns a user's text as Markdown in which the literal marks are masked. With `strip`, it also removes the marks of
+ * emphasis and inline code.
+ */
+export declare function maskLiterals(typed: string, strip?: boolean): string;
+export type { BeforeSend, ComposerSendOptions, ConversationsState, Draft, ListState, Mention, MessageBody, OutgoingMessage, Permissions, PictureSize, Place, PreparedFile, Store, Upload };

@@ -9,6 +9,11 @@ var __exportAll = (all, flags) => {
 	if (!(flags & 1)) __defProp(target, Symbol.toStringTag, { value: "Module" });
 	return flags & 2 ? target : Object.preventExtensions(target);
 };
+// src/stores/masks.ts
+const MARKS = "\\`*_~#>+-=.)]@";
+const FIRST_MASK = 64976;
+const mask = (text) => text.replace(/[\\`*_~#>+\-=.)\]@]/g, (mark) => String.fromCharCode(FIRST_MASK + MARKS.indexOf(mark)));
+const unmask = (text) => text.replace(/[\ufdd0-\ufdde]/g, (masked) => MARKS.charAt(masked.charCodeAt(0) - FIRST_MASK));
 // src/stores/urls.ts
 const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}ー`;
 const CHARACTER = String.raw`[!#-;=?-[\]-_a-~]|(?![${UNSPACED}])[\p{L}\p{M}\p{N}]`;
@@ -29,251 +34,128 @@ function leadingUrl(text) {
 	return url.slice(0, end);
 }
 // src/stores/spans.ts
-const STYLES = {
-	"*": ["em"],
-	_: ["em"],
-	"**": ["strong"],
-	"***": ["em", "strong"],
-	"~~": ["del"]
-};
-const WIDE_PUNCTUATION = "、。，．：；！？（）「」『』【】《》";
-const OPENING = String.raw`\s(["'“‘„«»¿¡—–*_~${WIDE_PUNCTUATION}`;
-const CLOSING = String.raw`\s)\]"'“”’«».,:;!?…—–*_~،؛؟।${WIDE_PUNCTUATION}\p{Extended_Pictographic}`;
-const BEFORE_MARK = new RegExp(`^$|[${OPENING}]$`, "u");
-const AFTER_MARK = new RegExp(`^$|^[${CLOSING}]|^-[^-]`, "u");
-const UNSPACED_LETTER = new RegExp(`[${UNSPACED}]`, "u");
-const STARTS_PHRASE = /^[\p{L}\p{N}\p{Sc}\p{Extended_Pictographic}"'“‘„«¿¡「『【《([<@#`*_~]/u;
-const HAS_WORD = /[\p{L}\p{N}\p{Extended_Pictographic}]/u;
-const FACTOR_OR_IDENTIFIER = /^\*[\d.,]+\*$|^_[^\s_]+_\S+$/;
+const ENDS_WORD = /[\p{L}\p{N}]$/u;
+const STARTS_WORD = /^[\p{L}\p{N}]/u;
+const ENDS_UNSPACED = new RegExp(`[${UNSPACED}]$`, "u");
+const HAS_WORD = /[\p{L}\p{N}\p{So}]/u;
+const IDENTIFIER_OR_GLOB = new RegExp(String.raw`^(?:__(?:${"init|main|name|file|line|func|all|doc|dict|class|new|del|call|str|repr|len|eq|lt|add|hash|iter|next|enter|exit|slots|future|version|pycache|proto|tests|mocks|dev|attribute|[gs]et(?:attr|item)?"})__|_+[a-z\d]+_[a-z\d]\w*|\*+/.*/\*+)$`, "i");
 const SYNTAX = new RegExp([
-	String.raw`(?<=^|[${OPENING}${UNSPACED}/=])\x60(?<code>[^\s\x60](?:[^\x60\n]*[^\s\x60])?)\x60(?!\x60)`,
-	String.raw`(?<!\x60)(?<ticks>\x60{2,3})(?!\x60) ?(?<longCode>.{1,500}?) ?(?<!\x60)\k<ticks>(?!\x60)`,
-	String.raw`(?:(?<!\S)!)?\[(?<label>[^[\]\n]+)\]` + String.raw`\((?<target>(?:https?://|mailto:)(?:[^\s()]|\([^\s()]*\)){1,2000})\)`,
-	String.raw`<(?<bracketed>https?://[^\s<>]+)>`,
-	String.raw`(?<![A-Za-z0-9@./])(?<url>[Hh]ttps?://|[Ww]ww\.)`,
-	String.raw`(?<![\w.+@:/-])(?<email>[A-Za-z0-9][\w.+-]*@[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)*\.[A-Za-z]{2,})` + String.raw`(?![\w@-]|:\S)`,
-	String.raw`(?<!\S)\\(?<escaped>[*_\x60])(?<phrase>[\p{L}\p{N}][^\\\n]*)\\\k<escaped>(?![\p{L}\p{N}\\])`,
-	String.raw`^(?<number>\d+)\\\.(?= )`,
-	String.raw`(?<mark>\*+|_+|~+|\n)`
-].join("|"), "gmu");
-const plain$1 = (text) => ({
-	type: "text",
-	text
-});
-const link = (href, text) => ({
-	type: "link",
-	href,
-	text,
-	tokens: [plain$1(text)]
-});
-function spanOf(groups) {
-	const { code, longCode, label, target = "", bracketed, email, escaped, phrase, number } = groups;
-	if (label) return {
-		type: "link",
-		href: target,
-		text: label,
-		tokens: parseSpans(label, true)
-	};
-	if (bracketed) return link(bracketed, bracketed);
-	if (email) return link(`mailto:${email}`, email);
-	if (escaped) return plain$1(escaped + phrase + escaped);
-	if (number) return plain$1(`${number}.`);
-	return {
-		type: "codespan",
-		text: code ?? longCode ?? ""
-	};
+	String.raw`\\[!-/:-@[-\x60{-~]|~{3,}`,
+	String.raw`(?=\x60)(?<![\p{sc=Latin}\p{sc=Cyrillic}\d\x60]|´\S{0,6})` + String.raw`(?<ticks>\x60+)(?<code>[^\x60][^]{0,2000}?)(?<!\x60)\k<ticks>(?!\x60)`,
+	String.raw`<https?:[^\s<>]+>|(?<url>https?://|www\.)`,
+	String.raw`(?<run>\*+|_+|~+)`,
+	String.raw`\x60{3,}|(?<literal>\x60|@(?=[\w.-]+:[\w/~])|\](?=\((?! *<?(?:https?|mailto):)))`
+].join("|"), "giu");
+const PATH_OR_SHRUG = /(?<!\\)(?:\\\\)*\\[\p{L}\p{N}]|\b[A-Z]:\\(?!\\)|\\_\(.\)_/u;
+const NEEDLESS_ESCAPE = /\\\\|(?<= )\\$|\\(?=["'/?]|\.[a-z*])/gm;
+const RARE_ESCAPE = /(?<!^\d+)\\(?![*_`])/gm;
+function maskBackslashes(text) {
+	const isRaw = PATH_OR_SHRUG.test(text.replace(/`[^`]*`/g, ""));
+	return text.replace(/\S+/g, (word) => PATH_OR_SHRUG.test(word) ? word.replace(/\\[*_~]*/g, mask) : word).replace(isRaw ? RARE_ESCAPE : NEEDLESS_ESCAPE, (found) => found.length > 1 ? found : mask(found));
 }
-const touchesWord = (mark, neighbor) => mark.startsWith("**") && UNSPACED_LETTER.test(neighbor);
-function canOpen(mark, before, after) {
-	return (BEFORE_MARK.test(before) || touchesWord(mark, before.slice(-1))) && STARTS_PHRASE.test(after);
+function canOpen({ marks, before, after }) {
+	if (ENDS_WORD.test(before) && !(marks.startsWith("**") && ENDS_UNSPACED.test(before))) return false;
+	if (marks.length > 1) return /^\S/.test(after);
+	const isFactor = /\d $|\)$/.test(before) && /^[\d(]/.test(after);
+	const isFace = /[-^>;]$/.test(before) && !STARTS_WORD.test(after);
+	return !isFactor && !isFace && /^(?:[^\s.,;/)^]|\.\.)/.test(after);
 }
-function canClose(mark, before, after) {
-	return !/[\s\\/(]$/.test(before) && (AFTER_MARK.test(after) || touchesWord(mark, after.charAt(0)));
+function canClose({ marks, before, after }) {
+	if (/[\s(]$/.test(before)) return false;
+	return marks.startsWith("**") || !(STARTS_WORD.test(after) || /^(?:\(|\.[a-z])/.test(after));
 }
-function joinTexts(spans) {
-	const joined = [];
-	for (const span of spans) {
-		const last = joined.at(-1);
-		if (span.type === "text" && last?.type === "text") last.text += span.text;
-		else if (span.type !== "text" || span.text) joined.push(span);
-	}
-	return joined;
-}
-function parseSpans(text, inLink = false) {
-	const spans = [];
-	const open = /* @__PURE__ */ new Map();
-	const syntax = new RegExp(SYNTAX);
-	const addMark = (mark, at) => {
-		const end = at + mark.length;
-		const before = text.slice(Math.max(0, at - 2), at);
-		const after = text.slice(end, end + 2);
-		const first = open.get(mark);
-		if (!first || !canClose(mark, before, after)) {
-			if (STYLES[mark] && canOpen(mark, before, after)) open.set(mark, {
-				span: spans.length,
-				at
-			});
-			spans.push(plain$1(mark));
-			return;
+function pairRuns(text, runs) {
+	for (const mark of "*_~") {
+		const open = [];
+		for (const run of runs.filter(({ marks }) => marks.startsWith(mark))) {
+			while (run.unpaired && open.length && canClose(run)) {
+				const first = open.pop();
+				const phrase = text.slice(first.at, run.at + run.marks.length);
+				if (!HAS_WORD.test(phrase) || IDENTIFIER_OR_GLOB.test(phrase)) break;
+				const paired = Math.min(first.unpaired, run.unpaired);
+				first.unpaired -= paired;
+				run.unpaired -= paired;
+				if (first.unpaired) open.push(first);
+			}
+			if (run.unpaired && canOpen(run)) open.push(run);
 		}
-		for (const [other, { span }] of open) if (span >= first.span) open.delete(other);
-		const phrase = text.slice(first.at, end);
-		if (!HAS_WORD.test(phrase) || FACTOR_OR_IDENTIFIER.test(phrase)) return void spans.push(plain$1(mark));
-		let tokens = joinTexts(spans.splice(first.span).slice(1));
-		for (const type of STYLES[mark] ?? []) tokens = [{
-			type,
-			tokens
-		}];
-		spans.push(...tokens);
-	};
-	const addUrl = (at, scheme) => {
-		const found = leadingUrl(text.slice(at));
-		const url = open.has("_") ? found?.replace(/_$/, "") : found;
-		spans.push(url ? link(/^w/i.test(url) ? `http://${url}` : url, url) : plain$1(scheme));
-		syntax.lastIndex = at + (url ?? scheme).length;
-	};
+	}
+}
+function splitAtRuns(text, strip) {
+	const parts = [];
+	const syntax = new RegExp(SYNTAX);
 	let done = 0;
 	for (let match = syntax.exec(text); match; match = syntax.exec(text)) {
-		const { groups = {}, index } = match;
-		spans.push(plain$1(text.slice(done, index)));
-		if (groups.mark === "\n") for (const mark of "*_") open.delete(mark);
-		if (groups.mark) addMark(groups.mark, index);
-		else if (inLink && (groups.url || groups.email || groups.bracketed)) spans.push(plain$1(match[0]));
-		else if (groups.url) addUrl(index, groups.url);
-		else spans.push(spanOf(groups));
-		done = syntax.lastIndex;
+		const { run, url, code, literal } = match.groups ?? {};
+		const at = match.index;
+		const address = url && leadingUrl(text.slice(at));
+		const found = (address?.endsWith("_") && /(?<!\w)_\S/.test(text.slice(0, at)) ? address?.replace(/_+$/, "") : address) || match[0];
+		parts.push(text.slice(done, at));
+		done = at + found.length;
+		syntax.lastIndex = done;
+		const before = text.slice(Math.max(0, at - 2), at);
+		if (run) parts.push({
+			marks: run,
+			at,
+			before,
+			after: text.slice(done, done + 2),
+			unpaired: run.length
+		});
+		else if (literal || code && strip) parts.push(mask(code ?? found));
+		else parts.push(found);
 	}
-	return joinTexts([...spans, plain$1(text.slice(done))]);
+	return [...parts, text.slice(done)];
+}
+function maskSpans(paragraph, strip) {
+	const text = maskBackslashes(paragraph);
+	const parts = splitAtRuns(text, strip);
+	pairRuns(text, parts.filter((part) => typeof part !== "string"));
+	const writeRun = ({ marks, before, after, unpaired }) => {
+		if (strip) return mask(marks.slice(0, unpaired));
+		const standsAlone = !/\S$/.test(before) && !/^\S/.test(after);
+		const joinsWords = marks.startsWith("_") && ENDS_WORD.test(before) && STARTS_WORD.test(after);
+		return unpaired < marks.length || standsAlone || joinsWords ? marks : mask(marks);
+	};
+	return parts.map((part) => typeof part === "string" ? part : writeRun(part)).join("");
 }
 // src/stores/typed.ts
-const MAX_DEPTH = 5;
-const FENCE = /^ *(`{3,})(?!`)([^`]*)$/;
-const LANGUAGE = /^[\w+#.-]*\s*$/;
-const QUOTE = /^> (?![\s\p{N}\p{Sc}=<.+-])/u;
-const BULLET = /^[-*] (?=\S)/;
-const NUMBER = /^\d{1,9}\. (?=\S)/;
-const INDENT = /^(?: {2,4}|\t)(?=\s*\S)/;
-const TABLE_RULE = /^ *:?-+:? *$/;
-const OTHER_MARKDOWN = /\*\*\p{L}|\]\(http|^##+ /u;
-function takeLines(lines, start, test) {
-	let end = start;
-	while (end < lines.length && test(lines[end])) end++;
-	return lines.slice(start, end);
-}
-const readCode = (lines, start) => {
-	const [, fence, rest = ""] = FENCE.exec(lines[start]) ?? [];
-	if (!fence) return void 0;
-	const inside = takeLines(lines, start + 1, (line) => !line.trimEnd().endsWith(fence));
-	const last = lines[start + 1 + inside.length]?.trimEnd().slice(0, -fence.length);
-	if (last === void 0) return void 0;
-	return [{
-		type: "code",
-		text: [
-			...!rest.trim() || LANGUAGE.test(rest) && inside.length > 0 && !last.trim() ? [] : [rest],
-			...inside,
-			...last.trim() ? [last] : []
-		].join("\n")
-	}, inside.length + 2];
-};
-const readHeading = (lines, start) => {
-	const [, level, title] = /^(#{1,6}) (\S.*)$/.exec(lines[start]) ?? [];
-	if (!title || level === "#" && !lines.slice(start, start + 50).some((line) => OTHER_MARKDOWN.test(line))) return;
-	return [{
-		type: "heading",
-		tokens: parseSpans(title)
-	}, 1];
-};
-const readQuote = (lines, start, depth) => {
-	if (!QUOTE.test(lines[start])) return void 0;
-	const quoted = takeLines(lines, start, (line) => /^>( |$)/.test(line)).map((line) => line.slice(2));
-	return [{
-		type: "blockquote",
-		tokens: parseBlocks(quoted, depth + 1)
-	}, quoted.length];
-};
-const readList = (lines, start, depth) => {
-	const bullet = BULLET.exec(lines[start])?.[0];
-	const startsItem = (line = "") => bullet ? line.startsWith(bullet) : NUMBER.test(line);
-	const items = [];
-	let end = start;
-	while (startsItem(lines[end])) {
-		const first = parseSpans(lines[end].slice(bullet?.length));
-		const inside = takeLines(lines, end + 1, (line) => INDENT.test(line)).map((line) => line.replace(INDENT, ""));
-		items.push({
-			type: "list_item",
-			tokens: [...first, ...parseBlocks(inside, depth + 1)]
-		});
-		end += 1 + inside.length;
-	}
-	if (end - start < (depth ? 1 : 2)) return void 0;
-	return [{
-		type: bullet ? "bullets" : "numbers",
-		tokens: items
-	}, end - start];
-};
-const readTable = (lines, start) => {
-	const cellsOf = (line = "") => line.includes("|") ? line.trim().replace(/^\||\|$/g, "").split("|") : [];
-	const rule = cellsOf(lines[start + 1]);
-	if (rule.length < 2 || !rule.every((cell) => TABLE_RULE.test(cell))) return void 0;
-	const table = takeLines(lines, start, (line) => cellsOf(line).length === rule.length);
-	const [header, , ...rows] = table.map((line) => cellsOf(line).map((cell) => ({ tokens: parseSpans(cell.trim()) })));
-	return header && [{
-		type: "table",
-		header,
-		rows
-	}, table.length];
-};
-const READERS = [
-	readCode,
-	readHeading,
-	readQuote,
-	readList,
-	readTable
+const FENCED = /^( *)(`{3,}(?!`)|~{3,}(?!~))([^`\n]*)\n(?:((?:.*\n)*?)(.*?)(?<![`~])\2[`~]* *$|[\s\S]*)/gm;
+const LANGUAGE = /^ ?[\w+#.-]*(?: \w+=".*| \{[\d,-]+\})? *$/;
+const NUMBER = /^\d{1,9}[.)](?= )/gm;
+const TABLE = /^(?=.*\|)(?=.*-)[-|: ]+(?:\n.+)+/gm;
+const COMMENT = /^#(?= \p{Ll})/gmu;
+const OTHER_MARKDOWN = /\*\*\p{L}|\]\(http|^(?:##+|[-*]) /mu;
+const LITERAL_STARTS = [
+	/^(?:\d+[.)](?!\S)|[*+](?= )|-(?= \d)|[-*_`~ ]+$)(?=.*$)/g,
+	/^(?:[-=]{1,2}|[+*]|#+|\d+[.)]) *$/gm,
+	/^(?<!^>.*\n)>+(?=[=:;.]|_?<(?!http)| ?[-+]?[\d\p{Sc}](?!\. )| *$)(?!.*\n>)/gmu,
+	/^```(?= ?[^\s`]+ [^`\n]+$|[^`\n]+(?![\s\S]))/gm
 ];
-function readBlock(lines, start, depth) {
-	if (depth > MAX_DEPTH) return void 0;
-	for (const read of READERS) {
-		const block = read(lines, start, depth);
-		if (block) return block;
-	}
+const SIGNED_LINES = /^[-+] .*(?:\n[-+] .*)+/gm;
+const BLOCK_START = /^[ \t]*(?:[-+*] |\d+[.)] |[#>|]|```|~~~|:?--|===)/m;
+const keepIndents = (paragraph) => /^\s/.test(paragraph) || BLOCK_START.test(paragraph) ? paragraph : paragraph.replace(/^(?=[ \t]+\S)/gm, "﷞");
+const maskMixedSigns = (lines) => /^-/m.test(lines) && /^\+/m.test(lines) ? lines.replace(/^./gm, mask) : lines;
+function maskSkippingNumbers(text) {
+	const numbers = (text.match(NUMBER) ?? []).map((number) => Number.parseInt(number, 10));
+	return numbers.slice(1).some((number, i) => number > 1 && number - 1 !== numbers[i]) ? text.replace(NUMBER, mask) : text;
 }
-function parseBlocks(lines, depth) {
-	const tokens = [];
-	const paragraph = [];
-	const endParagraph = () => {
-		if (paragraph.length) tokens.push({
-			type: "paragraph",
-			tokens: parseSpans(paragraph.splice(0).join("\n"))
-		});
-	};
-	for (let at = 0; at < lines.length;) {
-		const line = lines[at];
-		const [token, length = 1] = readBlock(lines, at, depth) ?? [];
-		if (token || !line.trim()) endParagraph();
-		else paragraph.push(line);
-		if (token) tokens.push(token);
-		at += length;
-	}
-	endParagraph();
-	return tokens;
+function endBeforeLongRow(table) {
+	const rows = table.split("\n");
+	const [columns = 0, ...widths] = rows.map((row) => row.trim().split(/(?<!^|\\)\|(?!$)/).length);
+	const long = widths.findIndex((width) => width > columns);
+	if (long >= 0) rows.splice(long + 1, 0, "");
+	return rows.join("\n");
 }
-const parseTyped = (text) => parseBlocks(text.split(/\r\n?|\n/), 0);
-function textOf(tokens) {
-	const textOfOne = (token) => {
-		switch (token.type) {
-			case "text":
-			case "codespan": return token.text;
-			case "strong":
-			case "em":
-			case "del":
-			case "link": return textOf(token.tokens);
-			case "code": return `\n${token.text}\n`;
-			case "bullets": return token.tokens.map((item) => `\n- ${textOfOne(item)}`).join("");
-			case "table": return [token.header, ...token.rows].map((row) => `\n${row.map((c) => textOf(c.tokens)).join(" | ")}`).join("");
-			default: return `\n${textOf(token.tokens)}\n`;
-		}
-	};
-	return tokens.map(textOfOne).join("");
+function maskCode(all, indent, fence, first, middle = "", last) {
+	if (last === void 0) return all;
+	const code = (!first.trim() || LANGUAGE.test(first) && !!middle ? "" : `${first}\n`) + middle + (last.trim() ? `${last}\n` : "");
+	return `${indent}${fence}\n${mask(code)}${indent}${fence}`;
+}
+function maskLiterals(typed, strip = false) {
+	let text = typed.replace(/\r\n?/g, "\n").replace(FENCED, maskCode);
+	for (const start of LITERAL_STARTS) text = text.replace(start, mask);
+	if (!OTHER_MARKDOWN.test(text)) text = text.replace(COMMENT, mask);
+	return maskSkippingNumbers(text).replace(SIGNED_LINES, maskMixedSigns).replace(TABLE, endBeforeLongRow).replace(/^>.*\n(?=[^\s>])/gm, "$&\n").replace(/.+(?:\n.+)*/g, (paragraph) => maskSpans(keepIndents(paragraph), strip));
 }
 // src/stores/body.ts
 const MAX_PREVIEW = 256;
@@ -296,20 +178,16 @@ function readBody(message) {
 		links: objectsIn(links).filter(({ name, url }) => isText(name) && isText(url))
 	};
 }
-function meansEscapes(message) {
-	const escaped = /\\[!-/:-@[-`{-~]/.exec(readBody(message).text.slice(0, MAX_PREVIEW))?.[0];
-	return !!escaped && !!message.preview && !message.preview.includes(escaped);
-}
 function isMarkdown(message) {
 	const { body, text, from, from_erased, offset } = message;
 	const { markdown, answers_to } = Object(body);
-	return !!offset && !from && !from_erased || text !== void 0 || markdown === true || !!answers_to || meansEscapes(message);
+	return !!offset && !from && !from_erased || text !== void 0 || markdown === true || !!answers_to;
 }
 function stripMarkdown(text) {
-	return text.slice(0, 4 * MAX_PREVIEW).replace(/^(```.*|#{1,6} |> )/gm, "").replace(/!?\[([^\]]+)\]\([^)]+\)/g, "$1").replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3").replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2");
+	return text.slice(0, 4 * MAX_PREVIEW).replace(/^(```.*|#{1,6} |> )/gm, "").replace(/!?\[([^\]]+)\]\((?:[^()]|\([^()]*\))+\)/g, "$1").replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3").replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2");
 }
 function previewOf(text, { markdown = false } = {}) {
-	return toOneLine(markdown ? stripMarkdown(text) : textOf(parseTyped(text)));
+	return toOneLine(markdown ? stripMarkdown(text) : unmask(stripMarkdown(maskLiterals(text, true))));
 }
 function previewOfMessage(message) {
 	const { text } = readBody(message);
@@ -1440,7 +1318,11 @@ const BY_WILDCARD = [
 	"block",
 	"search",
 	"report",
-	"room.get"
+	"room.get",
+	"threads",
+	"reactions",
+	"conversation",
+	"notifications.set"
 ];
 const MAX_MENTIONED = 100;
 function allows(caps, command) {
@@ -1628,16 +1510,25 @@ function membersAfter(page, { members = [], offset }) {
 	}
 	return [...byUser.values()].sort((a, b) => a.user < b.user ? -1 : 1);
 }
-function stateAfter(state, entry, page) {
+function membersIn(log, before) {
+	const users = /* @__PURE__ */ new Set();
+	for (const { user, role } of log.flatMap(({ offset = before, members = [] }) => offset < before ? members : [])) if (role) users.add(user);
+	else users.delete(user);
+	return users;
+}
+function stateAfter(state, entry, page, log) {
 	const { offset, count = state.count } = entry;
 	if (offset <= (state.head ?? 0)) return state;
 	if (state.lobby) return void 0;
+	const logged = membersIn(log, offset);
 	let members = state.members ?? 0;
 	for (const { user, role } of entry.members ?? []) if (!role) members--;
 	else if (page && covers(page, user)) {
 		const { since = offset } = page.items.find((member) => member.user === user) ?? {};
 		if (since > offset) return void 0;
 		if (since === offset) members++;
+	} else if (logged.size === state.members) {
+		if (!logged.has(user)) members++;
 	} else return;
 	return {
 		...state,
@@ -1750,7 +1641,8 @@ function loadedMembers(hub, room) {
 function roomState(hub, room) {
 	const fetchPage = async (room, _, signal) => ({ items: [await hub.muster.commands.roomGet({ room }, { signal })] });
 	return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
-		const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room));
+		const log = hub.muster.room(entry.room)?.newer ? NONE : hub.muster.messages(entry.room);
+		const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
 		return after && [after];
 	});
 }
@@ -1826,4 +1718,4 @@ function roomStore(muster, room) {
 function permissionsStore(muster, room) {
 	return storeOf(muster, fromState("permissions", room, (state, error) => permissionsOf(state, error, muster.caps)));
 }
-export { ComposerStore, allows, composerStore, conversationsStore, isMarkdown, lastMessageStore, membersStore, mentionsIn, messageStore, parseTyped, permissionsStore, pinsStore, prepareFile, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore };
+export { ComposerStore, allows, composerStore, conversationsStore, isMarkdown, lastMessageStore, maskLiterals, membersStore, mentionsIn, messageStore, permissionsStore, pinsStore, prepareFile, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore };

@@ -398,6 +398,7 @@ const messages = {
 	threadMentions: (count) => plural(count, "mention in a thread", "mentions in threads"),
 	whoReacted: "See who reacted",
 	reactions: "Reactions",
+	markRead: "Mark as read",
 	markUnread: "Mark as unread",
 	forward: "Forward",
 	forwardTo: "Forward to",
@@ -805,6 +806,10 @@ function UploadProgress({ message }) {
 		"aria-label": strings.sending
 	});
 }
+// src/stores/masks.ts
+const MARKS = "\\`*_~#>+-=.)]@";
+const FIRST_MASK = 64976;
+const unmask = (text) => text.replace(/[\ufdd0-\ufdde]/g, (masked) => MARKS.charAt(masked.charCodeAt(0) - FIRST_MASK));
 // node_modules/marked/lib/marked.esm.js
 function fe() {
 	return {
@@ -3198,19 +3203,35 @@ function leadingUrl(text) {
 	}
 	return url.slice(0, end);
 }
+// src/ui/linktoken.ts
+function linkTo(url) {
+	return {
+		type: "link",
+		raw: url,
+		href: /^www/i.test(url) ? `http://${url}` : url,
+		text: url,
+		tokens: [{
+			type: "text",
+			raw: url
+		}]
+	};
+}
 // src/ui/lexer.ts
 var ChatTokenizer = class extends w {
 	html = () => void 0;
 	tag = () => void 0;
 	def = () => void 0;
-	url = (text) => super.url(leadingUrl(text) ?? text);
+	url = (text) => {
+		const url = leadingUrl(text);
+		return url ? linkTo(url) : super.url(text);
+	};
 };
 const lex = (text) => new q({
 	gfm: true,
 	breaks: true,
 	tokenizer: new ChatTokenizer()
 }).lex(text);
-const useLexer = (_needed) => lex;
+const useLexer = (_text) => lex;
 // src/ui/markdown.tsx
 const MAX_MARKS = 600;
 const MAX_CELLS = 5e3;
@@ -3224,12 +3245,18 @@ function countCells(text) {
 	}
 	return cells;
 }
+function unmaskAll(node) {
+	for (const [key, value] of Object.entries(node)) if (typeof value === "string") Reflect.set(node, key, unmask(value));
+	else if (value) unmaskAll(value);
+}
 function parse(text, lex) {
 	const paragraphs = text.replace(/^```[^`\n]*\n[^`]*^```$/gm, "").split("\n\n");
 	const hasTooManyMarks = (paragraph) => paragraph.split(/[*_~`[\]<]/).length > MAX_MARKS;
 	if (TOO_DEEP.test(text) || paragraphs.some(hasTooManyMarks) || countCells(text) > MAX_CELLS) return void 0;
 	try {
-		return lex(text);
+		const tokens = lex(text);
+		if (unmask(text) !== text) unmaskAll(tokens);
+		return tokens;
 	} catch {
 		return;
 	}
@@ -3286,13 +3313,11 @@ function render(tokens = [], plain) {
 			});
 			case "codespan": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("code", { children: token.text });
 			case "escape": return token.text;
-			case "link":
-				if ("raw" in token && !safeUrl(token.href)) return token.raw;
-				return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
-					url: token.href,
-					text: token.text,
-					children: inner
-				});
+			case "link": return safeUrl(token.href) ? /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
+				url: token.href,
+				text: token.text,
+				children: inner
+			}) : token.raw;
 			case "image": return safeUrl(token.href) ? /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Link, {
 				url: token.href,
 				text: token.text || token.href
@@ -3300,15 +3325,6 @@ function render(tokens = [], plain) {
 			case "list_item": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("li", { children: inner });
 			case "checkbox": return token.checked ? "☑ " : "☐ ";
 			case "table": return renderTable(token, plain);
-			case "bullets": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("ul", {
-				dir: "auto",
-				children: inner
-			});
-			case "numbers": return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("ol", {
-				dir: "auto",
-				className: "mu-numbered",
-				children: inner
-			});
 			case "list": {
 				const items = render(token.items, plain);
 				if (!token.ordered) return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("ul", {
@@ -3324,18 +3340,15 @@ function render(tokens = [], plain) {
 					children: items
 				});
 			}
-			default: return inner || plain("raw" in token ? token.raw : token.text);
+			default: return inner || plain(token.raw);
 		}
 	};
 	return inOrder(tokens.map(renderOne));
 }
 const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed }) => {
-	const lex = useLexer(!typed);
-	const tokens = (0, react.useMemo)(() => typed ? (0, __muster_stores_cjs.parseTyped)(text) : lex && parse(text, lex), [
-		text,
-		typed,
-		lex
-	]);
+	const source = (0, react.useMemo)(() => typed ? (0, __muster_stores_cjs.maskLiterals)(text) : text, [text, typed]);
+	const lex = useLexer(source);
+	const tokens = (0, react.useMemo)(() => parse(source, lex), [source, lex]);
 	const me = useMe();
 	const mention = ({ user, name }) => /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("span", {
 		className: "mu-mention",
@@ -3780,12 +3793,6 @@ const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => 
 		]
 	});
 });
-// src/ui/caps.ts
-const allowsByWildcard = ({ caps }, command) => [
-	command,
-	"*",
-	command.replace(/\..*/, ".*")
-].some((name) => (0, __muster_stores_cjs.allows)(caps, name));
 // src/ui/loadpicker.ts
 const loadPicker = async () => (await import("frimousse")).EmojiPicker;
 // src/ui/picker.tsx
@@ -3933,7 +3940,6 @@ function EmojiButton({ label, onPick }) {
 const DEBOUNCE_MS$1 = 120;
 const MAX_RESULTS = 20;
 const MAX_UNFILTERED = 1e3;
-const NOBODY = "zq9x7kvj2w5hf8";
 const NONE$1 = {
 	query: "",
 	users: []
@@ -3946,11 +3952,11 @@ function matchesMember(query, name, user) {
 function canSearch(muster, room) {
 	const probe = async () => {
 		try {
-			return !(await muster.commands.roomMembers({
+			return !!(await muster.commands.roomMembers({
 				room,
-				query: NOBODY,
+				users: [muster.user],
 				limit: 1
-			})).members?.length;
+			})).version;
 		} catch (error) {
 			if (error.name === "IGNORED_FIELD") return false;
 			searchSupport.delete(muster);
@@ -4331,6 +4337,28 @@ function labelAsForwarded(message) {
 		preview
 	};
 }
+async function reviewCopy(message, to, beforeSend) {
+	const copy = labelAsForwarded(message);
+	const { text } = (0, __muster_stores_cjs.readBody)(copy);
+	const given = {
+		...Object(copy.body),
+		text
+	};
+	const body = await Promise.resolve(beforeSend?.({
+		room: placeOf(to),
+		body: given,
+		files: [],
+		forwarding: message
+	}));
+	if (body === false) return void 0;
+	if (!body || typeof body !== "object") return copy;
+	const preview = body.text === text ? copy.preview : (0, __muster_stores_cjs.previewOfMessage)({ body });
+	return {
+		...copy,
+		body,
+		preview
+	};
+}
 function Choice({ conversation, checked, onChange }) {
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("label", {
 		className: "mu-item",
@@ -4353,17 +4381,20 @@ function Choice({ conversation, checked, onChange }) {
 }
 const ForwardDialog = /* @__PURE__ */ replaceable("ForwardDialog", ({ message }) => {
 	const muster = (0, __muster_react_cjs.useMuster)();
-	const { strings, attempt, notify } = useKit();
+	const { strings, attempt, notify, beforeSend } = useKit();
 	const view = useStoreOf(__muster_stores_cjs.conversationsStore);
 	const [query, setQuery] = (0, react.useState)("");
 	const [chosen, setChosen] = (0, react.useState)([]);
 	const matching = useMatching(view.items, query.trim()).slice(0, MAX_OFFERED$1);
 	const offered = [...view.items.filter((one) => chosen.includes(one.room) && !matching.includes(one)), ...matching];
 	const toggle = (room) => setChosen(chosen.includes(room) ? chosen.filter((one) => one !== room) : [...chosen, room]);
+	const forwardTo = async (to) => {
+		const { user } = muster;
+		const copy = await reviewCopy(message, to, beforeSend);
+		return copy && user === muster.user && muster.forward(copy, to.room);
+	};
 	const forward = async () => {
-		const copy = labelAsForwarded(message);
-		await Promise.all(chosen.map((room) => muster.forward(copy, room)));
-		notify(strings.forwarded);
+		if ((await Promise.all(view.items.filter(({ room }) => chosen.includes(room)).map(forwardTo))).some(Boolean)) notify(strings.forwarded);
 	};
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(FormDialog, {
 		title: strings.forwardTo,
@@ -4765,11 +4796,11 @@ const MessageActions = /* @__PURE__ */ replaceable("MessageActions", ({ message,
 				offset
 			})
 		},
-		!!message.reactions?.length && allowsByWildcard(muster, "reactions") && {
+		!!message.reactions?.length && (0, __muster_stores_cjs.allows)(muster.caps, "reactions") && {
 			label: strings.whoReacted,
 			run: () => showDialog(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(ReactorsDialog, { message }))
 		},
-		!mine && list.markUnread && allowsByWildcard(muster, "conversation") && {
+		!mine && list.markUnread && (0, __muster_stores_cjs.allows)(muster.caps, "conversation") && {
 			label: strings.markUnread,
 			run: () => list.markUnread?.(message)
 		},
@@ -5264,9 +5295,9 @@ function AttachButton({ onFiles }) {
 		onChange: (event) => chosen(event.currentTarget)
 	})] });
 }
-function Editor({ room, thread, store, beforeSend, buttons, voice = true }) {
+function Editor({ room, thread, store, buttons }) {
 	const muster = (0, __muster_react_cjs.useMuster)();
-	const { strings, attempt } = useKit();
+	const { strings, attempt, beforeSend, voice } = useKit();
 	const draft = useStore(store);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, room);
 	const form = (0, react.useRef)(null);
@@ -5605,7 +5636,7 @@ const Header = /* @__PURE__ */ replaceable("Header", (props) => {
 			confirm: strings.confirmLeave
 		};
 		return [
-			!!state && onThreads && allowsByWildcard(muster, "threads") && {
+			!!state && onThreads && (0, __muster_stores_cjs.allows)(muster.caps, "threads") && {
 				label: strings.threads,
 				run: onThreads
 			},
@@ -5829,6 +5860,7 @@ function useScrolling(rows, pages, scroller) {
 			onResize: () => (pin(), loadNearby())
 		},
 		lastSeen,
+		firstSeen: () => (ref.current && topMessage(ref.current, now.rows)?.offset) ?? 1e400,
 		hold() {
 			now.held = true;
 			follow(false);
@@ -5875,6 +5907,44 @@ function placeIn(list, rows) {
 		key: rows[index]?.key,
 		offset: list.scrollOffset - list.getItemOffset(index)
 	} : void 0;
+}
+// src/ui/skipped.ts
+function useSkipped({ rows, more, read, unread, target, scrolling }) {
+	const me = useMe();
+	const [after, setAfter] = (0, react.useState)();
+	const [now] = (0, react.useState)({
+		seen: 0,
+		movedTo: 0
+	});
+	useBeforePaint(() => {
+		if (target) now.movedTo = target.offset;
+	}, [now, target]);
+	const hasUnreadBetween = (start, end) => {
+		const isBetween = (offset = 0) => offset > start && offset < end;
+		if (more && isBetween((rows[0]?.offset ?? 0) - 1)) return true;
+		return rows.some((row) => isBetween(row.offset) && isMessage(row) && !row.deleted && row.from !== me);
+	};
+	const readableUpTo = (isIdle) => {
+		if (isIdle) now.movedTo = 1e400;
+		const last = scrolling.lastSeen();
+		if (last === void 0) return void 0;
+		const start = Math.max(read, now.seen);
+		const hasSkipped = unread > 0 && hasUnreadBetween(start, Math.min(now.movedTo, scrolling.firstSeen()));
+		setAfter(hasSkipped ? start : void 0);
+		if (hasSkipped || isIdle) return void 0;
+		now.movedTo = 0;
+		now.seen = Math.max(now.seen, last);
+		return last;
+	};
+	const dismiss = () => {
+		now.movedTo = 0;
+		setAfter(void 0);
+	};
+	return {
+		after,
+		readableUpTo,
+		dismiss
+	};
 }
 // src/ui/target.ts
 const MAX_FOLLOWED = 30;
@@ -5933,7 +6003,12 @@ function useTarget(options) {
 		if (missed && !missed.loading && status === "ready" && isOnScreen(scroller.current)) showMissed(missed);
 		now.waiting = scrolling.isHeld();
 	});
-	return target;
+	const showUnread = (after) => {
+		now.missed = { after };
+		scrolling.hold();
+		showMissed(now.missed);
+	};
+	return [target, showUnread];
 }
 function useRenderWhenShown(scroller, progress) {
 	const [, setChanges] = (0, react.useState)(0);
@@ -5994,7 +6069,7 @@ function progressOf({ state, offset = 1e400, deleted }, ticks) {
 	return offset <= (ticks?.read ?? 0) ? "read" : offset <= (ticks?.delivered ?? 0) ? "delivered" : "sent";
 }
 function Timeline(props) {
-	const { label, view, reads, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
+	const { label, view, reads, read, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
 	const { strings, attempt } = useKit();
 	const me = useMe();
 	const scroller = (0, react.useRef)(null);
@@ -6002,7 +6077,7 @@ function Timeline(props) {
 	const rows = (0, react.useMemo)(() => listedEntries(view.messages, members), [view.messages, members]);
 	const scrolling = useScrolling(rows, pages, scroller);
 	const keyboard = useArrowKeys(rows, scrolling);
-	const target = useTarget({
+	const [target, showUnread] = useTarget({
 		rows,
 		wanted,
 		status: view.status,
@@ -6011,16 +6086,30 @@ function Timeline(props) {
 		scroller,
 		loadUnread
 	});
+	const skipped = useSkipped({
+		rows,
+		more: pages.more,
+		read,
+		unread,
+		target,
+		scrolling
+	});
+	const { after: skippedAfter } = skipped;
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const isCurrent = () => view.status === "ready" || view.status === "stale" && !muster.connected;
 	const isSeen = () => isCurrent() && !!scroller.current && isVisible(scroller.current);
+	const upTo = (isIdle) => isSeen() ? skipped.readableUpTo(isIdle) : void 0;
 	(0, __muster_react_cjs.useReadWhileVisible)(isCurrent() ? reads : void 0, {
 		when: isSeen,
-		upTo: scrolling.lastSeen
+		upTo
 	});
 	const last = rows.at(-1);
 	const sending = last?.state === "sending" && last.key;
-	const toEnd = () => pages.newer ? attempt(() => toLatest().then(scrolling.toEnd)) : scrolling.toEnd();
+	const toEnd = () => {
+		skipped.dismiss();
+		if (pages.newer) attempt(() => toLatest().then(scrolling.toEnd));
+		else scrolling.toEnd();
+	};
 	(0, react.useEffect)(() => void (sending && toEnd()), [sending]);
 	const renderRow = (message, index) => {
 		const { key, from, at, offset, reply_to } = message;
@@ -6059,6 +6148,17 @@ function Timeline(props) {
 			!rows.length && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Placeholder, {
 				view,
 				empty: strings.noMessages
+			}),
+			reads && skippedAfter !== void 0 && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+				className: "mu-skipped",
+				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsxs)(Button, {
+					primary: true,
+					onClick: () => showUnread(skippedAfter),
+					children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Icon, { name: "down" }), strings.unread(unread)]
+				}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
+					onClick: toEnd,
+					children: strings.markRead
+				})]
 			}),
 			!scrolling.atEnd && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
 				className: "mu-to-end",
@@ -6149,7 +6249,8 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 	const listed = useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room);
 	const unreadThreads = useUnreadThreadsIn(view.room);
 	const [paused, pause] = useReadingPause(view.messages);
-	const reads = paused || lobby && !lobby.conversation ? void 0 : view.room;
+	const [jumps, setJumps] = (0, react.useState)(0);
+	const reads = (!lobby || lobby.conversation) && !paused && !jumps ? view.room : void 0;
 	useStoreOf(__muster_stores_cjs.timelineStore, threads ? place : void 0, { top_level: true });
 	const [opened, setOpened] = (0, react.useState)();
 	const [jumped, setJumped] = (0, react.useState)();
@@ -6193,7 +6294,8 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 			openThread: hasThreads ? openThread : void 0,
 			jump: (to) => attempt(async () => {
 				setJumped((before) => before ?? false);
-				const offset = await muster.jump(room, to);
+				setJumps((n) => n + 1);
+				const offset = await muster.jump(room, to).finally(() => setJumps((n) => n - 1));
 				setJumped(offset ? { offset } : false);
 			})
 		};
@@ -6215,6 +6317,7 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 				label: strings.messages,
 				view,
 				reads,
+				read: listed?.read ?? 0,
 				unread: listed?.unread_visible ?? 0,
 				target: jumped || opened,
 				quotes: true,
@@ -6262,6 +6365,7 @@ const ThreadPanel = /* @__PURE__ */ replaceable("ThreadPanel", ({ room, offset, 
 				label: strings.replies(replies),
 				view,
 				reads: thread,
+				read: Math.max(view.read, offset),
 				unread: view.unread,
 				target,
 				quotes: false,
@@ -6674,7 +6778,7 @@ const Sidebar = /* @__PURE__ */ replaceable("Sidebar", (props) => {
 						className: "mu-grow",
 						children: strings.chats
 					})] }),
-					!header && me && allowsByWildcard(muster, "notifications.set") && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
+					!header && me && (0, __muster_stores_cjs.allows)(muster.caps, "notifications.set") && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
 						icon: "bell",
 						label: strings.notificationSettings,
 						"aria-haspopup": "dialog",
@@ -6965,6 +7069,19 @@ function saveJson(area, key, value) {
 	} catch {}
 }
 // src/ui/transcript.tsx
+function withoutErased(muster, transcript, profiles) {
+	const named = new Set(transcript.named);
+	let { messages } = transcript;
+	for (const profile of profiles) {
+		if (profile?.name) named.add(profile.user);
+		if (profile && muster.isEmptyProfile(profile) && named.delete(profile.user)) messages = messages.filter(({ from }) => from !== profile.user);
+	}
+	return messages === transcript.messages && named.size === (transcript.named?.length ?? 0) ? transcript : {
+		...transcript,
+		messages,
+		named: [...named]
+	};
+}
 function useTranscript(kind, only) {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const me = useMe();
@@ -6987,15 +7104,26 @@ function useTranscript(kind, only) {
 		const sent = entries.filter(({ state }) => state === "sent");
 		if (!sent.length) return;
 		const messages = sent.filter(({ body, deleted }) => body !== void 0 && !deleted).slice(-200);
-		const latest = {
+		const named = transcript?.named?.filter((user) => messages.some(({ from }) => from === user));
+		setTranscript({
 			user: muster.user,
 			room,
-			messages
-		};
-		setTranscript(latest);
-		if (!only) saveJson("sessionStorage", key, latest);
+			messages,
+			named
+		});
 	});
-	return (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
+	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
+	const profiles = (0, __muster_react_cjs.useProfiles)([...new Set(own?.messages.flatMap(({ from }) => from ?? []))]);
+	const current = own && withoutErased(muster, own, profiles);
+	if (current !== own) setTranscript(current);
+	useBeforePaint(() => {
+		if (current && !only) saveJson("sessionStorage", key, current);
+	}, [
+		key,
+		only,
+		current
+	]);
+	return current;
 }
 function PastMessage({ message }) {
 	const { strings, format } = useKit();
@@ -7045,15 +7173,17 @@ function PastMessages({ messages }) {
 const RETRY_MS = 1e3;
 function NewCase({ kind, ended, onOpen }) {
 	const muster = (0, __muster_react_cjs.useMuster)();
-	const { strings, attempt } = useKit();
+	const { strings, attempt, beforeSend } = useKit();
 	const [busy, setBusy] = (0, react.useState)(false);
 	const open = async (text) => {
 		const lobby = await muster.lobbies.create({
 			kind,
 			type: "customer"
 		});
-		lobby.send({ text }, { preview: (0, __muster_stores_cjs.previewOf)(text) }).catch(() => {});
 		onOpen(lobby);
+		const composer = (0, __muster_stores_cjs.composerStore)(muster, lobby.id);
+		composer.setText(text);
+		await composer.send({ beforeSend });
 	};
 	const submit = (event) => {
 		event.preventDefault();
@@ -7200,6 +7330,7 @@ function FailedDialog({ kit }) {
 }
 function ChatProvider(props) {
 	const { client, theme, dir, strings: own, components, emoji, findUsers, pictureOrigins, children } = props;
+	const { beforeSend, voice } = props;
 	const locale = (0, react.useMemo)(() => languageTagOf(props.locale), [props.locale]);
 	const [dialog, setDialog] = (0, react.useState)({
 		node: null,
@@ -7225,6 +7356,8 @@ function ChatProvider(props) {
 		emoji,
 		findUsers,
 		pictureOrigins,
+		beforeSend,
+		voice,
 		attempt,
 		format: formatsOf(locale),
 		showDialog: (node) => setDialog(({ key }) => ({
@@ -7237,6 +7370,8 @@ function ChatProvider(props) {
 		emoji,
 		findUsers,
 		pictureOrigins,
+		beforeSend,
+		voice,
 		attempt,
 		locale
 	]);

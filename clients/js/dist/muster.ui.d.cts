@@ -3,13 +3,13 @@
  * them, and the style sheet `muster-client/ui.css`.
  */
 import { Conversation as Conversation$1, Entry, JoinOptions, ListView, Lobby, Message as Message$1, Muster, ViewState, wire } from "./muster.cjs";
-import { Mention as Mention$1, PictureSize as PictureSize$1, Place as Place$1, Store } from "./muster.stores.cjs";
+import { BeforeSend, Mention, PictureSize, Place, Store } from "./muster.stores.cjs";
 import { ComponentProps, ComponentType, ReactNode } from "react";
 interface AttachmentProps {
   file: wire.Attachment;
   /** The download URL. It is undefined while it loads, and until the message is stored. */
   url: string | undefined;
-  size?: Pick<PictureSize$1, "width" | "height"> | undefined;
+  size?: Pick<PictureSize, "width" | "height"> | undefined;
   /** The file's message. The enlarged picture closes when it is deleted. */
   message?: Message$1 | undefined;
 }
@@ -23,7 +23,7 @@ export declare const Attachments: (props: {
 type MessageRef = Pick<Entry, "offset" | "reply_to" | "thread_only">;
 interface ConversationProps {
   /** A room ID, or `{ user }` for a direct room. */
-  room: Place$1;
+  room: Place;
   /** A message to scroll to. Pass a new object to scroll again. */
   show?: MessageRef | undefined;
   onBack?: (() => void) | undefined;
@@ -33,8 +33,8 @@ interface ConversationProps {
 /** One conversation: its header, messages and composer, and the panels for threads, search and members. */
 export declare const Conversation: (props: ConversationProps) => ReactNode;
 interface SidebarProps extends Pick<ChatProps, "groupKind" | "filter" | "children"> {
-  selected: Place$1 | undefined;
-  onSelect(room: Place$1, message?: MessageRef): void;
+  selected: Place | undefined;
+  onSelect(room: Place, message?: MessageRef): void;
   /** Replaces the user's picture and the title, for example with an account menu. */
   header?: ReactNode;
 }
@@ -42,10 +42,10 @@ interface SidebarProps extends Pick<ChatProps, "groupKind" | "filter" | "childre
 export declare const Sidebar: (props: SidebarProps) => ReactNode;
 interface ChatProps {
   /** The open conversation, or null for none. Set it and `onRoomChange` to keep it in your router. */
-  room?: Place$1 | null | undefined;
-  onRoomChange?: ((room: Place$1 | null) => void) | undefined;
+  room?: Place | null | undefined;
+  onRoomChange?: ((room: Place | null) => void) | undefined;
   /** The conversation to open first, if you don't set `room`. */
-  defaultRoom?: Place$1 | undefined;
+  defaultRoom?: Place | undefined;
   /** The kind of the groups that the user creates. Default: `group`. */
   groupKind?: string | undefined;
   /** Chooses the conversations to list. */
@@ -55,58 +55,8 @@ interface ChatProps {
 }
 /** A complete messenger. Where it is narrow, it shows the list and the conversation in turn. */
 export declare function Chat({ room: given, onRoomChange, defaultRoom, ...sidebar }: ChatProps): ReactNode;
-/** The standard message body. A body can have other fields beside these. */
-interface MessageBody {
-  /** The message. Bots write Markdown, and people only its unmistakable marks: see {@link isMarkdown}. */
-  text: string;
-  /** Whether `text` is full Markdown, although a user sent it. */
-  markdown?: boolean;
-  /** Set in a forwarded copy, which does not name the original's author. */
-  forwarded?: boolean;
-  /** The users whom `text` mentions. Each appears in it as `@` and the name. */
-  mentions?: Mention[];
-  /** The sizes of the attached pictures, so that a list can reserve their space before they load. */
-  pictures?: PictureSize[];
-  /** The name to show for a message that has no sender. */
-  bot?: string;
-  /** Files that are stored elsewhere. */
-  links?: {
-    name: string;
-    url: string;
-  }[];
-}
-interface Mention {
-  /** The user ID, or `room` for all members. */
-  user: string;
-  name: string;
-}
-interface PictureSize {
-  /** The position of the picture in the message's `files`. Unlike a file ID, it survives forwarding. */
-  index: number;
-  width: number;
-  height: number;
-}
-/** A room ID, or the direct room with a user. */
-type Place = string | {
-  user: string;
-};
-/** A message that is about to be sent, or an edit that is about to be saved. */
-interface OutgoingMessage {
-  readonly room: Place;
-  readonly thread?: number | undefined;
-  readonly body: MessageBody & Record<string, unknown>;
-  readonly files: readonly File[];
-  /** The message whose body is replaced. */
-  readonly editing?: Message$1 | undefined;
-}
-/**
- * Returns another body for a message, nothing to send it unchanged, or `false` to cancel it. If it cancels or throws,
- * the draft returns to the composer.
- */
-type BeforeSend = (message: OutgoingMessage) => Verdict | Promise<Verdict>;
-type Verdict = (MessageBody & Record<string, unknown>) | false | undefined | void;
 /** Returns the ID of a place's room. A direct room has none until its first message. */
-export declare function useRoomId(place: Place$1): string | undefined;
+export declare function useRoomId(place: Place): string | undefined;
 /**
  * The bots that are answering in a room, and a button that stops the user's own questions. Without any, it stops all
  * for a moderator, or for the bot's only peer.
@@ -116,20 +66,16 @@ export declare const BotStatus: (props: {
 }) => ReactNode;
 interface ComposerProps {
   /** A room ID, or `{ user }` for a direct room. */
-  room: Place$1;
+  room: Place;
   /** The offset of the message whose thread it writes to. */
   thread?: number | undefined;
-  /** Called before a message is sent or an edit is saved. It can change or cancel it, and may be async. */
-  beforeSend?: BeforeSend | undefined;
   /** Your own buttons, which appear before the emoji button. `composerStore` lets them change the draft. */
   buttons?: ReactNode;
-  /** Whether to offer voice messages to a user who may upload. Default: true. */
-  voice?: boolean | undefined;
 }
 /** The field in which the user writes, with mentions, emoji and files. If they may not write, it says why. */
 export declare const Composer: (props: ComposerProps) => ReactNode;
 /** Returns how components refer to a conversation. A direct room goes by its user, even before it exists. */
-export declare const placeOf: ({ room, user }: Pick<Conversation$1, "room" | "user">) => Place$1;
+export declare const placeOf: ({ room, user }: Pick<Conversation$1, "room" | "user">) => Place;
 /** Returns the other user's name, a group's title, or else the name in the room's ID if that is readable. */
 export declare function useTitle({ room, user, title }: {
   room?: string;
@@ -144,8 +90,8 @@ interface ConversationItemProps {
 /** One row of the conversation list. */
 export declare const ConversationItem: (props: ConversationItemProps) => ReactNode;
 interface ConversationListProps {
-  selected?: Place$1 | undefined;
-  onSelect(room: Place$1): void;
+  selected?: Place | undefined;
+  onSelect(room: Place): void;
   /** Chooses the conversations to list. */
   filter?: ((conversation: Conversation$1) => boolean) | undefined;
   /** Lists only the conversations that have a word in their title that starts with this text. */
@@ -197,7 +143,7 @@ export declare function Panel({ title, onClose, actions, children }: {
   children: ReactNode;
 }): ReactNode;
 interface HeaderProps {
-  room: Place$1;
+  room: Place;
   /** Each of these adds a button. `onBack` is also called after the user has left the room. */
   onBack?: (() => void) | undefined;
   onSearch?: (() => void) | undefined;
@@ -235,7 +181,7 @@ export declare const JoinLobby: (props: {
 }) => ReactNode;
 interface MarkdownProps {
   text: string;
-  mentions?: readonly Mention$1[];
+  mentions?: readonly Mention[];
   /** Whether a person typed the text. Marks that they may have meant literally, as in `30*40*50`, then stay. */
   typed?: boolean | undefined;
 }
@@ -275,7 +221,7 @@ interface MessageProps {
 export declare const Message: (props: MessageProps) => import("react").ReactNode;
 interface MessageListProps {
   /** A room ID, or `{ user }` for a direct room. */
-  room: Place$1;
+  room: Place;
   /**
    * A message to scroll to. Pass a new object to scroll again. By default it opens where the user left it, or else at
    * the first unread message.
@@ -320,7 +266,7 @@ interface NewChatDialogProps {
   groupKind?: string | undefined;
   /** A room whose members to offer, beside those of the latest groups. */
   room?: string | undefined;
-  onOpen(room: Place$1): void;
+  onOpen(room: Place): void;
 }
 /** Starts a direct chat with one user, or creates a group. Show it with {@link Kit#showDialog}. */
 export declare const NewChatDialog: (props: NewChatDialogProps) => ReactNode;
@@ -614,6 +560,7 @@ export declare const english: {
   threadMentions: (count: number) => string;
   whoReacted: string;
   reactions: string;
+  markRead: string;
   markUnread: string;
   forward: string;
   forwardTo: string;
@@ -663,6 +610,10 @@ interface Kit {
    * because whoever chooses its URL learns the address of each reader.
    */
   pictureOrigins?: readonly string[] | undefined;
+  /** Called before a message is sent, forwarded or edited. It can change or cancel it, and may be async. */
+  beforeSend?: BeforeSend | undefined;
+  /** Whether to offer voice messages to a user who may upload. */
+  voice?: boolean | undefined;
   /** Shows a dialog, or with `undefined` closes it. */
   showDialog(dialog: ReactNode): void;
   /** Shows a short notice. */
@@ -730,7 +681,7 @@ export declare function ShowMore({ list }: {
 export declare function excerptOf(message: Omit<Message$1, "state">, strings: Strings): string;
 /** Your own components, by the name of the one that each replaces. It receives the same props. */
 type Components = { [Name in keyof typeof parts_d_exports]?: ComponentType<ComponentProps<(typeof parts_d_exports)[Name]>>; };
-interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins"> {
+interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins" | "beforeSend" | "voice"> {
   client: Pick<Muster, "connect" | "send">;
   /** Default: the system's preference. */
   theme?: "light" | "dark" | undefined;

@@ -1,7 +1,7 @@
 "use client";
 import { Component, Fragment, createContext, createElement, isValidElement, memo, useCallback, useContext, useEffect, useId, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
 import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, useNotificationSettings, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom, useSearch, useThreads, useViewState } from "./muster.react.js";
-import { allows, composerStore, conversationsStore, isMarkdown, lastMessageStore, membersStore, messageStore, parseTyped, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore } from "./muster.stores.js";
+import { allows, composerStore, conversationsStore, isMarkdown, lastMessageStore, maskLiterals, membersStore, messageStore, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore } from "./muster.stores.js";
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
 import { Lexer, Tokenizer } from "marked";
 import { Virtualizer } from "virtua";
@@ -351,6 +351,7 @@ const messages = {
 	threadMentions: (count) => plural(count, "mention in a thread", "mentions in threads"),
 	whoReacted: "See who reacted",
 	reactions: "Reactions",
+	markRead: "Mark as read",
 	markUnread: "Mark as unread",
 	forward: "Forward",
 	forwardTo: "Forward to",
@@ -758,6 +759,10 @@ function UploadProgress({ message }) {
 		"aria-label": strings.sending
 	});
 }
+// src/stores/masks.ts
+const MARKS = "\\`*_~#>+-=.)]@";
+const FIRST_MASK = 64976;
+const unmask = (text) => text.replace(/[\ufdd0-\ufdde]/g, (masked) => MARKS.charAt(masked.charCodeAt(0) - FIRST_MASK));
 // src/stores/urls.ts
 const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}ー`;
 const CHARACTER = String.raw`[!#-;=?-[\]-_a-~]|(?![${UNSPACED}])[\p{L}\p{M}\p{N}]`;
@@ -777,19 +782,35 @@ function leadingUrl(text) {
 	}
 	return url.slice(0, end);
 }
+// src/ui/linktoken.ts
+function linkTo(url) {
+	return {
+		type: "link",
+		raw: url,
+		href: /^www/i.test(url) ? `http://${url}` : url,
+		text: url,
+		tokens: [{
+			type: "text",
+			raw: url
+		}]
+	};
+}
 // src/ui/lexer.ts
 var ChatTokenizer = class extends Tokenizer {
 	html = () => void 0;
 	tag = () => void 0;
 	def = () => void 0;
-	url = (text) => super.url(leadingUrl(text) ?? text);
+	url = (text) => {
+		const url = leadingUrl(text);
+		return url ? linkTo(url) : super.url(text);
+	};
 };
 const lex = (text) => new Lexer({
 	gfm: true,
 	breaks: true,
 	tokenizer: new ChatTokenizer()
 }).lex(text);
-const useLexer = (_needed) => lex;
+const useLexer = (_text) => lex;
 // src/ui/markdown.tsx
 const MAX_MARKS = 600;
 const MAX_CELLS = 5e3;
@@ -803,12 +824,18 @@ function countCells(text) {
 	}
 	return cells;
 }
+function unmaskAll(node) {
+	for (const [key, value] of Object.entries(node)) if (typeof value === "string") Reflect.set(node, key, unmask(value));
+	else if (value) unmaskAll(value);
+}
 function parse(text, lex) {
 	const paragraphs = text.replace(/^```[^`\n]*\n[^`]*^```$/gm, "").split("\n\n");
 	const hasTooManyMarks = (paragraph) => paragraph.split(/[*_~`[\]<]/).length > MAX_MARKS;
 	if (TOO_DEEP.test(text) || paragraphs.some(hasTooManyMarks) || countCells(text) > MAX_CELLS) return void 0;
 	try {
-		return lex(text);
+		const tokens = lex(text);
+		if (unmask(text) !== text) unmaskAll(tokens);
+		return tokens;
 	} catch {
 		return;
 	}
@@ -865,13 +892,11 @@ function render(tokens = [], plain) {
 			});
 			case "codespan": return /* @__PURE__ */ jsx("code", { children: token.text });
 			case "escape": return token.text;
-			case "link":
-				if ("raw" in token && !safeUrl(token.href)) return token.raw;
-				return /* @__PURE__ */ jsx(Link, {
-					url: token.href,
-					text: token.text,
-					children: inner
-				});
+			case "link": return safeUrl(token.href) ? /* @__PURE__ */ jsx(Link, {
+				url: token.href,
+				text: token.text,
+				children: inner
+			}) : token.raw;
 			case "image": return safeUrl(token.href) ? /* @__PURE__ */ jsx(Link, {
 				url: token.href,
 				text: token.text || token.href
@@ -879,15 +904,6 @@ function render(tokens = [], plain) {
 			case "list_item": return /* @__PURE__ */ jsx("li", { children: inner });
 			case "checkbox": return token.checked ? "☑ " : "☐ ";
 			case "table": return renderTable(token, plain);
-			case "bullets": return /* @__PURE__ */ jsx("ul", {
-				dir: "auto",
-				children: inner
-			});
-			case "numbers": return /* @__PURE__ */ jsx("ol", {
-				dir: "auto",
-				className: "mu-numbered",
-				children: inner
-			});
 			case "list": {
 				const items = render(token.items, plain);
 				if (!token.ordered) return /* @__PURE__ */ jsx("ul", {
@@ -903,18 +919,15 @@ function render(tokens = [], plain) {
 					children: items
 				});
 			}
-			default: return inner || plain("raw" in token ? token.raw : token.text);
+			default: return inner || plain(token.raw);
 		}
 	};
 	return inOrder(tokens.map(renderOne));
 }
 const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed }) => {
-	const lex = useLexer(!typed);
-	const tokens = useMemo(() => typed ? parseTyped(text) : lex && parse(text, lex), [
-		text,
-		typed,
-		lex
-	]);
+	const source = useMemo(() => typed ? maskLiterals(text) : text, [text, typed]);
+	const lex = useLexer(source);
+	const tokens = useMemo(() => parse(source, lex), [source, lex]);
 	const me = useMe();
 	const mention = ({ user, name }) => /* @__PURE__ */ jsxs("span", {
 		className: "mu-mention",
@@ -1359,12 +1372,6 @@ const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => 
 		]
 	});
 });
-// src/ui/caps.ts
-const allowsByWildcard = ({ caps }, command) => [
-	command,
-	"*",
-	command.replace(/\..*/, ".*")
-].some((name) => allows(caps, name));
 // src/ui/loadpicker.ts
 const loadPicker = async () => (await import("frimousse")).EmojiPicker;
 // src/ui/picker.tsx
@@ -1512,7 +1519,6 @@ function EmojiButton({ label, onPick }) {
 const DEBOUNCE_MS$1 = 120;
 const MAX_RESULTS = 20;
 const MAX_UNFILTERED = 1e3;
-const NOBODY = "zq9x7kvj2w5hf8";
 const NONE$1 = {
 	query: "",
 	users: []
@@ -1525,11 +1531,11 @@ function matchesMember(query, name, user) {
 function canSearch(muster, room) {
 	const probe = async () => {
 		try {
-			return !(await muster.commands.roomMembers({
+			return !!(await muster.commands.roomMembers({
 				room,
-				query: NOBODY,
+				users: [muster.user],
 				limit: 1
-			})).members?.length;
+			})).version;
 		} catch (error) {
 			if (error.name === "IGNORED_FIELD") return false;
 			searchSupport.delete(muster);
@@ -1910,6 +1916,28 @@ function labelAsForwarded(message) {
 		preview
 	};
 }
+async function reviewCopy(message, to, beforeSend) {
+	const copy = labelAsForwarded(message);
+	const { text } = readBody(copy);
+	const given = {
+		...Object(copy.body),
+		text
+	};
+	const body = await Promise.resolve(beforeSend?.({
+		room: placeOf(to),
+		body: given,
+		files: [],
+		forwarding: message
+	}));
+	if (body === false) return void 0;
+	if (!body || typeof body !== "object") return copy;
+	const preview = body.text === text ? copy.preview : previewOfMessage({ body });
+	return {
+		...copy,
+		body,
+		preview
+	};
+}
 function Choice({ conversation, checked, onChange }) {
 	return /* @__PURE__ */ jsxs("label", {
 		className: "mu-item",
@@ -1932,17 +1960,20 @@ function Choice({ conversation, checked, onChange }) {
 }
 const ForwardDialog = /* @__PURE__ */ replaceable("ForwardDialog", ({ message }) => {
 	const muster = useMuster();
-	const { strings, attempt, notify } = useKit();
+	const { strings, attempt, notify, beforeSend } = useKit();
 	const view = useStoreOf(conversationsStore);
 	const [query, setQuery] = useState("");
 	const [chosen, setChosen] = useState([]);
 	const matching = useMatching(view.items, query.trim()).slice(0, MAX_OFFERED$1);
 	const offered = [...view.items.filter((one) => chosen.includes(one.room) && !matching.includes(one)), ...matching];
 	const toggle = (room) => setChosen(chosen.includes(room) ? chosen.filter((one) => one !== room) : [...chosen, room]);
+	const forwardTo = async (to) => {
+		const { user } = muster;
+		const copy = await reviewCopy(message, to, beforeSend);
+		return copy && user === muster.user && muster.forward(copy, to.room);
+	};
 	const forward = async () => {
-		const copy = labelAsForwarded(message);
-		await Promise.all(chosen.map((room) => muster.forward(copy, room)));
-		notify(strings.forwarded);
+		if ((await Promise.all(view.items.filter(({ room }) => chosen.includes(room)).map(forwardTo))).some(Boolean)) notify(strings.forwarded);
 	};
 	return /* @__PURE__ */ jsxs(FormDialog, {
 		title: strings.forwardTo,
@@ -2344,11 +2375,11 @@ const MessageActions = /* @__PURE__ */ replaceable("MessageActions", ({ message,
 				offset
 			})
 		},
-		!!message.reactions?.length && allowsByWildcard(muster, "reactions") && {
+		!!message.reactions?.length && allows(muster.caps, "reactions") && {
 			label: strings.whoReacted,
 			run: () => showDialog(/* @__PURE__ */ jsx(ReactorsDialog, { message }))
 		},
-		!mine && list.markUnread && allowsByWildcard(muster, "conversation") && {
+		!mine && list.markUnread && allows(muster.caps, "conversation") && {
 			label: strings.markUnread,
 			run: () => list.markUnread?.(message)
 		},
@@ -2843,9 +2874,9 @@ function AttachButton({ onFiles }) {
 		onChange: (event) => chosen(event.currentTarget)
 	})] });
 }
-function Editor({ room, thread, store, beforeSend, buttons, voice = true }) {
+function Editor({ room, thread, store, buttons }) {
 	const muster = useMuster();
-	const { strings, attempt } = useKit();
+	const { strings, attempt, beforeSend, voice } = useKit();
 	const draft = useStore(store);
 	const can = useStoreOf(permissionsStore, room);
 	const form = useRef(null);
@@ -3184,7 +3215,7 @@ const Header = /* @__PURE__ */ replaceable("Header", (props) => {
 			confirm: strings.confirmLeave
 		};
 		return [
-			!!state && onThreads && allowsByWildcard(muster, "threads") && {
+			!!state && onThreads && allows(muster.caps, "threads") && {
 				label: strings.threads,
 				run: onThreads
 			},
@@ -3408,6 +3439,7 @@ function useScrolling(rows, pages, scroller) {
 			onResize: () => (pin(), loadNearby())
 		},
 		lastSeen,
+		firstSeen: () => (ref.current && topMessage(ref.current, now.rows)?.offset) ?? 1e400,
 		hold() {
 			now.held = true;
 			follow(false);
@@ -3454,6 +3486,44 @@ function placeIn(list, rows) {
 		key: rows[index]?.key,
 		offset: list.scrollOffset - list.getItemOffset(index)
 	} : void 0;
+}
+// src/ui/skipped.ts
+function useSkipped({ rows, more, read, unread, target, scrolling }) {
+	const me = useMe();
+	const [after, setAfter] = useState();
+	const [now] = useState({
+		seen: 0,
+		movedTo: 0
+	});
+	useBeforePaint(() => {
+		if (target) now.movedTo = target.offset;
+	}, [now, target]);
+	const hasUnreadBetween = (start, end) => {
+		const isBetween = (offset = 0) => offset > start && offset < end;
+		if (more && isBetween((rows[0]?.offset ?? 0) - 1)) return true;
+		return rows.some((row) => isBetween(row.offset) && isMessage(row) && !row.deleted && row.from !== me);
+	};
+	const readableUpTo = (isIdle) => {
+		if (isIdle) now.movedTo = 1e400;
+		const last = scrolling.lastSeen();
+		if (last === void 0) return void 0;
+		const start = Math.max(read, now.seen);
+		const hasSkipped = unread > 0 && hasUnreadBetween(start, Math.min(now.movedTo, scrolling.firstSeen()));
+		setAfter(hasSkipped ? start : void 0);
+		if (hasSkipped || isIdle) return void 0;
+		now.movedTo = 0;
+		now.seen = Math.max(now.seen, last);
+		return last;
+	};
+	const dismiss = () => {
+		now.movedTo = 0;
+		setAfter(void 0);
+	};
+	return {
+		after,
+		readableUpTo,
+		dismiss
+	};
 }
 // src/ui/target.ts
 const MAX_FOLLOWED = 30;
@@ -3512,7 +3582,12 @@ function useTarget(options) {
 		if (missed && !missed.loading && status === "ready" && isOnScreen(scroller.current)) showMissed(missed);
 		now.waiting = scrolling.isHeld();
 	});
-	return target;
+	const showUnread = (after) => {
+		now.missed = { after };
+		scrolling.hold();
+		showMissed(now.missed);
+	};
+	return [target, showUnread];
 }
 function useRenderWhenShown(scroller, progress) {
 	const [, setChanges] = useState(0);
@@ -3573,7 +3648,7 @@ function progressOf({ state, offset = 1e400, deleted }, ticks) {
 	return offset <= (ticks?.read ?? 0) ? "read" : offset <= (ticks?.delivered ?? 0) ? "delivered" : "sent";
 }
 function Timeline(props) {
-	const { label, view, reads, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
+	const { label, view, reads, read, unread, target: wanted, quotes, toLatest, loadUnread, ...pages } = props;
 	const { strings, attempt } = useKit();
 	const me = useMe();
 	const scroller = useRef(null);
@@ -3581,7 +3656,7 @@ function Timeline(props) {
 	const rows = useMemo(() => listedEntries(view.messages, members), [view.messages, members]);
 	const scrolling = useScrolling(rows, pages, scroller);
 	const keyboard = useArrowKeys(rows, scrolling);
-	const target = useTarget({
+	const [target, showUnread] = useTarget({
 		rows,
 		wanted,
 		status: view.status,
@@ -3590,16 +3665,30 @@ function Timeline(props) {
 		scroller,
 		loadUnread
 	});
+	const skipped = useSkipped({
+		rows,
+		more: pages.more,
+		read,
+		unread,
+		target,
+		scrolling
+	});
+	const { after: skippedAfter } = skipped;
 	const muster = useMuster();
 	const isCurrent = () => view.status === "ready" || view.status === "stale" && !muster.connected;
 	const isSeen = () => isCurrent() && !!scroller.current && isVisible(scroller.current);
+	const upTo = (isIdle) => isSeen() ? skipped.readableUpTo(isIdle) : void 0;
 	useReadWhileVisible(isCurrent() ? reads : void 0, {
 		when: isSeen,
-		upTo: scrolling.lastSeen
+		upTo
 	});
 	const last = rows.at(-1);
 	const sending = last?.state === "sending" && last.key;
-	const toEnd = () => pages.newer ? attempt(() => toLatest().then(scrolling.toEnd)) : scrolling.toEnd();
+	const toEnd = () => {
+		skipped.dismiss();
+		if (pages.newer) attempt(() => toLatest().then(scrolling.toEnd));
+		else scrolling.toEnd();
+	};
 	useEffect(() => void (sending && toEnd()), [sending]);
 	const renderRow = (message, index) => {
 		const { key, from, at, offset, reply_to } = message;
@@ -3638,6 +3727,17 @@ function Timeline(props) {
 			!rows.length && /* @__PURE__ */ jsx(Placeholder, {
 				view,
 				empty: strings.noMessages
+			}),
+			reads && skippedAfter !== void 0 && /* @__PURE__ */ jsxs("div", {
+				className: "mu-skipped",
+				children: [/* @__PURE__ */ jsxs(Button, {
+					primary: true,
+					onClick: () => showUnread(skippedAfter),
+					children: [/* @__PURE__ */ jsx(Icon, { name: "down" }), strings.unread(unread)]
+				}), /* @__PURE__ */ jsx(Button, {
+					onClick: toEnd,
+					children: strings.markRead
+				})]
 			}),
 			!scrolling.atEnd && /* @__PURE__ */ jsx(IconButton, {
 				className: "mu-to-end",
@@ -3728,7 +3828,8 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 	const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
 	const unreadThreads = useUnreadThreadsIn(view.room);
 	const [paused, pause] = useReadingPause(view.messages);
-	const reads = paused || lobby && !lobby.conversation ? void 0 : view.room;
+	const [jumps, setJumps] = useState(0);
+	const reads = (!lobby || lobby.conversation) && !paused && !jumps ? view.room : void 0;
 	useStoreOf(timelineStore, threads ? place : void 0, { top_level: true });
 	const [opened, setOpened] = useState();
 	const [jumped, setJumped] = useState();
@@ -3772,7 +3873,8 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 			openThread: hasThreads ? openThread : void 0,
 			jump: (to) => attempt(async () => {
 				setJumped((before) => before ?? false);
-				const offset = await muster.jump(room, to);
+				setJumps((n) => n + 1);
+				const offset = await muster.jump(room, to).finally(() => setJumps((n) => n - 1));
 				setJumped(offset ? { offset } : false);
 			})
 		};
@@ -3794,6 +3896,7 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 				label: strings.messages,
 				view,
 				reads,
+				read: listed?.read ?? 0,
 				unread: listed?.unread_visible ?? 0,
 				target: jumped || opened,
 				quotes: true,
@@ -3841,6 +3944,7 @@ const ThreadPanel = /* @__PURE__ */ replaceable("ThreadPanel", ({ room, offset, 
 				label: strings.replies(replies),
 				view,
 				reads: thread,
+				read: Math.max(view.read, offset),
 				unread: view.unread,
 				target,
 				quotes: false,
@@ -4253,7 +4357,7 @@ const Sidebar = /* @__PURE__ */ replaceable("Sidebar", (props) => {
 						className: "mu-grow",
 						children: strings.chats
 					})] }),
-					!header && me && allowsByWildcard(muster, "notifications.set") && /* @__PURE__ */ jsx(IconButton, {
+					!header && me && allows(muster.caps, "notifications.set") && /* @__PURE__ */ jsx(IconButton, {
 						icon: "bell",
 						label: strings.notificationSettings,
 						"aria-haspopup": "dialog",
@@ -4544,6 +4648,19 @@ function saveJson(area, key, value) {
 	} catch {}
 }
 // src/ui/transcript.tsx
+function withoutErased(muster, transcript, profiles) {
+	const named = new Set(transcript.named);
+	let { messages } = transcript;
+	for (const profile of profiles) {
+		if (profile?.name) named.add(profile.user);
+		if (profile && muster.isEmptyProfile(profile) && named.delete(profile.user)) messages = messages.filter(({ from }) => from !== profile.user);
+	}
+	return messages === transcript.messages && named.size === (transcript.named?.length ?? 0) ? transcript : {
+		...transcript,
+		messages,
+		named: [...named]
+	};
+}
 function useTranscript(kind, only) {
 	const muster = useMuster();
 	const me = useMe();
@@ -4566,15 +4683,26 @@ function useTranscript(kind, only) {
 		const sent = entries.filter(({ state }) => state === "sent");
 		if (!sent.length) return;
 		const messages = sent.filter(({ body, deleted }) => body !== void 0 && !deleted).slice(-200);
-		const latest = {
+		const named = transcript?.named?.filter((user) => messages.some(({ from }) => from === user));
+		setTranscript({
 			user: muster.user,
 			room,
-			messages
-		};
-		setTranscript(latest);
-		if (!only) saveJson("sessionStorage", key, latest);
+			messages,
+			named
+		});
 	});
-	return (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
+	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
+	const profiles = useProfiles([...new Set(own?.messages.flatMap(({ from }) => from ?? []))]);
+	const current = own && withoutErased(muster, own, profiles);
+	if (current !== own) setTranscript(current);
+	useBeforePaint(() => {
+		if (current && !only) saveJson("sessionStorage", key, current);
+	}, [
+		key,
+		only,
+		current
+	]);
+	return current;
 }
 function PastMessage({ message }) {
 	const { strings, format } = useKit();
@@ -4624,15 +4752,17 @@ function PastMessages({ messages }) {
 const RETRY_MS = 1e3;
 function NewCase({ kind, ended, onOpen }) {
 	const muster = useMuster();
-	const { strings, attempt } = useKit();
+	const { strings, attempt, beforeSend } = useKit();
 	const [busy, setBusy] = useState(false);
 	const open = async (text) => {
 		const lobby = await muster.lobbies.create({
 			kind,
 			type: "customer"
 		});
-		lobby.send({ text }, { preview: previewOf(text) }).catch(() => {});
 		onOpen(lobby);
+		const composer = composerStore(muster, lobby.id);
+		composer.setText(text);
+		await composer.send({ beforeSend });
 	};
 	const submit = (event) => {
 		event.preventDefault();
@@ -4779,6 +4909,7 @@ function FailedDialog({ kit }) {
 }
 function ChatProvider(props) {
 	const { client, theme, dir, strings: own, components, emoji, findUsers, pictureOrigins, children } = props;
+	const { beforeSend, voice } = props;
 	const locale = useMemo(() => languageTagOf(props.locale), [props.locale]);
 	const [dialog, setDialog] = useState({
 		node: null,
@@ -4804,6 +4935,8 @@ function ChatProvider(props) {
 		emoji,
 		findUsers,
 		pictureOrigins,
+		beforeSend,
+		voice,
 		attempt,
 		format: formatsOf(locale),
 		showDialog: (node) => setDialog(({ key }) => ({
@@ -4816,6 +4949,8 @@ function ChatProvider(props) {
 		emoji,
 		findUsers,
 		pictureOrigins,
+		beforeSend,
+		voice,
 		attempt,
 		locale
 	]);

@@ -26,13 +26,14 @@ function containTyping(event: Event): void {
 
 /** The element `<muster-chat>`. See "One script tag" in docs/reference/ui.md. */
 export class MusterChatElement extends HTMLElement {
-  static observedAttributes = [...ATTRIBUTES, PICTURES, ...CONNECTION];
+  static observedAttributes = [...ATTRIBUTES, PICTURES, "voice", "strings", ...CONNECTION];
   #shadow = this.attachShadow({ mode: "open" });
   #root: Root | undefined;
   #options: ElementOptions = {};
   #client: Muster | undefined;
   #due = false;
   #open: boolean | undefined;
+  #strings: ChatProviderProps["strings"];
 
   constructor() {
     super();
@@ -62,7 +63,7 @@ export class MusterChatElement extends HTMLElement {
     return this.#client;
   }
 
-  /** Opens a floating chat. It stays open on the tab's next pages. */
+  /** Opens a floating chat. With the attribute `stay-open`, it stays open on the tab's next pages. */
   open(): void {
     this.#setOpen(true);
   }
@@ -72,7 +73,7 @@ export class MusterChatElement extends HTMLElement {
   }
   #setOpen(open: boolean): void {
     this.#open = open;
-    saveJson("sessionStorage", this.#openKey, open || undefined);
+    if (this.hasAttribute("stay-open")) saveJson("sessionStorage", this.#openKey, open || undefined);
     this.#renderSoon();
   }
   get #openKey(): string {
@@ -87,6 +88,13 @@ export class MusterChatElement extends HTMLElement {
   }
   attributeChangedCallback(name: string, before: string | null, now: string | null): void {
     if (CONNECTION.includes(name) && before !== now) this.#client = undefined;
+    if (name === "strings" && before !== now) void this.#translate(now);
+    this.#renderSoon();
+  }
+  async #translate(language: string | null): Promise<void> {
+    const strings = language && !/^en\b/.test(language) ? await loadStrings(language) : undefined;
+    if (language !== this.getAttribute("strings")) return;
+    this.#strings = strings;
     this.#renderSoon();
   }
 
@@ -106,15 +114,25 @@ export class MusterChatElement extends HTMLElement {
     const view = support
       ? <SupportChat kind={support} />
       : place ? <Conversation room={place} /> : <Chat defaultRoom={defaultRoom} groupKind={groupKind} />;
-    const open = (this.#open ??= loadJson("sessionStorage", this.#openKey) === true);
+    this.#open ??= this.hasAttribute("stay-open") && loadJson("sessionStorage", this.#openKey) === true;
+    const open = this.#open;
     const launcher = { place, support, open, onToggle: () => this.#setOpen(!open) };
     this.#root.render(
-      <ChatProvider theme={theme as "light" | "dark"} locale={lang || undefined}
-        pictureOrigins={this.getAttribute(PICTURES)?.match(/\S+/g) ?? undefined} {...this.#options} client={client}>
+      <ChatProvider theme={theme as "light" | "dark"} locale={lang || this.getAttribute("strings") || undefined}
+        voice={this.hasAttribute("voice")}
+        pictureOrigins={this.getAttribute(PICTURES)?.match(/\S+/g) ?? undefined}
+        {...this.#options} strings={{ ...this.#strings, ...this.#options.strings }} client={client}>
         {floating === undefined ? view : <Launcher {...launcher}>{view}</Launcher>}
       </ChatProvider>,
     );
   }
+}
+
+/** Loads a translation from the server that the script came from. Without one, the text stays English. */
+async function loadStrings(language: string): Promise<ChatProviderProps["strings"]> {
+  const url = new URL(`locales/${encodeURIComponent(language)}.js`, import.meta.url);
+  const module = await import(url.href).catch(() => console.warn(`Muster: cannot load the language ${language}`));
+  return module?.strings;
 }
 
 /** Returns the storage in which unsent messages survive a closed tab, unless the browser forbids it. */

@@ -26,6 +26,8 @@ export interface OutgoingMessage {
   readonly files: readonly File[];
   /** The message whose body is replaced. */
   readonly editing?: Message | undefined;
+  /** The message of which this is a copy. The server copies its files, so `files` is empty. */
+  readonly forwarding?: Message | undefined;
 }
 
 /**

@@ -23,8 +23,9 @@ export interface Permissions {
   readonly quit: boolean;
 }
 
-/** The commands used here that a wildcard in `caps` grants. All others must be listed by name. */
-const BY_WILDCARD = ["block", "search", "report", "room.get"];
+/** The commands of the kit that a wildcard in `caps` grants. All others must be listed by name. */
+const BY_WILDCARD =
+  ["block", "search", "report", "room.get", "threads", "reactions", "conversation", "notifications.set"];
 const MAX_MENTIONED = 100; // members; in a larger room, only moderators can mention all
 
 /** Returns whether the `caps` of a token allow a command. Without `caps` it depends on the server, so assume yes. */

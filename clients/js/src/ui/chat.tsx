@@ -1,8 +1,7 @@
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import type { Conversation as ConversationData, Entry } from "../index.js";
 import { useEvent, useMuster } from "../react/index.js";
-import type { Place } from "../stores/index.js";
-import { allowsByWildcard } from "./caps.js";
+import { type Place, allows } from "../stores/index.js";
 import { BotStatus, Composer, useRoomId } from "./composer.js";
 import { replaceable, useEnding, useIsOrphaned, useKit, useMe } from "./context.js";
 import { Icon, IconButton, isVisible } from "./controls.js";
@@ -106,7 +105,7 @@ export const Sidebar = replaceable<SidebarProps>("Sidebar", (props) => {
     <div className="mu-sidebar">
       <div className="mu-header">
         {header ?? <>{me && <Avatar user={me} status />}<h2 className="mu-grow">{strings.chats}</h2></>}
-        {!header && me && allowsByWildcard(muster, "notifications.set") && (
+        {!header && me && allows(muster.caps, "notifications.set") && (
           <IconButton icon="bell" label={strings.notificationSettings} aria-haspopup="dialog"
             onClick={() => showDialog(<NotificationsDialog />)} />
         )}

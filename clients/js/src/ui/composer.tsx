@@ -1,7 +1,6 @@
 import { type ClipboardEvent, type KeyboardEvent, type ReactNode, type RefObject, useEffect } from "react";
 import { useRef, useState } from "react";
 import { useMuster } from "../react/index.js";
-import type { BeforeSend } from "../stores/composer.js";
 import { type ComposerStore, type Draft, type Place, type Upload, composerStore } from "../stores/index.js";
 import { conversationsStore, permissionsStore, roomStore } from "../stores/index.js";
 import { replaceable, useAuthor, useCurrent, useIsBlocked, useIsOrphaned, useKit, useName } from "./context.js";
@@ -181,19 +180,15 @@ export interface ComposerProps {
   room: Place;
   /** The offset of the message whose thread it writes to. */
   thread?: number | undefined;
-  /** Called before a message is sent or an edit is saved. It can change or cancel it, and may be async. */
-  beforeSend?: BeforeSend | undefined;
   /** Your own buttons, which appear before the emoji button. `composerStore` lets them change the draft. */
   buttons?: ReactNode;
-  /** Whether to offer voice messages to a user who may upload. Default: true. */
-  voice?: boolean | undefined;
 }
 
 type EditorProps = Omit<ComposerProps, "room"> & { room: string | undefined; store: ComposerStore };
 
-function Editor({ room, thread, store, beforeSend, buttons, voice = true }: EditorProps) {
+function Editor({ room, thread, store, buttons }: EditorProps) {
   const muster = useMuster();
-  const { strings, attempt } = useKit();
+  const { strings, attempt, beforeSend, voice } = useKit();
   const draft = useStore(store);
   const can = useStoreOf(permissionsStore, room);
   const form = useRef<HTMLFormElement>(null);

@@ -2,7 +2,7 @@ import { type ComponentType, type ReactNode, createContext, useContext, useEffec
 import { useCallback, useState, useSyncExternalStore } from "react";
 import type { Entry, Message, Muster, wire } from "../index.js";
 import { useConnection, useMuster, useProfile, useProfiles } from "../react/index.js";
-import { type Store, conversationsStore, messageStore, readBody } from "../stores/index.js";
+import { type BeforeSend, type Store, conversationsStore, messageStore, readBody } from "../stores/index.js";
 import { Boundary } from "./boundary.js";
 import { type Formats, displayText, isReadableId } from "./format.js";
 import { type Strings, english } from "./strings.js";
@@ -25,6 +25,10 @@ export interface Kit {
    * because whoever chooses its URL learns the address of each reader.
    */
   pictureOrigins?: readonly string[] | undefined;
+  /** Called before a message is sent, forwarded or edited. It can change or cancel it, and may be async. */
+  beforeSend?: BeforeSend | undefined;
+  /** Whether to offer voice messages to a user who may upload. */
+  voice?: boolean | undefined;
   /** Shows a dialog, or with `undefined` closes it. */
   showDialog(dialog: ReactNode): void;
   /** Shows a short notice. */

@@ -1,10 +1,10 @@
 import { useState } from "react";
 import type { Conversation, Message } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { conversationsStore, isMarkdown, previewOfMessage, readBody } from "../stores/index.js";
+import { type BeforeSend, conversationsStore, isMarkdown, previewOfMessage, readBody } from "../stores/index.js";
 import { replaceable, useKit, useStoreOf } from "./context.js";
 import { Placeholder } from "./controls.js";
-import { useMatching, useTitle } from "./conversations.js";
+import { placeOf, useMatching, useTitle } from "./conversations.js";
 import { FormDialog } from "./dialogs.js";
 import { Avatar } from "./presence.js";
 
@@ -20,6 +20,18 @@ function labelAsForwarded(message: Message): Message {
   const markdown = isMarkdown(message) || undefined; // the copy has a person as its sender
   const preview = message.preview || previewOfMessage(message);
   return { ...message, body: { ...fields, text, markdown, forwarded: true }, preview };
+}
+
+/** Returns the copy of a message for one chat, or undefined if the app's hook cancels it. */
+async function reviewCopy(message: Message, to: Conversation, beforeSend: BeforeSend | undefined) {
+  const copy = labelAsForwarded(message);
+  const { text } = readBody(copy); // the hook can rely on a text, which for a custom body is its preview
+  const given = { ...Object(copy.body), text };
+  const body = await Promise.resolve(beforeSend?.({ room: placeOf(to), body: given, files: [], forwarding: message }));
+  if (body === false) return undefined;
+  if (!body || typeof body !== "object") return copy;
+  const preview = body.text === text ? copy.preview : previewOfMessage({ body });
+  return { ...copy, body, preview };
 }
 
 function Choice({
@@ -49,7 +61,7 @@ export interface ForwardDialogProps {
 /** Sends copies of a message, with its files, to some of the user's chats. Show it with {@link Kit#showDialog}. */
 export const ForwardDialog = replaceable<ForwardDialogProps>("ForwardDialog", ({ message }) => {
   const muster = useMuster();
-  const { strings, attempt, notify } = useKit();
+  const { strings, attempt, notify, beforeSend } = useKit();
   const view = useStoreOf(conversationsStore);
   const [query, setQuery] = useState("");
   const [chosen, setChosen] = useState<string[]>([]);
@@ -57,10 +69,14 @@ export const ForwardDialog = replaceable<ForwardDialogProps>("ForwardDialog", ({
   const offered = [...view.items.filter((one) => chosen.includes(one.room) && !matching.includes(one)), ...matching];
   const toggle = (room: string) =>
     setChosen(chosen.includes(room) ? chosen.filter((one) => one !== room) : [...chosen, room]);
+  const forwardTo = async (to: Conversation) => {
+    const { user } = muster;
+    const copy = await reviewCopy(message, to, beforeSend);
+    return copy && user === muster.user && muster.forward(copy, to.room);
+  };
   const forward = async () => {
-    const copy = labelAsForwarded(message);
-    await Promise.all(chosen.map((room) => muster.forward(copy, room)));
-    notify(strings.forwarded);
+    const sent = await Promise.all(view.items.filter(({ room }) => chosen.includes(room)).map(forwardTo));
+    if (sent.some(Boolean)) notify(strings.forwarded);
   };
   // The dialog closes at once, because the copies wait in their rooms like any message, also offline.
   return (

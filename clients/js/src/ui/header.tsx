@@ -2,7 +2,6 @@ import { type ReactNode, useState } from "react";
 import type { Entry } from "../index.js";
 import { useConnection, useMuster } from "../react/index.js";
 import { type Place, allows, conversationsStore, permissionsStore, pinsStore, roomStore } from "../stores/index.js";
-import { allowsByWildcard } from "./caps.js";
 import { useRoomId } from "./composer.js";
 import { replaceable, useConnectionProblem, useEnding, useKit, useStoreOf } from "./context.js";
 import { Icon, IconButton } from "./controls.js";
@@ -50,7 +49,7 @@ export const Header = replaceable<HeaderProps>("Header", (props) => {
     ];
     const quit = () => muster.commands.roomQuit({ room: state?.room ?? "" }).then(onBack);
     const leave = !!state && can.quit && { label: strings.leave, run: quit, confirm: strings.confirmLeave };
-    const threads = !!state && onThreads && allowsByWildcard(muster, "threads") &&
+    const threads = !!state && onThreads && allows(muster.caps, "threads") &&
       { label: strings.threads, run: onThreads };
     return [threads, ...(listed ? settings : []), ...menu, ...safetyItems(), leave];
   };

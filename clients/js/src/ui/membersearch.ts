@@ -5,7 +5,6 @@ import { useMuster } from "../react/index.js";
 const DEBOUNCE_MS = 120;
 const MAX_RESULTS = 20;
 const MAX_UNFILTERED = 1_000; // members from a server that cannot search; each costs a watched profile
-const NOBODY = "zq9x7kvj2w5hf8"; // a query without results
 
 /** The members that the server has returned for a query. */
 export interface FoundMembers {
@@ -30,11 +29,11 @@ export function matchesMember(query: string, name: string, user: string): boolea
   return words.every((word) => fold(name).includes(word) || fold(user).startsWith(word));
 }
 
-/** Returns whether the server searches members. Servers before 0.5 ignore the query, and return everybody. */
+/** Returns whether the server filters members. Those before 0.5 ignore `query` and `users`, and send no `version`. */
 function canSearch(muster: Muster, room: string): Promise<boolean> {
   const probe = async () => {
     try {
-      return !(await muster.commands.roomMembers({ room, query: NOBODY, limit: 1 })).members?.length;
+      return !!(await muster.commands.roomMembers({ room, users: [muster.user], limit: 1 })).version;
     } catch (error) {
       if ((error as Error).name === "IGNORED_FIELD") return false; // the client has the option `strict`
       searchSupport.delete(muster);

@@ -3,7 +3,6 @@ import type { Message as MessageData } from "../index.js";
 import { useMuster } from "../react/index.js";
 import { allows, isMarkdown, permissionsStore, pinsStore, readBody, resend } from "../stores/index.js";
 import { Attachments } from "./attachments.js";
-import { allowsByWildcard } from "./caps.js";
 import { replaceable, useAuthor, useKit, useMe, useNames, useStoreOf } from "./context.js";
 import { Badges, Button, Dots, Icon, IconButton } from "./controls.js";
 import { Menu, type MenuItem } from "./dialogs.js";
@@ -103,9 +102,9 @@ export const MessageActions = replaceable<MessageActionsProps>("MessageActions",
       label: pinned ? strings.unpin : strings.pin,
       run: () => muster.commands[pinned ? "unpin" : "pin"]({ room, offset }),
     },
-    !!message.reactions?.length && allowsByWildcard(muster, "reactions") &&
+    !!message.reactions?.length && allows(muster.caps, "reactions") &&
       { label: strings.whoReacted, run: () => showDialog(<ReactorsDialog message={message} />) },
-    !mine && list.markUnread && allowsByWildcard(muster, "conversation") &&
+    !mine && list.markUnread && allows(muster.caps, "conversation") &&
       { label: strings.markUnread, run: () => list.markUnread?.(message) },
     ...menu,
     ...safetyItems(),

@@ -14,7 +14,8 @@ const NO_REPLACEMENTS = {};
 /** Your own components, by the name of the one that each replaces. It receives the same props. */
 export type Components = { [Name in keyof typeof parts]?: ComponentType<ComponentProps<(typeof parts)[Name]>> };
 
-export interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins"> {
+export interface ChatProviderProps
+  extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins" | "beforeSend" | "voice"> {
   client: Pick<Muster, "connect" | "send">;
   /** Default: the system's preference. */
   theme?: "light" | "dark" | undefined;
@@ -49,6 +50,7 @@ function FailedDialog({ kit }: { kit: Kit }): null {
 /** Connects a client, and provides the theme, text and dialogs to the components. The hooks work below it too. */
 export function ChatProvider(props: ChatProviderProps): ReactNode {
   const { client, theme, dir, strings: own, components, emoji, findUsers, pictureOrigins, children } = props;
+  const { beforeSend, voice } = props;
   const locale = useMemo(() => languageTagOf(props.locale), [props.locale]);
   const [dialog, setDialog] = useState<{ node: ReactNode; key: number }>({ node: null, key: 0 });
   const [notice, setNotice] = useState<{ text: string }>();
@@ -67,11 +69,11 @@ export function ChatProvider(props: ChatProviderProps): ReactNode {
     });
   }, []);
   const kit = useMemo((): Kit => ({
-    strings, emoji, findUsers, pictureOrigins, attempt,
+    strings, emoji, findUsers, pictureOrigins, beforeSend, voice, attempt,
     format: formatsOf(locale),
     showDialog: (node) => setDialog(({ key }) => ({ node, key: key + 1 })),
     notify: (text) => setNotice({ text }),
-  }), [strings, emoji, findUsers, pictureOrigins, attempt, locale]);
+  }), [strings, emoji, findUsers, pictureOrigins, beforeSend, voice, attempt, locale]);
   if (typeof client?.connect !== "function") {
     console.warn("Muster: <ChatProvider> needs a `client`");
     return <div className="mu"><p className="mu-placeholder" role="alert">{strings.cannotShow}</p></div>;

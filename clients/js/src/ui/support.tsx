@@ -1,7 +1,7 @@
 import { type FormEvent, type ReactNode, useEffect, useState } from "react";
 import type { Lobby } from "../index.js";
 import { useConnection, useEvent, useLobby, useMuster } from "../react/index.js";
-import { allows, previewOf } from "../stores/index.js";
+import { allows, composerStore } from "../stores/index.js";
 import { BotStatus, Composer } from "./composer.js";
 import { replaceable, useKit, useMe, useName } from "./context.js";
 import { Button } from "./controls.js";
@@ -23,13 +23,15 @@ export interface SupportChatProps {
 
 function NewCase({ kind, ended, onOpen }: { kind: string; ended: boolean; onOpen(lobby: Lobby): void }) {
   const muster = useMuster();
-  const { strings, attempt } = useKit();
+  const { strings, attempt, beforeSend } = useKit();
   const [busy, setBusy] = useState(false);
   const open = async (text: string) => {
     // The question stays out of the lobby's public document, which everyone who can list cases would see.
     const lobby = await muster.lobbies.create({ kind, type: "customer" });
-    lobby.send({ text }, { preview: previewOf(text) }).catch(() => {}); // the timeline shows the failure
     onOpen(lobby);
+    const composer = composerStore(muster, lobby.id);
+    composer.setText(text);
+    await composer.send({ beforeSend });
   };
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
