@@ -80,6 +80,22 @@ for (const [kind, size, messages, request] of [
   });
 }
 
+test("a join costs one request in a lobby", async (t) => {
+  const [me, room] = [randomUUID(), `game:${randomUUID()}`];
+  const lobby = { types: [{ type: "player", capacity: 16 }], conversation: true, grace_ms: 600_000 };
+  await site.api("rooms", { room, settings: { lobby } });
+  await site.api(`rooms/${room}/join?user=${me}`, {});
+  const { page, settle, untilQuiet } = await openWithClock(t, me, room);
+  await page.evaluate((room) => window.muster.lobbies.attach(room).then(() => {}), room);
+  await untilQuiet();
+  const sent = await costOf(settle, async (round) => {
+    await site.api(`rooms/${room}/join?user=${randomUUID()}`, {});
+    await see(page.getByText(`${1 + round} members`));
+    await until(() => page.evaluate(() => window.sent.includes("profiles")));
+  });
+  assert.deepEqual(sent, { profiles: 1 });
+});
+
 test("the open list of members also watches a new one, and follows roles and departures", async (t) => {
   const members = newUsers(2);
   const room = await newRoom(members);

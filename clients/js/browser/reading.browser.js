@@ -185,10 +185,9 @@ test("messages that a search result skips, or that pass an idle user, stay unrea
 
   await page.evaluate(() => window.muster.away());
   await postMany(room, 20);
-  await until(unread, 20);
+  await see(button(page, "20 unread"));
   await page.keyboard.press("Shift");
   assert.equal(await unread(), 20);
-  await see(button(page, "20 unread"));
   await button(page, "Mark as read").click();
   await until(unread, 0);
 

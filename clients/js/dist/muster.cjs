@@ -3988,9 +3988,9 @@ var Chat = class {
 		if (own.some((m) => m.role && !m.seat)) for (const log of this.logs.of(room)) log.recheck(offset);
 		if (!isPlaceholder(entry)) this.#client.emit("message", entry);
 	}
-	#describesMembers({ members, changed, asks, lobby }) {
-		const isPlain = (m) => m.user !== this.writes.user && !m.muted_until && !m.seat && !m.reason;
-		return !!members?.every(isPlain) && !changed && !asks && !lobby;
+	#describesMembers({ members, changed, asks, lobby, game }) {
+		const isPlain = (m) => m.user !== this.writes.user && !m.muted_until;
+		return !!members?.every(isPlain) && !changed && !asks && !lobby && !game;
 	}
 	pageArrived(page) {
 		this.receipts.update(page);

@@ -3798,8 +3798,8 @@ interface Stale {
   /** For `pins`, if only this message has changed. You can ignore the event unless it is pinned. */
   offset?: number;
   /**
-   * For `members` and `state`, true if other users have only joined, left or changed their role. You can apply the
-   * `members` of the preceding `message` events instead of fetching.
+   * For `members` and `state`, true if other users have only joined, left or changed their role or seat. You can apply
+   * the `members` of the preceding `message` events instead of fetching.
    */
   described?: true;
 }

@@ -4385,9 +4385,9 @@ var Chat = class {
 		if (!isPlaceholder(entry)) this.#client.emit("message", entry);
 	}
 	/** Returns whether an entry's `members` are all that it changes in the room's members and state. */
-	#describesMembers({ members, changed, asks, lobby }) {
-		const isPlain = (m) => m.user !== this.writes.user && !m.muted_until && !m.seat && !m.reason;
-		return !!members?.every(isPlain) && !changed && !asks && !lobby;
+	#describesMembers({ members, changed, asks, lobby, game }) {
+		const isPlain = (m) => m.user !== this.writes.user && !m.muted_until;
+		return !!members?.every(isPlain) && !changed && !asks && !lobby && !game;
 	}
 	pageArrived(page) {
 		this.receipts.update(page);

@@ -1519,7 +1519,6 @@ function membersIn(log, before) {
 function stateAfter(state, entry, page, log) {
 	const { offset, count = state.count } = entry;
 	if (offset <= (state.head ?? 0)) return state;
-	if (state.lobby) return void 0;
 	const logged = membersIn(log, offset);
 	let members = state.members ?? 0;
 	for (const { user, role } of entry.members ?? []) if (!role) members--;
@@ -1536,6 +1535,17 @@ function stateAfter(state, entry, page, log) {
 		head: offset,
 		count
 	};
+}
+function lobbyAfter(state, entry, tracked) {
+	if (entry.offset <= (state.head ?? 0)) return state;
+	const { lobby, members, count, head = 0 } = tracked ?? {};
+	return head >= entry.offset ? {
+		...state,
+		lobby,
+		members,
+		count,
+		head
+	} : void 0;
 }
 // src/stores/rooms.ts
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -1602,6 +1612,7 @@ function fetched(what, room$1, fetchPage, apply) {
 			const applyEntry = (entry) => {
 				if (!apply || entry.room !== room$1 || !entry.members || timer) return;
 				if (list.apply((page) => apply(page, entry))) return;
+				if (entry.members.some(({ seat, reason }) => seat || reason)) return list.reload();
 				timer = setTimeout(() => {
 					timer = void 0;
 					list.reload();
@@ -1642,7 +1653,7 @@ function roomState(hub, room) {
 	const fetchPage = async (room, _, signal) => ({ items: [await hub.muster.commands.roomGet({ room }, { signal })] });
 	return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
 		const log = hub.muster.room(entry.room)?.newer ? NONE : hub.muster.messages(entry.room);
-		const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
+		const after = before?.lobby ? lobbyAfter(before, entry, hub.muster.lobbies.get(entry.room)?.state) : before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
 		return after && [after];
 	});
 }

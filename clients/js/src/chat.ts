@@ -206,9 +206,9 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     if (!isPlaceholder(entry)) this.#client.emit("message", entry);
   }
   /** Returns whether an entry's `members` are all that it changes in the room's members and state. */
-  #describesMembers({ members, changed, asks, lobby }: wire.RoomMessage): boolean {
-    const isPlain = (m: wire.MemberChange) => m.user !== this.writes.user && !m.muted_until && !m.seat && !m.reason;
-    return !!members?.every(isPlain) && !changed && !asks && !lobby;
+  #describesMembers({ members, changed, asks, lobby, game }: wire.RoomMessage): boolean {
+    const isPlain = (m: wire.MemberChange) => m.user !== this.writes.user && !m.muted_until;
+    return !!members?.every(isPlain) && !changed && !asks && !lobby && !game;
   }
   pageArrived(page: wire.HistoryReply): void {
     this.receipts.update(page);

@@ -43,7 +43,6 @@ export function stateAfter(
 ): wire.RoomState | undefined {
   const { offset, count = state.count } = entry;
   if (offset <= (state.head ?? 0)) return state;
-  if (state.lobby) return undefined;
   const logged = membersIn(log, offset);
   let members = state.members ?? 0;
   for (const { user, role } of entry.members ?? []) {
@@ -60,4 +59,11 @@ export function stateAfter(
     }
   }
   return { ...state, members, head: offset, count };
+}
+
+/** Like {@link stateAfter}, for a lobby. `tracked` is the client's own copy of its state, if it has one. */
+export function lobbyAfter(state: wire.RoomState, entry: Entry, tracked?: wire.RoomState): wire.RoomState | undefined {
+  if (entry.offset <= (state.head ?? 0)) return state;
+  const { lobby, members, count, head = 0 } = tracked ?? {};
+  return head >= entry.offset ? { ...state, lobby, members, count, head } : undefined;
 }

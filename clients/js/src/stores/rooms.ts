@@ -3,7 +3,7 @@ import type { MusterError, ViewState, wire } from "../index.js";
 import { PagedList } from "../pages.js";
 import { followUser } from "./fetched.js";
 import { type Hub, type Source, listen } from "./hub.js";
-import { type MemberPage, membersAfter, stateAfter } from "./members.js";
+import { type MemberPage, lobbyAfter, membersAfter, stateAfter } from "./members.js";
 import * as sources from "./sources.js";
 import type { ConversationView, ThreadView } from "./views.js";
 import { type Permissions, permissionsOf } from "./permissions.js";
@@ -98,6 +98,7 @@ function fetched<T, Cursor>(
       const applyEntry = (entry: Entry) => {
         if (!apply || entry.room !== room || !entry.members || timer) return;
         if (list.apply((page) => apply(page, entry))) return;
+        if (entry.members.some(({ seat, reason }) => seat || reason)) return list.reload(); // seats must not lag
         timer = setTimeout(() => {
           timer = undefined;
           list.reload();
@@ -144,7 +145,9 @@ function roomState(hub: Hub, room: string | undefined): Source<ListState<wire.Ro
   });
   return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
     const log = hub.muster.room(entry.room)?.newer ? NONE : hub.muster.messages(entry.room);
-    const after = before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
+    const after = before?.lobby
+      ? lobbyAfter(before, entry, hub.muster.lobbies.get(entry.room)?.state)
+      : before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
     return after && [after];
   });
 }
