@@ -7695,11 +7695,13 @@ var AutoReader = class {
 		for (const check of [...this.#checks]) check();
 	}
 };
-// src/savedfiles.ts
+// src/localid.ts
 const LOCAL = "local:";
-const ORPHAN_MS = 6048e5;
 const newLocalId = () => LOCAL + messageId(Date.now());
 const isLocalId = (id) => typeof id === "string" && id.startsWith(LOCAL);
+const localIdTime = (id) => messageTime(id.slice(6));
+// src/savedfiles.ts
+const ORPHAN_MS = 6048e5;
 var SavedFiles = class {
 	#store;
 	#prefix;
@@ -7726,7 +7728,7 @@ var SavedFiles = class {
 		});
 	}
 	removeOrphans(inUse) {
-		this.clear((id) => inUse(id) || Date.now() - messageTime(id.slice(6)) < ORPHAN_MS);
+		this.clear((id) => inUse(id) || Date.now() - localIdTime(id) < ORPHAN_MS);
 	}
 	#enqueue(task) {
 		const store = this.#store;

@@ -8449,13 +8449,16 @@ var AutoReader = class {
 		for (const check of [...this.#checks]) check();
 	}
 };
-// src/savedfiles.ts
+// src/localid.ts
 const LOCAL = "local:";
-const ORPHAN_MS = 6048e5;
 /** @internal Returns the ID that stands for a file until it is uploaded. It contains the time. */
 const newLocalId = () => LOCAL + messageId(Date.now());
 /** @internal */
 const isLocalId = (id) => typeof id === "string" && id.startsWith(LOCAL);
+/** @internal */
+const localIdTime = (id) => messageTime(id.slice(6));
+// src/savedfiles.ts
+const ORPHAN_MS = 6048e5;
 /** @internal Keeps the files of unsent messages in the cache's store, by local ID. Operations run one at a time. */
 var SavedFiles = class {
 	#store;
@@ -8485,7 +8488,7 @@ var SavedFiles = class {
 	}
 	/** Removes the old files whose queue is gone, such as that of a closed tab. */
 	removeOrphans(inUse) {
-		this.clear((id) => inUse(id) || Date.now() - messageTime(id.slice(6)) < ORPHAN_MS);
+		this.clear((id) => inUse(id) || Date.now() - localIdTime(id) < ORPHAN_MS);
 	}
 	#enqueue(task) {
 		const store = this.#store;

@@ -1,15 +1,8 @@
 import type { BlobStore } from "./cache.js";
 import { asError, fault } from "./error.js";
-import { messageId, messageTime } from "./tab.js";
+import { localIdTime } from "./localid.js";
 
-const LOCAL = "local:";
 const ORPHAN_MS = 7 * 86_400_000; // a younger file may belong to the queue of another tab
-
-/** @internal Returns the ID that stands for a file until it is uploaded. It contains the time. */
-export const newLocalId = (): string => LOCAL + messageId(Date.now());
-
-/** @internal */
-export const isLocalId = (id: unknown): id is string => typeof id === "string" && id.startsWith(LOCAL);
 
 /** @internal Keeps the files of unsent messages in the cache's store, by local ID. Operations run one at a time. */
 export class SavedFiles {
@@ -42,7 +35,7 @@ export class SavedFiles {
   }
   /** Removes the old files whose queue is gone, such as that of a closed tab. */
   removeOrphans(inUse: (id: string) => boolean): void {
-    this.clear((id) => inUse(id) || Date.now() - messageTime(id.slice(LOCAL.length)) < ORPHAN_MS);
+    this.clear((id) => inUse(id) || Date.now() - localIdTime(id) < ORPHAN_MS);
   }
 
   #enqueue<T>(task: (store: BlobStore) => Promise<T>): Promise<T | undefined> {

@@ -1,5 +1,5 @@
 // An upload can take minutes, so most writes overtake a message that is waiting for one.
-import { isLocalId } from "./savedfiles.js";
+import { isLocalId } from "./localid.js";
 import type * as wire from "./wire.js";
 import type { WriteData } from "./writes.js";
 
