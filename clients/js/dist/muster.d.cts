@@ -3798,8 +3798,8 @@ interface Stale {
   /** For `pins`, if only this message has changed. You can ignore the event unless it is pinned. */
   offset?: number;
   /**
-   * For `members` and `state`, true if other users have only joined, left or changed their role. You can apply the
-   * `members` of the preceding `message` events instead of fetching.
+   * For `members` and `state`, true if other users have only joined, left or changed their role or seat. You can apply
+   * the `members` of the preceding `message` events instead of fetching.
    */
   described?: true;
 }
@@ -4773,9 +4773,10 @@ interface ReadOptions {
   when?: () => boolean;
   /**
    * Returns the offset of the last message that is on screen, or undefined if none is. Later messages stay unread. It
-   * is checked twice per second. By default, all loaded messages count as seen.
+   * is checked twice per second. By default, all loaded messages count as seen. While `isIdle` is true, the user is not
+   * looking, and nothing is marked.
    */
-  upTo?: () => number | undefined;
+  upTo?: (isIdle: boolean) => number | undefined;
 }
 /** What an open thread shows. */
 interface ThreadState<Body = unknown> extends ViewState {
