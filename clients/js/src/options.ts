@@ -44,7 +44,7 @@ export interface MusterOptions {
   conversations?: boolean;
   /**
    * Hides the messages of blocked users in rooms other than direct rooms: from message lists, conversations, threads
-   * and search results. Unread counts and the `message` event still include them.
+   * and search results. The `message` event still includes them.
    */
   hideBlocked?: boolean;
   /** Enables Web Push, and keeps the browser's subscription current after the user opts in. See {@link Muster#push}. */

@@ -238,7 +238,7 @@ test("long texts of marks are shown", () => {
     "- a\n  ",
     "-|-\n",
   ])
-    assert.ok(shown(unit.repeat(4_000 / unit.length)).length > 1_000, unit);
+    assert.ok(shown(unit.repeat(16_000 / unit.length)).length > 1_000, unit);
 });
 
 test("a message is shown by the rules of its author", () => {
