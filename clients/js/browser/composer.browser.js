@@ -125,6 +125,9 @@ test("a message whose upload fails can be retried, and one that is uploading can
   await button(row(page, "retried"), "Retry").click();
   await until(texts, "retried");
   assert.equal(await download(page, (await stored())[0]), "Sign here");
+  await page.reload();
+  await see(row(page, "retried"));
+  assert.equal(await field(page).inputValue(), "");
 });
 
 test("with a cache, a message that was written offline survives a reload with its files", async (t) => {
@@ -178,6 +181,11 @@ test("another tab leaves an upload alone, and without a cache reports the file a
   await page.close();
   await see(button(row(other, "first"), "Discard").and(other.locator(".mu-button")));
   await until(texts, "second");
+  await see(row(other, "first").getByText("Attach the file again."));
+  await gone(button(other, "Retry"));
+  await button(row(other, "first"), "Edit").click();
+  await until(() => field(other).inputValue(), "first");
+  await gone(row(other, "first"));
 });
 
 test("a long screenshot keeps its proportions within an area, or is sent as the original", async (t) => {
@@ -320,7 +328,78 @@ test("a voice message is recorded, cancelled and sent, and a refused microphone 
   assert.ok(seconds > 0.1, `${seconds} s`);
 
   await record();
+  const again = await page.evaluate(() => window.audio.currentTime);
+  await page.waitForFunction((from) => window.audio.currentTime > from + 0.6, again);
   await button(page, "Back").tap();
   await until(live, 0);
+  await page.locator("nav button").first().tap();
+  await see(page.locator(".mu-upload").getByText("Voice message"));
   assert.equal((await stored()).length, 1);
+});
+
+test("the mention picker takes a full-width ＠, and ignores hidden IDs", async (t) => {
+  const [bob, ann] = [`a${randomUUID().slice(1)}`, randomUUID()];
+  await site.api(`users/${bob}/profile`, { name: "Bob" }, "PUT");
+  await site.api(`users/${ann}/profile`, { name: "Ann" }, "PUT");
+  const { page } = await openRoom(t, { others: [bob, ann] });
+  await field(page).fill("＠");
+  await see(page.getByRole("option", { name: "Bob" }));
+  await page.keyboard.type("a");
+  await until(async () => (await page.getByRole("option").allTextContents()).join(), "Ann");
+  await page.keyboard.press("Enter");
+  await until(() => field(page).inputValue(), "@Ann ");
+});
+
+test("a failure in another chat names that chat, and its text survives a reload", async (t) => {
+  const { page, user, room } = await openRoom(t);
+  const other = `team:${randomUUID()}`;
+  await site.api("rooms", { room: other, members: [user], document: { public: { title: "Sales" } } });
+  await site.post(room, user, "News");
+  const open = (text) => page.locator("nav").getByText(text).click();
+  const line = await holdUploads(page);
+  await open("Sales");
+  await attach(page, CONTRACT);
+  await say(page, "Sign it");
+  await see(row(page, "Sign it"));
+  await open("News");
+  await see(row(page, "News"));
+  line.release(413);
+  await see(page.getByText("Sales: Not sent. The upload failed."));
+
+  await site.api(`users/${user}/mute`, {}, "PUT");
+  await choose(row(page, "News"), "Forward");
+  await page.getByRole("checkbox", { name: "Sales" }).check();
+  await confirm(page, "Forward");
+  await see(page.getByText(/^Sales: Not sent. .*muted/));
+  await page.reload();
+  await open("Sales");
+  await until(() => field(page).inputValue(), "Sign it");
+});
+
+test("after a restore, nothing refers to the message that has taken a lost one's offset", async (t) => {
+  let online = true;
+  const prepare = (page) =>
+    page.routeWebSocket(/v1\/ws/, (socket) => (online ? socket.connectToServer() : socket.close()));
+  const { page, room, stored, texts } = await openRoom(t, { others: ["bob"], prepare });
+  await page.route(`http://${site.address}/**`, (route) => (online ? route.continue() : route.abort()));
+  site.backUp();
+  await site.post(room, "bob", "Lunch?");
+  await choose(row(page, "Lunch?"), "Reply in thread");
+  await see(field(page, "Reply"));
+  await act(row(page, "Lunch?"), "Reply");
+  online = false;
+  await site.restore();
+  await say(page, "Queued");
+  await act(row(page, "Lunch?"), "Reply");
+  await field(page).fill("Drafted");
+  await site.post(room, "bob", "Cancel?");
+  online = true;
+  await page.evaluate(() => window.dispatchEvent(new Event("online")));
+  await see(row(page, "Cancel?"));
+  await gone(page.getByText("Reply to bob"));
+  await gone(field(page, "Reply"));
+  await button(row(page, "Queued"), "Retry").click();
+  await field(page).press("Enter");
+  await until(texts, "Cancel?|Queued|Drafted");
+  assert.ok((await stored()).every(({ reply_to }) => !reply_to));
 });

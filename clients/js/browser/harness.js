@@ -97,6 +97,19 @@ export class Site {
   async stopMuster() {
     if (this.process?.kill()) await once(this.process, "exit");
   }
+  backUp() {
+    this.#run("backup", "backup", "--api", `http://127.0.0.1:${this.#ports.api}`);
+  }
+  /** Restarts the server with the data of the backup. */
+  async restore() {
+    await this.stopMuster();
+    rmSync(join(this.folder, "data"), { recursive: true });
+    this.#run("restore", "backup", "--data", "data");
+    await this.startMuster();
+  }
+  #run(...args) {
+    execFileSync(process.env.TEST_MUSTER_BINARY, args, { cwd: this.folder, stdio: "pipe" });
+  }
   /** Calls the HTTP API. */
   async api(path, body, method = body ? "POST" : "GET") {
     // On a slow machine, the server can close an idle connection just as the next request uses it.

@@ -3755,6 +3755,7 @@ const MAX_FAILED = 50;
 const MAX_FIRST_IDS = 2e3;
 const isIn = (place, { room, user }) => user ? user === place.user : room === place.room;
 const isShown = ({ method, params }) => method === "send" && !params.due;
+const replyEpochs = /* @__PURE__ */ new WeakMap();
 var Unsent = class {
 	#writes;
 	#sending = /* @__PURE__ */ new WeakMap();
@@ -3803,6 +3804,11 @@ var Unsent = class {
 			...this.#messageOf(write),
 			...result
 		};
+		if (result.error?.message.startsWith("epoch:")) {
+			delete message.reply_to;
+			delete message.in_room;
+		}
+		if (write.data.epoch) replyEpochs.set(message, write.data.epoch);
 		this.#settled.push(message);
 		const failed = this.#settled.filter((m) => m.error && isIn(message, m));
 		if (failed.length > MAX_FAILED) this.#drop((m) => m === failed[0]);
@@ -8720,8 +8726,9 @@ var FullClient = class extends Client {
 	}
 	write(method, params, options) {
 		const fields = params;
-		const epoch = namesOffset(method, fields) ? this.#epochOf(fields) : void 0;
 		const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : void 0;
+		const firstEpoch = failed && failed.reply_to === fields.reply_to ? replyEpochs.get(failed) : void 0;
+		const epoch = namesOffset(method, fields) ? firstEpoch ?? this.#epochOf(fields) : void 0;
 		const { files, ...contents } = splitFiles(fields.files, failed);
 		const source = fields.forward ?? failed?.forward;
 		const forward = source && {

@@ -4141,6 +4141,8 @@ const MAX_FIRST_IDS = 2e3;
 const isIn = (place, { room, user }) => user ? user === place.user : room === place.room;
 /** @internal Returns whether a write is a message that appears in its room at once. */
 const isShown = ({ method, params }) => method === "send" && !params.due;
+/** @internal The epoch of each failed message's `reply_to`, which its retry must keep. */
+const replyEpochs = /* @__PURE__ */ new WeakMap();
 /** @internal The user's messages that a room shows after its log: those in the queue, and those that just left it. */
 var Unsent = class {
 	#writes;
@@ -4193,6 +4195,11 @@ var Unsent = class {
 			...this.#messageOf(write),
 			...result
 		};
+		if (result.error?.message.startsWith("epoch:")) {
+			delete message.reply_to;
+			delete message.in_room;
+		}
+		if (write.data.epoch) replyEpochs.set(message, write.data.epoch);
 		this.#settled.push(message);
 		const failed = this.#settled.filter((m) => m.error && isIn(message, m));
 		if (failed.length > MAX_FAILED) this.#drop((m) => m === failed[0]);
@@ -9558,8 +9565,9 @@ var FullClient = class extends Client {
 	}
 	write(method, params, options) {
 		const fields = params;
-		const epoch = namesOffset(method, fields) ? this.#epochOf(fields) : void 0;
 		const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : void 0;
+		const firstEpoch = failed && failed.reply_to === fields.reply_to ? replyEpochs.get(failed) : void 0;
+		const epoch = namesOffset(method, fields) ? firstEpoch ?? this.#epochOf(fields) : void 0;
 		const { files, ...contents } = splitFiles(fields.files, failed);
 		const source = fields.forward ?? failed?.forward;
 		const forward = source && {

@@ -1,6 +1,7 @@
 // src/ui/strings/errors.ts
 const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
 const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
+const REFUSALS = [/^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /, /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/];
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -8,8 +9,7 @@ const SYNONYMS = {
 	DISCONNECTED: "CLOSED",
 	TIMEOUT: "UNREACHABLE",
 	BAD_TOKEN: "UNAUTHORIZED",
-	TOKEN_EXPIRED: "UNAUTHORIZED",
-	FILE_LOST: "UPLOAD_FAILED"
+	TOKEN_EXPIRED: "UNAUTHORIZED"
 };
 function formatWait(ms, locale) {
 	const format = new Intl.RelativeTimeFormat(locale);
@@ -24,11 +24,9 @@ function describeError(texts, name, message = "") {
 	const muted = MUTED.exec(message);
 	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
 	const reason = INTERNALS.test(message) ? "" : message;
-	const prefix = {
-		PERMISSION_DENIED: texts.notAllowed,
-		LIMIT_EXCEEDED: texts.limitReached
-	}[name];
-	if (prefix) return reason ? `${prefix}: ${reason}` : prefix;
+	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
+	const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
+	if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
 	return !TECHNICAL.test(name) && reason || texts.unknown;
 }
 // src/ui/strings/translation.ts
@@ -57,6 +55,7 @@ const errors = {
 		CONFLICT: "状況が変わりました。もう一度お試しください。",
 		WRONG_BUILD: "別のバージョンのゲームが必要です。",
 		UPLOAD_FAILED: "アップロードに失敗しました。",
+		FILE_LOST: "ファイルをもう一度添付してください。",
 		UNREADABLE_PICTURE: "このブラウザではその画像を読み込めません。",
 		EMPTY_FILE: "ファイルが空です。",
 		TOO_MANY_FILES: "1件のメッセージに添付できるファイルは10個までです。",

@@ -1,6 +1,7 @@
 // src/ui/strings/errors.ts
 const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
 const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
+const REFUSALS = [/^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /, /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/];
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -8,8 +9,7 @@ const SYNONYMS = {
 	DISCONNECTED: "CLOSED",
 	TIMEOUT: "UNREACHABLE",
 	BAD_TOKEN: "UNAUTHORIZED",
-	TOKEN_EXPIRED: "UNAUTHORIZED",
-	FILE_LOST: "UPLOAD_FAILED"
+	TOKEN_EXPIRED: "UNAUTHORIZED"
 };
 function formatWait(ms, locale) {
 	const format = new Intl.RelativeTimeFormat(locale);
@@ -24,11 +24,9 @@ function describeError(texts, name, message = "") {
 	const muted = MUTED.exec(message);
 	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
 	const reason = INTERNALS.test(message) ? "" : message;
-	const prefix = {
-		PERMISSION_DENIED: texts.notAllowed,
-		LIMIT_EXCEEDED: texts.limitReached
-	}[name];
-	if (prefix) return reason ? `${prefix}: ${reason}` : prefix;
+	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
+	const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
+	if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
 	return !TECHNICAL.test(name) && reason || texts.unknown;
 }
 // src/ui/strings/translation.ts
@@ -57,6 +55,7 @@ const errors = {
 		CONFLICT: "변경된 내용이 있습니다. 다시 시도하세요.",
 		WRONG_BUILD: "다른 버전의 게임이 필요합니다.",
 		UPLOAD_FAILED: "업로드에 실패했습니다.",
+		FILE_LOST: "파일을 다시 첨부하세요.",
 		UNREADABLE_PICTURE: "이 브라우저에서는 해당 사진을 읽을 수 없습니다.",
 		EMPTY_FILE: "파일이 비어 있습니다.",
 		TOO_MANY_FILES: "메시지 하나에 파일을 10개까지 첨부할 수 있습니다.",

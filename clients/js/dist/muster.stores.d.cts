@@ -117,6 +117,8 @@ interface ComposerSendOptions {
   beforeSend?: BeforeSend | undefined;
   /** Sends this file instead of the draft's text and files, such as a voice message. */
   file?: File | undefined;
+  /** Called if the message fails after it has moved into the timeline. */
+  onFailure?: ((error: Error) => void) | undefined;
 }
 /** What the user is writing. */
 interface Draft {
@@ -161,7 +163,7 @@ export declare class ComposerStore implements Store<Draft> {
    * their order. While editing, it saves the edit. If an upload has already failed or the text is too long, it rejects
    * and keeps the draft. Later failures appear in the timeline.
    */
-  send({ fields, beforeSend, file }?: ComposerSendOptions): Promise<void>;
+  send({ fields, beforeSend, file, onFailure }?: ComposerSendOptions): Promise<void>;
   /**
    * Like {@link ComposerStore#send}, but the draft stays in the composer until its uploads have ended. It rejects if
    * one fails. Text that the user writes meanwhile is not sent, and stays. `fields` are added to the body.

@@ -281,6 +281,14 @@ function bodyOf(draft, fields) {
 		mentions: mentions.length ? mentions : void 0
 	});
 }
+function draftOf(message) {
+	const { text, mentions } = readBody(message);
+	return {
+		...EMPTY,
+		text,
+		mentions
+	};
+}
 function join(drafts) {
 	return {
 		text: drafts.flatMap(({ text }) => text || []).join("\n"),
@@ -303,6 +311,7 @@ var ComposerStore = class {
 	#tasks = /* @__PURE__ */ new Map();
 	#leaving = [];
 	#lastSend = Promise.resolve();
+	#failedTexts = /* @__PURE__ */ new Set();
 	#resets = 0;
 	#lastId = 0;
 	initial = EMPTY;
@@ -336,7 +345,11 @@ var ComposerStore = class {
 		this.#set({});
 	}
 	get saved() {
-		const { text, mentions } = join([...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
+		const { text, mentions } = join([
+			...(this.#failedTexts.size ? this.#muster.messages(this.#place).filter(({ error }) => error) : []).map(draftOf).filter(({ text }) => this.#failedTexts.has(text)),
+			...this.#leaving,
+			this.#draft.editing ? this.#beforeEdit : this.#draft
+		]);
 		return {
 			text,
 			mentions
@@ -345,16 +358,12 @@ var ComposerStore = class {
 	reset(saved) {
 		for (const { controller } of this.#tasks.values()) controller.abort();
 		this.#tasks.clear();
+		this.#failedTexts.clear();
 		this.#leaving = [];
 		this.#lastSend = Promise.resolve();
 		this.#resets++;
-		const { text, mentions } = readBody({ body: saved });
 		this.#beforeEdit = EMPTY;
-		this.#replace({
-			...EMPTY,
-			text,
-			mentions
-		});
+		this.#replace(draftOf({ body: saved }));
 	}
 	setText(text) {
 		this.#set({ text });
@@ -389,13 +398,17 @@ var ComposerStore = class {
 			...this.#draft,
 			waiting: false
 		};
-		const { text, mentions } = readBody(message);
 		this.#replace({
-			...EMPTY,
-			text,
-			mentions,
+			...draftOf(message),
 			editing: message
 		});
+	}
+	takeBack(message) {
+		this.#muster.cancel(message);
+		this.#prepend(draftOf(message));
+	}
+	#isLost({ offset, at }) {
+		return !!at && this.#muster.messages(this.#place).some((one) => one.offset === offset && one.at !== at);
 	}
 	cancel() {
 		if (this.#draft.editing) this.#replace(this.#beforeEdit);
@@ -482,7 +495,7 @@ var ComposerStore = class {
 			uploads: draft.uploads.map((upload) => this.#tasks.get(upload.id)?.upload ?? upload)
 		};
 	}
-	async send({ fields = {}, beforeSend, file } = {}) {
+	async send({ fields = {}, beforeSend, file, onFailure } = {}) {
 		const { editing, waiting, replyTo } = this.#draft;
 		if (waiting) return;
 		if (editing && !file) return this.#saveEdit(editing, fields, beforeSend);
@@ -504,24 +517,28 @@ var ComposerStore = class {
 			replyTo: void 0
 		} : EMPTY;
 		if (!beforeSend && !draft.uploads.length && !this.#leaving.length) {
-			this.#post(draft, body);
+			this.#post(draft, body, onFailure);
 			return this.#replace(rest);
 		}
 		const leaving = join([draft]);
 		this.#leaving = [...this.#leaving, leaving];
-		const sent = this.#lastSend.then(() => this.#sendLeaving(leaving, fields, beforeSend));
+		const sent = this.#lastSend.then(() => this.#sendLeaving(leaving, {
+			fields,
+			beforeSend,
+			onFailure
+		}));
 		this.#lastSend = sent.catch(() => {});
 		this.#replace(rest);
 		return sent;
 	}
-	async #sendLeaving(draft, fields, beforeSend) {
+	async #sendLeaving(draft, { fields = {}, beforeSend, onFailure }) {
 		const isWanted = () => this.#leaving.includes(draft);
 		let returning = draft;
 		try {
 			await Promise.all(draft.uploads.map(({ id }) => this.#tasks.get(id)?.prepared));
 			const body = isWanted() && await this.#review(this.#refresh(draft), fields, beforeSend);
 			if (!body || !isWanted()) return;
-			this.#post(this.#refresh(draft), body);
+			this.#post(this.#refresh(draft), body, onFailure);
 			returning = void 0;
 		} finally {
 			if (isWanted()) this.#endLeaving(draft, returning);
@@ -529,7 +546,10 @@ var ComposerStore = class {
 	}
 	#endLeaving(draft, returning) {
 		this.#leaving = this.#leaving.filter((other) => other !== draft);
-		if (!returning) return this.#set({});
+		if (returning) this.#prepend(returning);
+		else this.#set({});
+	}
+	#prepend(returning) {
 		if (this.#draft.editing) this.#beforeEdit = this.#refresh(join([returning, this.#beforeEdit]));
 		this.#replace(this.#draft.editing ? this.#draft : this.#refresh(join([returning, this.#draft])));
 	}
@@ -546,7 +566,8 @@ var ComposerStore = class {
 		const verdict = await Promise.resolve(beforeSend?.(message));
 		return verdict !== false && checkSize(typeof verdict === "object" && verdict ? verdict : body);
 	}
-	#post({ uploads, replyTo }, body, withData = true) {
+	#post({ uploads, replyTo }, body, onFailure, withData = true) {
+		if (replyTo && this.#isLost(replyTo)) replyTo = void 0;
 		const { text, mentions } = readBody({ body });
 		const files = uploads.map(({ file, attachment }) => attachment ? {
 			...attachment,
@@ -558,7 +579,13 @@ var ComposerStore = class {
 			files: files.length ? files : void 0,
 			reply_to: this.#thread ?? replyTo?.offset,
 			in_room: !this.#thread && !!replyTo || void 0
-		}).catch(() => {});
+		}).catch((error) => {
+			if (error.kept || error.name === "CANCELLED") return;
+			this.#failedTexts.add(text);
+			this.#muster.addEventListener("messages", this.#changed);
+			this.#changed();
+			onFailure?.(error);
+		});
 		for (const { id } of uploads) this.#tasks.delete(id);
 	}
 	async submit(fields = {}) {
@@ -580,7 +607,7 @@ var ComposerStore = class {
 			mentions
 		}, fields);
 		if (!body.text && !current.uploads.length) return;
-		this.#post(current, body, false);
+		this.#post(current, body, void 0, false);
 		const rest = current.text.startsWith(text) ? current.text.slice(text.length) : current.text;
 		this.#replace({
 			...EMPTY,
@@ -611,6 +638,7 @@ var ComposerStore = class {
 			}, beforeSend) : typed;
 			if (resets !== this.#resets) return;
 			if (!body) return resume();
+			if (this.#isLost(message)) throw failure("UNKNOWN_TARGET", "the message is lost");
 			await this.#muster.edit(message, body, { preview: previewOf(readBody({ body }).text) || message.preview });
 		} catch (error) {
 			resume();

@@ -243,6 +243,7 @@ const conversations = {
 // src/ui/strings/errors.ts
 const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
 const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
+const REFUSALS = [/^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /, /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/];
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -250,8 +251,7 @@ const SYNONYMS = {
 	DISCONNECTED: "CLOSED",
 	TIMEOUT: "UNREACHABLE",
 	BAD_TOKEN: "UNAUTHORIZED",
-	TOKEN_EXPIRED: "UNAUTHORIZED",
-	FILE_LOST: "UPLOAD_FAILED"
+	TOKEN_EXPIRED: "UNAUTHORIZED"
 };
 function formatWait(ms, locale) {
 	const format = new Intl.RelativeTimeFormat(locale);
@@ -266,11 +266,9 @@ function describeError(texts, name, message = "") {
 	const muted = MUTED.exec(message);
 	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
 	const reason = INTERNALS.test(message) ? "" : message;
-	const prefix = {
-		PERMISSION_DENIED: texts.notAllowed,
-		LIMIT_EXCEEDED: texts.limitReached
-	}[name];
-	if (prefix) return reason ? `${prefix}: ${reason}` : prefix;
+	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
+	const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
+	if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
 	return !TECHNICAL.test(name) && reason || texts.unknown;
 }
 // src/ui/strings/general.ts
@@ -294,6 +292,7 @@ const ERROR_TEXTS = {
 		CONFLICT: "Something has changed. Try again.",
 		WRONG_BUILD: "This needs another version of the game.",
 		UPLOAD_FAILED: "The upload failed.",
+		FILE_LOST: "Attach the file again.",
 		UNREADABLE_PICTURE: "This browser cannot read that picture.",
 		EMPTY_FILE: "The file is empty.",
 		TOO_MANY_FILES: "A message can have at most 10 files.",
@@ -542,8 +541,9 @@ function useCurrent(message, onDeleted) {
 		room: message?.room,
 		offset: message?.offset
 	});
-	(0, react.useEffect)(() => void (current === null && onDeleted()));
-	return current === null ? void 0 : current ?? message;
+	const isGone = current === null || current && message?.at && current.at !== message.at;
+	(0, react.useEffect)(() => void (isGone && onDeleted()));
+	return isGone ? void 0 : current ?? message;
 }
 function useEnding() {
 	const { state, code, reason = "" } = (0, __muster_react_cjs.useConnection)();
@@ -4092,16 +4092,18 @@ const EVERYONE$1 = {
 	user: "room",
 	name: "room"
 };
+const visibleId = (user) => isReadableId(user) ? user : "";
 function queryOf(beforeCaret, picked) {
 	const typed = /(?<![A-Za-z0-9])@((?:[^\s@][^\n@]{0,39})?)$/.exec(beforeCaret.slice(-50))?.[1];
 	if (typed === void 0 || picked.some(({ name }) => typed.startsWith(`${name} `))) return void 0;
 	const words = typed.trim().split(/\s+/);
 	return words.length > MAX_WORDS ? void 0 : words.join(" ");
 }
-function useMentionPicker(room, beforeCaret, picked, onPick) {
+function useMentionPicker(room, typed, picked, onPick) {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { strings } = useKit();
 	const id = (0, react.useId)();
+	const beforeCaret = typed.replaceAll("＠", "@");
 	const [cursor, setCursor] = (0, react.useState)({
 		text: "",
 		index: 0
@@ -4117,9 +4119,9 @@ function useMentionPicker(room, beforeCaret, picked, onPick) {
 	const found = useMemberSearch(room, query);
 	const authors = active ? muster.messages(active).slice(-100).flatMap(({ from }) => from ?? []).reverse() : [];
 	const users = active ? [.../* @__PURE__ */ new Set([...authors, ...found.users])].filter((user) => user !== muster.user) : [];
-	const isFound = ({ user, name }) => found.query === query && found.users.includes(user) || matchesMember(query ?? "", name, user);
+	const isFound = ({ user, name }) => found.query === query && found.users.includes(visibleId(user)) || matchesMember(query ?? "", name, visibleId(user));
 	const isNamed = ({ user, name }) => name !== strings.someone || !!muster.profile(user);
-	const startsWord = ({ user, name }) => Number(matches(query ?? "", name, user));
+	const startsWord = ({ user, name }) => Number(matches(query ?? "", name, visibleId(user)));
 	const choices = useNames(users).map((name, i) => ({
 		user: users[i],
 		name
@@ -4317,6 +4319,28 @@ const ConversationList = /* @__PURE__ */ replaceable("ConversationList", (props)
 		]
 	});
 });
+// src/ui/places.ts
+const placesByClient = /* @__PURE__ */ new WeakMap();
+const conversationAt = (muster, room) => muster.conversations.find((one) => typeof room === "string" ? one.room === room : one.user === room.user);
+const keyOf = (muster, room) => JSON.stringify([
+	muster.user,
+	room,
+	conversationAt(muster, room)?.epoch
+]);
+function savePlace(muster, room, place) {
+	const places = placesByClient.get(muster) ?? /* @__PURE__ */ new Map();
+	placesByClient.set(muster, places);
+	if (place) places.set(keyOf(muster, room), place);
+	else places.delete(keyOf(muster, room));
+}
+function savedPlace(muster, room) {
+	return conversationAt(muster, room)?.marked_from ? void 0 : placesByClient.get(muster)?.get(keyOf(muster, room));
+}
+// src/ui/notsent.tsx
+function NotSent({ room, error }) {
+	const { strings } = useKit();
+	return `${useTitle(conversationAt((0, __muster_react_cjs.useMuster)(), room) ?? (typeof room === "string" ? { room } : room))}: ${strings.notSent} ${strings.error(error.name, error.message)}`;
+}
 // src/ui/forward.tsx
 const MAX_OFFERED$1 = 50;
 function labelAsForwarded(message) {
@@ -4391,10 +4415,19 @@ const ForwardDialog = /* @__PURE__ */ replaceable("ForwardDialog", ({ message })
 	const forwardTo = async (to) => {
 		const { user } = muster;
 		const copy = await reviewCopy(message, to, beforeSend);
-		return copy && user === muster.user && muster.forward(copy, to.room);
+		if (!copy || user !== muster.user) return "cancelled";
+		return muster.forward(copy, to.room).then(() => "sent", (error) => {
+			if (error.kept || error.name === "CANCELLED") throw error;
+			notify(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(NotSent, {
+				room: to.room,
+				error
+			}));
+			return "failed";
+		});
 	};
 	const forward = async () => {
-		if ((await Promise.all(view.items.filter(({ room }) => chosen.includes(room)).map(forwardTo))).some(Boolean)) notify(strings.forwarded);
+		const results = await Promise.all(view.items.filter(({ room }) => chosen.includes(room)).map(forwardTo));
+		if (results.includes("sent") && !results.includes("failed")) notify(strings.forwarded);
 	};
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(FormDialog, {
 		title: strings.forwardTo,
@@ -4853,7 +4886,9 @@ function Quote({ offset, quoted }) {
 function Failure({ message }) {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { strings } = useKit();
-	const { error } = message;
+	const { error, room, user, reply_to, in_room, only } = message;
+	const isFileLost = error?.name === "FILE_LOST";
+	const edit = () => (0, __muster_stores_cjs.composerStore)(muster, user ? { user } : room, in_room ? void 0 : reply_to).takeBack(message);
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-failure",
 		role: "alert",
@@ -4863,9 +4898,13 @@ function Failure({ message }) {
 				" ",
 				error && strings.error(error.name, error.message)
 			] }),
-			/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
+			!isFileLost && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
 				onClick: () => void (0, __muster_stores_cjs.resend)(muster, message).catch(() => {}),
 				children: strings.retry
+			}),
+			isFileLost && !only && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
+				onClick: edit,
+				children: strings.edit
 			}),
 			/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
 				onClick: () => muster.cancel(message),
@@ -4957,7 +4996,7 @@ const MAX_MS = 6e5;
 const BITS_PER_SECOND = 48e3;
 const TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/webm;codecs=opus"];
 const MICROPHONE = "M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM5.5 11a6.5 6.5 0 0 0 13 0M12 17.5V21";
-function record(stream) {
+function record(stream, user) {
 	const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
 	const recorder = new MediaRecorder(stream, {
 		mimeType,
@@ -4980,6 +5019,7 @@ function record(stream) {
 	};
 	const timer = setTimeout(stop, MAX_MS);
 	const recording = {
+		user,
 		startedAt: Date.now(),
 		stop
 	};
@@ -4988,27 +5028,32 @@ function record(stream) {
 function release(stream) {
 	for (const track of stream.getTracks()) track.stop();
 }
-function useRecorder(subject) {
-	const { strings, notify } = useKit();
+function useRecorder(store) {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	const { strings, notify, attempt } = useKit();
 	const [supported, setSupported] = (0, react.useState)(false);
 	const [recording, setRecording] = (0, react.useState)();
 	const request = (0, react.useRef)(void 0);
+	const unfinished = (0, react.useRef)(void 0);
 	(0, react.useEffect)(() => setSupported(!!globalThis.MediaRecorder && !!navigator.mediaDevices), []);
-	(0, react.useEffect)(() => () => void recording?.stop(), [recording]);
 	(0, react.useEffect)(() => {
 		return () => {
 			request.current = void 0;
-			setRecording(void 0);
+			attempt(async () => {
+				const file = await finish();
+				if (file) store.attach([file]);
+			});
 		};
-	}, [subject]);
+	}, [store]);
 	const start = async () => {
 		const current = {};
 		let stream;
 		request.current = current;
 		try {
 			stream = await navigator.mediaDevices.getUserMedia({ audio: true });
-			if (request.current === current) setRecording(record(stream));
-			else release(stream);
+			if (request.current !== current || unfinished.current) return release(stream);
+			unfinished.current = record(stream, muster.me && muster.user);
+			setRecording(unfinished.current);
 		} catch (error) {
 			if (stream) release(stream);
 			const isRefused = ["NotAllowedError", "SecurityError"].includes(error.name);
@@ -5016,9 +5061,12 @@ function useRecorder(subject) {
 		}
 	};
 	const finish = async () => {
+		const ending = unfinished.current;
+		unfinished.current = void 0;
 		setRecording(void 0);
-		const sound = await recording?.stop();
-		if (!sound?.size) return void 0;
+		const sound = await ending?.stop();
+		const isSameUser = !ending?.user || muster.me && muster.user === ending.user;
+		if (!sound?.size || !isSameUser) return void 0;
 		const extension = sound.type.replace("audio/", "").replace("mp4", "m4a");
 		return new File([sound], `${strings.voiceMessage}.${extension}`, { type: sound.type });
 	};
@@ -5027,7 +5075,7 @@ function useRecorder(subject) {
 		recording,
 		start,
 		finish,
-		cancel: () => setRecording(void 0)
+		cancel: () => void finish()
 	};
 }
 function RecordButton({ onClick }) {
@@ -5097,6 +5145,7 @@ const FINAL_ERRORS = [
 	"UNREADABLE_PICTURE",
 	"TOO_LARGE"
 ];
+const onScreen = /* @__PURE__ */ new WeakSet();
 function useRoomId(place) {
 	const { items } = useStoreOf(__muster_stores_cjs.conversationsStore);
 	return typeof place === "string" ? place : items.find(({ user }) => user === place.user)?.room;
@@ -5295,9 +5344,9 @@ function AttachButton({ onFiles }) {
 		onChange: (event) => chosen(event.currentTarget)
 	})] });
 }
-function Editor({ room, thread, store, buttons }) {
+function Editor({ room, place, thread, store, buttons }) {
 	const muster = (0, __muster_react_cjs.useMuster)();
-	const { strings, attempt, beforeSend, voice } = useKit();
+	const { strings, attempt, notify, beforeSend, voice } = useKit();
 	const draft = useStore(store);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, room);
 	const form = (0, react.useRef)(null);
@@ -5306,7 +5355,14 @@ function Editor({ room, thread, store, buttons }) {
 	const dropping = useDrop(form, store, canAttach);
 	const picker = useMentionPicker(room, draft.text.slice(0, caret.at), draft.mentions, (mention, start) => caret.place(store.mention(mention, start, caret.at)));
 	const attach = (files) => attempt(() => store.attach(files));
-	const submit = () => attempt(() => store.send({ beforeSend }));
+	const onFailure = (error) => onScreen.has(store) || notify(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(NotSent, {
+		room: place,
+		error
+	}));
+	const submit = () => attempt(() => store.send({
+		beforeSend,
+		onFailure
+	}));
 	const recorder = useRecorder(store);
 	const cancelRecording = () => {
 		recorder.cancel();
@@ -5317,6 +5373,7 @@ function Editor({ room, thread, store, buttons }) {
 		const file = await recorder.finish();
 		if (file) await store.send({
 			beforeSend,
+			onFailure,
 			file
 		});
 	});
@@ -5414,10 +5471,16 @@ const Composer = /* @__PURE__ */ replaceable("Composer", ({ room: place, ...prop
 	const name = useName(user || void 0);
 	const orphaned = useIsOrphaned(room);
 	const reason = useIsBlocked(user) ? "blocked" : orphaned ? "erased" : can.reason;
+	const store = (0, __muster_stores_cjs.composerStore)(muster, place, props.thread);
+	(0, react.useEffect)(() => {
+		onScreen.add(store);
+		return () => void onScreen.delete(store);
+	}, [store]);
 	if (!reason) return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Editor, {
 		...props,
 		room,
-		store: (0, __muster_stores_cjs.composerStore)(muster, place, props.thread)
+		place,
+		store
 	});
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-composer mu-readonly",
@@ -5725,18 +5788,6 @@ const ConnectionBanner = /* @__PURE__ */ replaceable("ConnectionBanner", () => {
 		children: text && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", { children: text })
 	});
 });
-// src/ui/places.ts
-const placesByClient = /* @__PURE__ */ new WeakMap();
-const keyOf = (muster, room) => JSON.stringify([muster.user, room]);
-function savePlace(muster, room, place) {
-	const places = placesByClient.get(muster) ?? /* @__PURE__ */ new Map();
-	placesByClient.set(muster, places);
-	if (place) places.set(keyOf(muster, room), place);
-	else places.delete(keyOf(muster, room));
-}
-function savedPlace(muster, room) {
-	return muster.conversations.find((one) => typeof room === "string" ? one.room === room : one.user === room.user)?.marked_from ? void 0 : placesByClient.get(muster)?.get(keyOf(muster, room));
-}
 // src/ui/notices.tsx
 const MAX_NAMED = 10;
 const isMessage = (entry) => entry.body !== void 0 || !!entry.deleted;
@@ -6662,7 +6713,7 @@ const Ending = ({ text }) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
 	children: text
 });
 function ConversationView({ room: given, show, onBack, onMessage }) {
-	const { strings } = useKit();
+	const { strings, showDialog } = useKit();
 	const found = useRoomId(given);
 	const [known, setKnown] = (0, react.useState)("");
 	if (found && found !== known) setKnown(found);
@@ -6672,6 +6723,15 @@ function ConversationView({ room: given, show, onBack, onMessage }) {
 	const [shown, setShown] = (0, react.useState)();
 	const [handled, setHandled] = (0, react.useState)();
 	const close = () => setPanel(void 0);
+	const epoch = conversationAt((0, __muster_react_cjs.useMuster)(), place)?.epoch;
+	const lastEpoch = (0, react.useRef)(epoch);
+	(0, react.useEffect)(() => {
+		if (epoch && lastEpoch.current && epoch !== lastEpoch.current) {
+			close();
+			showDialog(void 0);
+		}
+		lastEpoch.current = epoch;
+	});
 	const toggle = (which) => () => setPanel(panel === which ? void 0 : which);
 	const reveal = ({ offset, reply_to, thread_only }) => {
 		if (thread_only && reply_to) return setPanel({

@@ -617,7 +617,7 @@ interface Kit {
   /** Shows a dialog, or with `undefined` closes it. */
   showDialog(dialog: ReactNode): void;
   /** Shows a short notice. */
-  notify(text: string): void;
+  notify(text: ReactNode): void;
   /** Runs an action, and shows its error if it fails. */
   attempt(action: () => unknown): void;
 }

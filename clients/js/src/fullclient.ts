@@ -27,7 +27,7 @@ import type { RoomEvent, RoomOptions } from "./subscriptions.js";
 import { Threads } from "./threads.js";
 import { claimsNaming, otherUserOf, userOf } from "./token.js";
 import { Transports } from "./transports.js";
-import type { Place } from "./unsent.js";
+import { type Place, replyEpochs } from "./unsent.js";
 import { UploadQueue, splitFiles } from "./uploadqueue.js";
 import type * as wire from "./wire.js";
 import type { Departure, Fields, Write, WriteData } from "./writes.js";
@@ -112,8 +112,9 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
 
   write<M extends Method>(method: M, params: Partial<Params<M>>, options?: DurableOptions): Promise<Answer<M>> {
     const fields = params as Fields & Pick<SendOptions, "reply_to" | "files" | "forward" | "only">;
-    const epoch = namesOffset(method, fields) ? this.#epochOf(fields) : undefined;
     const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : undefined;
+    const firstEpoch = failed && failed.reply_to === fields.reply_to ? replyEpochs.get(failed) : undefined;
+    const epoch = namesOffset(method, fields) ? (firstEpoch ?? this.#epochOf(fields)) : undefined;
     const { files, ...contents } = splitFiles(fields.files, failed);
     const source = fields.forward ?? failed?.forward;
     const forward = source && { ...source, epoch: source.epoch ?? this.#epochOf(source) };

@@ -42,6 +42,9 @@ const isIn = (place: Place, { room, user }: Place) => (user ? user === place.use
 /** @internal Returns whether a write is a message that appears in its room at once. */
 export const isShown = ({ method, params }: WriteData): boolean => method === "send" && !params.due;
 
+/** @internal The epoch of each failed message's `reply_to`, which its retry must keep. */
+export const replyEpochs: WeakMap<Message, string> = /* @__PURE__ */ new WeakMap();
+
 /** @internal The user's messages that a room shows after its log: those in the queue, and those that just left it. */
 export class Unsent {
   #writes: DurableQueue;
@@ -85,6 +88,12 @@ export class Unsent {
   /** Keeps showing a message that has left the queue. */
   keep(write: DurableWrite, result: Partial<Message>): void {
     const message = { ...this.#messageOf(write), ...result };
+    if (result.error?.message.startsWith("epoch:")) {
+      // A restore has lost the message that it answers, and another one may have that offset now.
+      delete message.reply_to;
+      delete message.in_room;
+    }
+    if (write.data.epoch) replyEpochs.set(message, write.data.epoch);
     this.#settled.push(message);
     const failed = this.#settled.filter((m) => m.error && isIn(message, m));
     if (failed.length > MAX_FAILED) this.#drop((m) => m === failed[0]);

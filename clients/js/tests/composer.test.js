@@ -199,3 +199,30 @@ test("a message that is sent again keeps its ID and its recipients", async () =>
   await turn();
   assert.deepEqual(socket.of("send")[0].send, message);
 });
+
+/** Sends a reply, which the server refuses, in a listed room. */
+async function failReply() {
+  const muster = client({ conversations: true });
+  const conversations = [{ room: ROOM, epoch: "a", head: 7, read: 7 }];
+  const socket = await up(muster, { self: {}, conversations: { conversations } });
+  const composer = composerStore(muster, ROOM);
+  composer.reply(POLL);
+  composer.setText("Yes");
+  await composer.send();
+  await turn();
+  socket.say({ id: socket.of("send")[0].id, error: { code: 103, name: "PERMISSION_DENIED" } });
+  await turn();
+  return { muster, socket, failed: muster.messages(ROOM)[0] };
+}
+
+test("a retried reply keeps the epoch in which it was written", async () => {
+  const { muster, socket, failed } = await failReply();
+  socket.say({ push: { conversations: [{ room: ROOM, epoch: "b", head: 7, read: 7 }] } });
+  await turn();
+  for (const { id } of socket.of("history")) socket.say({ id, history: { room: ROOM, epoch: "b", head: 7, to: 7 } });
+  await turn();
+  assert.equal(muster.conversations[0].epoch, "b");
+  resend(muster, failed).catch(() => {});
+  await turn();
+  assert.equal(socket.of("send")[1].epoch, "a");
+});

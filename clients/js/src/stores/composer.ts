@@ -45,6 +45,8 @@ export interface ComposerSendOptions {
   beforeSend?: BeforeSend | undefined;
   /** Sends this file instead of the draft's text and files, such as a voice message. */
   file?: File | undefined;
+  /** Called if the message fails after it has moved into the timeline. */
+  onFailure?: ((error: Error) => void) | undefined;
 }
 
 /** The work on an upload. It continues when its draft is set aside for an edit, or is being sent. */
@@ -96,6 +98,11 @@ function bodyOf(draft: Draft, fields: object): OutgoingMessage["body"] {
   });
 }
 
+function draftOf(message: Pick<Message, "body">): Draft {
+  const { text, mentions } = readBody(message);
+  return { ...EMPTY, text, mentions };
+}
+
 /** Joins drafts into one, in which each starts a line. */
 function join(drafts: readonly Draft[]): Draft {
   return {
@@ -122,6 +129,7 @@ export class ComposerStore implements Store<Draft> {
   #tasks = new Map<number, UploadTask>(); // by upload ID
   #leaving: readonly Draft[] = [];
   #lastSend: Promise<unknown> = Promise.resolve();
+  #failedTexts = new Set<string>();
   #resets = 0;
   #lastId = 0;
   readonly initial: Draft = EMPTY;
@@ -151,21 +159,23 @@ export class ComposerStore implements Store<Draft> {
     this.#draft = draft;
     this.#set({});
   }
-  /** @internal The part of the draft that survives a reload. */
+  /** @internal The part of the draft that survives a reload. It includes failed messages, which the client forgets. */
   get saved(): Pick<Draft, "text" | "mentions"> {
-    const { text, mentions } = join([...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
+    const failed = this.#failedTexts.size ? this.#muster.messages(this.#place).filter(({ error }) => error) : [];
+    const own = failed.map(draftOf).filter(({ text }) => this.#failedTexts.has(text));
+    const { text, mentions } = join([...own, ...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
     return { text, mentions };
   }
   /** @internal Discards everything, and starts again with a saved draft. */
   reset(saved?: unknown): void {
     for (const { controller } of this.#tasks.values()) controller.abort();
     this.#tasks.clear();
+    this.#failedTexts.clear();
     this.#leaving = [];
     this.#lastSend = Promise.resolve();
     this.#resets++;
-    const { text, mentions } = readBody({ body: saved });
     this.#beforeEdit = EMPTY;
-    this.#replace({ ...EMPTY, text, mentions });
+    this.#replace(draftOf({ body: saved }));
   }
 
   /** Replaces the text, and shows the others that the user is typing. */
@@ -194,8 +204,16 @@ export class ComposerStore implements Store<Draft> {
   /** Starts editing a message. The current draft returns afterwards. */
   edit(message: Message): void {
     if (!this.#draft.editing) this.#beforeEdit = { ...this.#draft, waiting: false };
-    const { text, mentions } = readBody(message);
-    this.#replace({ ...EMPTY, text, mentions, editing: message });
+    this.#replace({ ...draftOf(message), editing: message });
+  }
+  /** @internal Discards a failed message, and puts its text in front of the draft. */
+  takeBack(message: Message): void {
+    this.#muster.cancel(message);
+    this.#prepend(draftOf(message));
+  }
+  /** Returns whether a restore has given a message's offset to another one. */
+  #isLost({ offset, at }: Message): boolean {
+    return !!at && this.#muster.messages(this.#place).some((one) => one.offset === offset && one.at !== at);
   }
   /** Ends an edit without saving it, or else stops replying. */
   cancel(): void {
@@ -267,7 +285,7 @@ export class ComposerStore implements Store<Draft> {
    * their order. While editing, it saves the edit. If an upload has already failed or the text is too long, it rejects
    * and keeps the draft. Later failures appear in the timeline.
    */
-  async send({ fields = {}, beforeSend, file }: ComposerSendOptions = {}): Promise<void> {
+  async send({ fields = {}, beforeSend, file, onFailure }: ComposerSendOptions = {}): Promise<void> {
     const { editing, waiting, replyTo } = this.#draft;
     if (waiting) return;
     if (editing && !file) return this.#saveEdit(editing, fields, beforeSend);
@@ -278,25 +296,25 @@ export class ComposerStore implements Store<Draft> {
     if (file) this.#start(draft.uploads[0] as Upload, file);
     const rest = file ? { ...this.#draft, replyTo: undefined } : EMPTY;
     if (!beforeSend && !draft.uploads.length && !this.#leaving.length) {
-      this.#post(draft, body);
+      this.#post(draft, body, onFailure);
       return this.#replace(rest);
     }
     const leaving = join([draft]);
     this.#leaving = [...this.#leaving, leaving];
-    const sent = this.#lastSend.then(() => this.#sendLeaving(leaving, fields, beforeSend));
+    const sent = this.#lastSend.then(() => this.#sendLeaving(leaving, { fields, beforeSend, onFailure }));
     this.#lastSend = sent.catch(() => {});
     this.#replace(rest);
     return sent;
   }
   /** Hands a draft over to the client, or else puts it back in front of what the user has written since. */
-  async #sendLeaving(draft: Draft, fields: object, beforeSend: BeforeSend | undefined): Promise<void> {
+  async #sendLeaving(draft: Draft, { fields = {}, beforeSend, onFailure }: ComposerSendOptions): Promise<void> {
     const isWanted = () => this.#leaving.includes(draft); // false after the user has signed out
     let returning: Draft | undefined = draft;
     try {
       await Promise.all(draft.uploads.map(({ id }) => this.#tasks.get(id)?.prepared));
       const body = isWanted() && (await this.#review(this.#refresh(draft), fields, beforeSend));
       if (!body || !isWanted()) return;
-      this.#post(this.#refresh(draft), body);
+      this.#post(this.#refresh(draft), body, onFailure);
       returning = undefined;
     } finally {
       if (isWanted()) this.#endLeaving(draft, returning);
@@ -304,7 +322,10 @@ export class ComposerStore implements Store<Draft> {
   }
   #endLeaving(draft: Draft, returning: Draft | undefined): void {
     this.#leaving = this.#leaving.filter((other) => other !== draft);
-    if (!returning) return this.#set({});
+    if (returning) this.#prepend(returning);
+    else this.#set({});
+  }
+  #prepend(returning: Draft): void {
     if (this.#draft.editing) this.#beforeEdit = this.#refresh(join([returning, this.#beforeEdit]));
     this.#replace(this.#draft.editing ? this.#draft : this.#refresh(join([returning, this.#draft])));
   }
@@ -316,7 +337,8 @@ export class ComposerStore implements Store<Draft> {
     const verdict = await Promise.resolve(beforeSend?.(message));
     return verdict !== false && checkSize(typeof verdict === "object" && verdict ? verdict : body);
   }
-  #post({ uploads, replyTo }: Draft, body: MessageBody, withData = true): void {
+  #post({ uploads, replyTo }: Draft, body: MessageBody, onFailure?: (error: Error) => void, withData = true): void {
+    if (replyTo && this.#isLost(replyTo)) replyTo = undefined;
     const { text, mentions } = readBody({ body });
     const files = uploads.map(({ file, attachment }) =>
       attachment ? { ...attachment, ...(withData && { data: file }) } : file);
@@ -327,7 +349,13 @@ export class ComposerStore implements Store<Draft> {
       reply_to: this.#thread ?? replyTo?.offset,
       in_room: (!this.#thread && !!replyTo) || undefined,
     });
-    sent.catch(() => {}); // the timeline shows the failure
+    sent.catch((error) => {
+      if (error.kept || error.name === "CANCELLED") return;
+      this.#failedTexts.add(text);
+      this.#muster.addEventListener("messages", this.#changed); // to notice a retry or a discard
+      this.#changed();
+      onFailure?.(error);
+    });
     for (const { id } of uploads) this.#tasks.delete(id); // the client has taken them over
   }
 
@@ -350,7 +378,7 @@ export class ComposerStore implements Store<Draft> {
     assertNoneFailed(current.uploads);
     const body = bodyOf({ ...current, text, mentions }, fields);
     if (!body.text && !current.uploads.length) return;
-    this.#post(current, body, false);
+    this.#post(current, body, undefined, false);
     const rest = current.text.startsWith(text) ? current.text.slice(text.length) : current.text;
     this.#replace({ ...EMPTY, text: rest, mentions: mentionsIn(rest, current.mentions) });
   }
@@ -372,6 +400,7 @@ export class ComposerStore implements Store<Draft> {
       const body = beforeSend ? await this.#review(draft, { ...kept, ...fields }, beforeSend) : typed;
       if (resets !== this.#resets) return;
       if (!body) return resume();
+      if (this.#isLost(message)) throw failure("UNKNOWN_TARGET", "the message is lost");
       await this.#muster.edit(message, body, { preview: previewOf(readBody({ body }).text) || message.preview });
     } catch (error) {
       resume();

@@ -10,6 +10,7 @@ import { Panel } from "./dialogs.js";
 import { ConnectionBanner, Header, PinnedBar } from "./header.js";
 import { MessageList, ThreadPanel } from "./messagelist.js";
 import { MembersPanel, NewChatDialog } from "./people.js";
+import { conversationAt } from "./places.js";
 import { Avatar } from "./presence.js";
 import { Search } from "./search.js";
 import { NotificationsDialog } from "./settings.js";
@@ -33,7 +34,7 @@ type OpenPanel = "search" | "members" | "threads" | ThreadRef;
 const Ending = ({ text }: { text: string }) => <p className="mu-welcome mu-ending" role="alert">{text}</p>;
 
 function ConversationView({ room: given, show, onBack, onMessage }: ConversationProps): ReactNode {
-  const { strings } = useKit();
+  const { strings, showDialog } = useKit();
   const found = useRoomId(given);
   // After its user is erased, a direct room can only be found by its ID.
   const [known, setKnown] = useState("");
@@ -45,6 +46,16 @@ function ConversationView({ room: given, show, onBack, onMessage }: Conversation
   const [shown, setShown] = useState<MessageRef>();
   const [handled, setHandled] = useState<MessageRef>();
   const close = () => setPanel(undefined);
+  const epoch = conversationAt(useMuster(), place)?.epoch;
+  const lastEpoch = useRef(epoch);
+  useEffect(() => {
+    // After a restore, the offset in a thread, menu or dialog may be that of another message.
+    if (epoch && lastEpoch.current && epoch !== lastEpoch.current) {
+      close();
+      showDialog(undefined);
+    }
+    lastEpoch.current = epoch;
+  });
   const toggle = (which: OpenPanel) => () => setPanel(panel === which ? undefined : which);
   const reveal = ({ offset, reply_to, thread_only }: MessageRef) => {
     if (thread_only && reply_to) return setPanel({ offset: reply_to, at: offset });

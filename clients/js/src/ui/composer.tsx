@@ -11,10 +11,13 @@ import { displayText } from "./format.js";
 import { useMentionPicker } from "./mentions.js";
 import { excerptOf } from "./excerpt.js";
 import { isEditable } from "./message.js";
+import { NotSent } from "./notsent.js";
 import { RecordButton, RecordingBar, useRecorder } from "./voice.js";
 
 const LEAVING_MS = 200;
 const FINAL_ERRORS = ["EMPTY_FILE", "UNREADABLE_PICTURE", "TOO_LARGE"]; // of an upload, which a retry cannot fix
+
+const onScreen = /* @__PURE__ */ new WeakSet<ComposerStore>(); // their timelines show failures
 
 /** Returns the ID of a place's room. A direct room has none until its first message. */
 export function useRoomId(place: Place): string | undefined {
@@ -184,11 +187,11 @@ export interface ComposerProps {
   buttons?: ReactNode;
 }
 
-type EditorProps = Omit<ComposerProps, "room"> & { room: string | undefined; store: ComposerStore };
+type EditorProps = Omit<ComposerProps, "room"> & { room: string | undefined; place: Place; store: ComposerStore };
 
-function Editor({ room, thread, store, buttons }: EditorProps) {
+function Editor({ room, place, thread, store, buttons }: EditorProps) {
   const muster = useMuster();
-  const { strings, attempt, beforeSend, voice } = useKit();
+  const { strings, attempt, notify, beforeSend, voice } = useKit();
   const draft = useStore(store);
   const can = useStoreOf(permissionsStore, room);
   const form = useRef<HTMLFormElement>(null);
@@ -198,7 +201,8 @@ function Editor({ room, thread, store, buttons }: EditorProps) {
   const picker = useMentionPicker(room, draft.text.slice(0, caret.at), draft.mentions, (mention, start) =>
     caret.place(store.mention(mention, start, caret.at)));
   const attach = (files: Iterable<File>) => attempt(() => store.attach(files));
-  const submit = () => attempt(() => store.send({ beforeSend }));
+  const onFailure = (error: Error) => onScreen.has(store) || notify(<NotSent room={place} error={error} />);
+  const submit = () => attempt(() => store.send({ beforeSend, onFailure }));
   const recorder = useRecorder(store);
   const cancelRecording = () => {
     recorder.cancel();
@@ -207,7 +211,7 @@ function Editor({ room, thread, store, buttons }: EditorProps) {
   const sendRecording = () => attempt(async () => {
     caret.place(draft.text.length);
     const file = await recorder.finish();
-    if (file) await store.send({ beforeSend, file });
+    if (file) await store.send({ beforeSend, onFailure, file });
   });
   const lastOwn = () => muster.messages(room ?? "").findLast((m) => m.from === muster.user && isEditable(m));
   const onKeyDown = (event: KeyboardEvent) => {
@@ -270,7 +274,12 @@ export const Composer = replaceable<ComposerProps>("Composer", ({ room: place, .
   const name = useName(user || undefined);
   const orphaned = useIsOrphaned(room);
   const reason = useIsBlocked(user) ? "blocked" : orphaned ? "erased" : can.reason;
-  if (!reason) return <Editor {...props} room={room} store={composerStore(muster, place, props.thread)} />;
+  const store = composerStore(muster, place, props.thread);
+  useEffect(() => {
+    onScreen.add(store);
+    return () => void onScreen.delete(store);
+  }, [store]);
+  if (!reason) return <Editor {...props} room={room} place={place} store={store} />;
   return (
     <div className="mu-composer mu-readonly">
       {strings.cannotSend[reason]}

@@ -32,7 +32,7 @@ export interface Kit {
   /** Shows a dialog, or with `undefined` closes it. */
   showDialog(dialog: ReactNode): void;
   /** Shows a short notice. */
-  notify(text: string): void;
+  notify(text: ReactNode): void;
   /** Runs an action, and shows its error if it fails. */
   attempt(action: () => unknown): void;
 }
@@ -110,8 +110,10 @@ export const useIsOrphaned = (room = ""): boolean =>
 /** Returns the current version of a message that is shown outside its list, and calls `onDeleted` when it is gone. */
 export function useCurrent(message: Message | undefined, onDeleted: () => void): Entry | Message | undefined {
   const current = useStoreOf(messageStore, { room: message?.room, offset: message?.offset });
-  useEffect(() => void (current === null && onDeleted()));
-  return current === null ? undefined : (current ?? message);
+  // After a restore, another message can have the same offset.
+  const isGone = current === null || (current && message?.at && current.at !== message.at);
+  useEffect(() => void (isGone && onDeleted()));
+  return isGone ? undefined : (current ?? message);
 }
 
 /** Returns what to tell a user whose client has closed without them: they were signed out, or never got in. */

@@ -6,6 +6,7 @@ import { replaceable, useKit, useStoreOf } from "./context.js";
 import { Placeholder } from "./controls.js";
 import { placeOf, useMatching, useTitle } from "./conversations.js";
 import { FormDialog } from "./dialogs.js";
+import { NotSent } from "./notsent.js";
 import { Avatar } from "./presence.js";
 
 const MAX_OFFERED = 50; // each one on screen watches a profile
@@ -72,11 +73,19 @@ export const ForwardDialog = replaceable<ForwardDialogProps>("ForwardDialog", ({
   const forwardTo = async (to: Conversation) => {
     const { user } = muster;
     const copy = await reviewCopy(message, to, beforeSend);
-    return copy && user === muster.user && muster.forward(copy, to.room);
+    if (!copy || user !== muster.user) return "cancelled";
+    return muster.forward(copy, to.room).then(
+      () => "sent",
+      (error) => {
+        if (error.kept || error.name === "CANCELLED") throw error;
+        notify(<NotSent room={to.room} error={error} />);
+        return "failed";
+      },
+    );
   };
   const forward = async () => {
-    const sent = await Promise.all(view.items.filter(({ room }) => chosen.includes(room)).map(forwardTo));
-    if (sent.some(Boolean)) notify(strings.forwarded);
+    const results = await Promise.all(view.items.filter(({ room }) => chosen.includes(room)).map(forwardTo));
+    if (results.includes("sent") && !results.includes("failed")) notify(strings.forwarded);
   };
   // The dialog closes at once, because the copies wait in their rooms like any message, also offline.
   return (

@@ -2,7 +2,7 @@ import { type KeyboardEvent, type ReactNode, useId, useState } from "react";
 import { useMuster } from "../react/index.js";
 import { type Mention, permissionsStore } from "../stores/index.js";
 import { useKit, useNames, useStoreOf } from "./context.js";
-import { matches } from "./format.js";
+import { isReadableId, matches } from "./format.js";
 import { matchesMember, useMemberSearch } from "./membersearch.js";
 import { Avatar } from "./presence.js";
 
@@ -19,6 +19,8 @@ export interface MentionPicker {
   handleKey(event: KeyboardEvent): boolean;
 }
 
+const visibleId = (user: string) => (isReadableId(user) ? user : "");
+
 /** Returns what follows the last `@`, if it can be part of a name and the user has not picked that name already. */
 function queryOf(beforeCaret: string, picked: readonly Mention[]): string | undefined {
   const typed = /(?<![A-Za-z0-9])@((?:[^\s@][^\n@]{0,39})?)$/.exec(beforeCaret.slice(-50))?.[1];
@@ -30,13 +32,14 @@ function queryOf(beforeCaret: string, picked: readonly Mention[]): string | unde
 /** Offers the members of a room while the text before the caret ends with `@` and any part of a name. */
 export function useMentionPicker(
   room: string | undefined,
-  beforeCaret: string,
+  typed: string,
   picked: readonly Mention[],
   onPick: (mention: Mention, start: number) => void,
 ): MentionPicker {
   const muster = useMuster();
   const { strings } = useKit();
   const id = useId();
+  const beforeCaret = typed.replaceAll("＠", "@"); // from a Japanese or Chinese keyboard
   const [cursor, setCursor] = useState({ text: "", index: 0 });
   const index = cursor.text === beforeCaret ? cursor.index : 0;
   const start = beforeCaret.lastIndexOf("@");
@@ -50,10 +53,11 @@ export function useMentionPicker(
   const authors = active ? muster.messages(active).slice(-RECENT).flatMap(({ from }) => from ?? []).reverse() : [];
   const users = active ? [...new Set([...authors, ...found.users])].filter((user) => user !== muster.user) : [];
   const isFound = ({ user, name }: Mention) =>
-    (found.query === query && found.users.includes(user)) || matchesMember(query ?? "", name, user);
+    (found.query === query && found.users.includes(visibleId(user))) ||
+    matchesMember(query ?? "", name, visibleId(user));
   // Picking a user whose name is still loading would write the placeholder into the text.
   const isNamed = ({ user, name }: Mention) => name !== strings.someone || !!muster.profile(user);
-  const startsWord = ({ user, name }: Mention) => Number(matches(query ?? "", name, user));
+  const startsWord = ({ user, name }: Mention) => Number(matches(query ?? "", name, visibleId(user)));
   const choices = useNames(users)
     .map((name, i) => ({ user: users[i] as string, name }))
     .filter((one) => isFound(one) && isNamed(one))

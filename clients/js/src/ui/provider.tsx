@@ -53,7 +53,7 @@ export function ChatProvider(props: ChatProviderProps): ReactNode {
   const { beforeSend, voice } = props;
   const locale = useMemo(() => languageTagOf(props.locale), [props.locale]);
   const [dialog, setDialog] = useState<{ node: ReactNode; key: number }>({ node: null, key: 0 });
-  const [notice, setNotice] = useState<{ text: string }>();
+  const [notice, setNotice] = useState<{ text: ReactNode }>();
   const strings = useMemo(() => completeStrings(own), [own]);
   const latest = useRef(strings);
   useEffect(() => {

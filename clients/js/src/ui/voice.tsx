@@ -1,4 +1,6 @@
 import { type ReactNode, useEffect, useRef, useState } from "react";
+import { useMuster } from "../react/index.js";
+import type { ComposerStore } from "../stores/index.js";
 import { useKit, useNow } from "./context.js";
 import { IconButton } from "./controls.js";
 
@@ -8,6 +10,8 @@ const TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/webm;codecs=opus"]; // the o
 const MICROPHONE = "M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM5.5 11a6.5 6.5 0 0 0 13 0M12 17.5V21";
 
 interface Recording {
+  /** Who is speaking, if they have connected. The sound must not reach the next user's draft. */
+  user: string | null;
   startedAt: number;
   /** Set once the microphone is off. */
   endedAt?: number;
@@ -16,7 +20,7 @@ interface Recording {
 }
 
 /** Records a stream until `stop` is called, the time is up or the microphone is unplugged. */
-function record(stream: MediaStream): Recording {
+function record(stream: MediaStream, user: string | null): Recording {
   const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
   const recorder = new MediaRecorder(stream, { mimeType, audioBitsPerSecond: BITS_PER_SECOND });
   const chunks: Blob[] = [];
@@ -35,7 +39,7 @@ function record(stream: MediaStream): Recording {
     return sound;
   };
   const timer = setTimeout(stop, MAX_MS);
-  const recording: Recording = { startedAt: Date.now(), stop };
+  const recording: Recording = { user, startedAt: Date.now(), stop };
   return recording;
 }
 
@@ -53,29 +57,34 @@ export interface Recorder {
   finish(): Promise<File | undefined>;
 }
 
-/** Records a voice message. The microphone turns off when the component unmounts or its `subject` changes. */
-export function useRecorder(subject: unknown): Recorder {
-  const { strings, notify } = useKit();
+/** Records a voice message. When the component unmounts or `store` changes, it ends and is attached to the draft. */
+export function useRecorder(store: ComposerStore): Recorder {
+  const muster = useMuster();
+  const { strings, notify, attempt } = useKit();
   const [supported, setSupported] = useState(false);
   const [recording, setRecording] = useState<Recording>();
   const request = useRef<object>(undefined); // identifies the latest request for the microphone
+  const unfinished = useRef<Recording>(undefined);
   useEffect(() => setSupported(!!globalThis.MediaRecorder && !!navigator.mediaDevices), []);
-  useEffect(() => () => void recording?.stop(), [recording]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a recording must not pass to another conversation
   useEffect(() => {
     return () => {
       request.current = undefined;
-      setRecording(undefined);
+      attempt(async () => {
+        const file = await finish();
+        if (file) store.attach([file]);
+      });
     };
-  }, [subject]);
+  }, [store]);
   const start = async () => {
     const current = {};
     let stream: MediaStream | undefined;
     request.current = current;
     try {
       stream = await navigator.mediaDevices.getUserMedia({ audio: true });
-      if (request.current === current) setRecording(record(stream));
-      else release(stream);
+      if (request.current !== current || unfinished.current) return release(stream);
+      unfinished.current = record(stream, muster.me && muster.user);
+      setRecording(unfinished.current);
     } catch (error) {
       if (stream) release(stream);
       const isRefused = ["NotAllowedError", "SecurityError"].includes((error as Error).name);
@@ -83,13 +92,16 @@ export function useRecorder(subject: unknown): Recorder {
     }
   };
   const finish = async () => {
+    const ending = unfinished.current;
+    unfinished.current = undefined;
     setRecording(undefined);
-    const sound = await recording?.stop();
-    if (!sound?.size) return undefined;
+    const sound = await ending?.stop();
+    const isSameUser = !ending?.user || (muster.me && muster.user === ending.user);
+    if (!sound?.size || !isSameUser) return undefined;
     const extension = sound.type.replace("audio/", "").replace("mp4", "m4a");
     return new File([sound], `${strings.voiceMessage}.${extension}`, { type: sound.type });
   };
-  return { supported, recording, start, finish, cancel: () => setRecording(undefined) };
+  return { supported, recording, start, finish, cancel: () => void finish() };
 }
 
 export function RecordButton({ onClick }: { onClick(): void }): ReactNode {

@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "حدث تغيير. حاول مجددًا.",
     WRONG_BUILD: "يلزم إصدار آخر من اللعبة.",
     UPLOAD_FAILED: "فشل الرفع.",
+    FILE_LOST: "أرفق الملف مرة أخرى.",
     UNREADABLE_PICTURE: "لا يستطيع هذا المتصفح قراءة الصورة.",
     EMPTY_FILE: "الملف فارغ.",
     TOO_MANY_FILES: "يمكن أن تحتوي الرسالة على 10 ملفات كحد أقصى.",

@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "Etwas hat sich geändert. Versuche es erneut.",
     WRONG_BUILD: "Dafür ist eine andere Version des Spiels nötig.",
     UPLOAD_FAILED: "Das Hochladen ist fehlgeschlagen.",
+    FILE_LOST: "Hänge die Datei erneut an.",
     UNREADABLE_PICTURE: "Dieser Browser kann das Bild nicht lesen.",
     EMPTY_FILE: "Die Datei ist leer.",
     TOO_MANY_FILES: "Eine Nachricht kann höchstens 10 Dateien enthalten.",

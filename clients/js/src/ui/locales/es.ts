@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "Algo ha cambiado. Vuelve a intentarlo.",
     WRONG_BUILD: "Se necesita otra versión del juego.",
     UPLOAD_FAILED: "No se pudo subir el archivo.",
+    FILE_LOST: "Vuelve a adjuntar el archivo.",
     UNREADABLE_PICTURE: "Este navegador no puede leer esa imagen.",
     EMPTY_FILE: "El archivo está vacío.",
     TOO_MANY_FILES: "Un mensaje puede tener como máximo 10 archivos.",

@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "Quelque chose a changé. Réessayez.",
     WRONG_BUILD: "Une autre version du jeu est nécessaire.",
     UPLOAD_FAILED: "L’envoi du fichier a échoué.",
+    FILE_LOST: "Joignez à nouveau le fichier.",
     UNREADABLE_PICTURE: "Ce navigateur ne peut pas lire cette image.",
     EMPTY_FILE: "Le fichier est vide.",
     TOO_MANY_FILES: "Un message peut contenir 10 fichiers au maximum.",

@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "Qualcosa è cambiato. Riprova.",
     WRONG_BUILD: "Serve un’altra versione del gioco.",
     UPLOAD_FAILED: "Caricamento non riuscito.",
+    FILE_LOST: "Allega di nuovo il file.",
     UNREADABLE_PICTURE: "Questo browser non può leggere l’immagine.",
     EMPTY_FILE: "Il file è vuoto.",
     TOO_MANY_FILES: "Un messaggio può contenere al massimo 10 file.",

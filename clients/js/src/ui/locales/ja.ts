@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "状況が変わりました。もう一度お試しください。",
     WRONG_BUILD: "別のバージョンのゲームが必要です。",
     UPLOAD_FAILED: "アップロードに失敗しました。",
+    FILE_LOST: "ファイルをもう一度添付してください。",
     UNREADABLE_PICTURE: "このブラウザではその画像を読み込めません。",
     EMPTY_FILE: "ファイルが空です。",
     TOO_MANY_FILES: "1件のメッセージに添付できるファイルは10個までです。",

@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "변경된 내용이 있습니다. 다시 시도하세요.",
     WRONG_BUILD: "다른 버전의 게임이 필요합니다.",
     UPLOAD_FAILED: "업로드에 실패했습니다.",
+    FILE_LOST: "파일을 다시 첨부하세요.",
     UNREADABLE_PICTURE: "이 브라우저에서는 해당 사진을 읽을 수 없습니다.",
     EMPTY_FILE: "파일이 비어 있습니다.",
     TOO_MANY_FILES: "메시지 하나에 파일을 10개까지 첨부할 수 있습니다.",

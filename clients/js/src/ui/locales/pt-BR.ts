@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "Algo mudou. Tente novamente.",
     WRONG_BUILD: "É necessária outra versão do jogo.",
     UPLOAD_FAILED: "O envio do arquivo falhou.",
+    FILE_LOST: "Anexe o arquivo novamente.",
     UNREADABLE_PICTURE: "Este navegador não consegue ler essa imagem.",
     EMPTY_FILE: "O arquivo está vazio.",
     TOO_MANY_FILES: "Uma mensagem pode ter no máximo 10 arquivos.",

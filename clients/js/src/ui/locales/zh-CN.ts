@@ -24,6 +24,7 @@ const errors: ErrorTexts = {
     CONFLICT: "内容已发生变化，请重试。",
     WRONG_BUILD: "需要其他版本的游戏。",
     UPLOAD_FAILED: "上传失败。",
+    FILE_LOST: "请重新添加文件。",
     UNREADABLE_PICTURE: "此浏览器无法读取该图片。",
     EMPTY_FILE: "文件为空。",
     TOO_MANY_FILES: "每条消息最多包含 10 个文件。",

@@ -2,6 +2,11 @@ const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
 /** Matches text for developers: a socket's URL, a duration, a UUID, a field's path or a term of the protocol. */
 const INTERNALS =
   /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
+/** Matches the server's own refusals, which have the same name as those of a moderation hook. */
+const REFUSALS = [
+  /^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /,
+  /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/,
+];
 /** The names of the errors of the server, the client and the runtime. An app's own `Error` is meant for its user. */
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 
@@ -12,7 +17,6 @@ const SYNONYMS: Record<string, string> = {
   TIMEOUT: "UNREACHABLE",
   BAD_TOKEN: "UNAUTHORIZED",
   TOKEN_EXPIRED: "UNAUTHORIZED",
-  FILE_LOST: "UPLOAD_FAILED",
 };
 
 /** The text of errors in one language. */
@@ -20,7 +24,7 @@ export interface ErrorTexts {
   locale: string;
   byName: Record<string, string>;
   unknown: string;
-  /** These two are followed by the reason, such as that of a moderation hook or the quota that is used up. */
+  /** It is followed by a moderation hook's reason. */
   notAllowed: string;
   limitReached: string;
   muted: string;
@@ -43,7 +47,8 @@ export function describeError(texts: ErrorTexts, name: string, message = ""): st
   const muted = MUTED.exec(message);
   if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
   const reason = INTERNALS.test(message) ? "" : message;
-  const prefix = { PERMISSION_DENIED: texts.notAllowed, LIMIT_EXCEEDED: texts.limitReached }[name];
-  if (prefix) return reason ? `${prefix}: ${reason}` : prefix;
+  if (name === "LIMIT_EXCEEDED") return texts.limitReached;
+  const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
+  if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
   return (!TECHNICAL.test(name) && reason) || texts.unknown;
 }

@@ -19,6 +19,7 @@ const ERRORS: Record<string, string> = {
   CONFLICT: "Something has changed. Try again.",
   WRONG_BUILD: "This needs another version of the game.",
   UPLOAD_FAILED: "The upload failed.",
+  FILE_LOST: "Attach the file again.",
   UNREADABLE_PICTURE: "This browser cannot read that picture.",
   EMPTY_FILE: "The file is empty.",
   TOO_MANY_FILES: "A message can have at most 10 files.",
