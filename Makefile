@@ -29,6 +29,8 @@ CONSOLE := edge/console/node_modules/.package-lock.json
 SITE := tools/site/node_modules/.package-lock.json
 # Jest, Vitest and Hermes, with which tests use the packed JavaScript SDK.
 TOOLCHAINS := clients/js/toolchains/node_modules/.package-lock.json
+# Selenium, which drives Firefox and WebKitGTK. Only `make test-release` installs it.
+SELENIUM := clients/js/platforms/node_modules/.package-lock.json
 # Pusher's own packages, eventsource and openapi-typescript, which tests run against Muster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 

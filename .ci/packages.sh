@@ -1,7 +1,9 @@
 #!/usr/bin/env sh
 # Installs the Debian packages that `make test-more` needs and this machine lacks. Without root or apt it names them.
+# A step of `make test-release` names what else it needs: browsers, control-plane or expo.
 set -eu
 
+extra=${1:-}
 missing=
 need() { # PROGRAM PACKAGE
   command -v "$1" >/dev/null 2>&1 || [ -x "/usr/bin/$1" ] || missing="$missing $2"
@@ -24,6 +26,13 @@ need php php-cli # these three run the examples of the docs
 /usr/bin/python3 -c 'import jwt' 2>/dev/null || missing="$missing python3 python3-jwt"
 ruby -rjwt -e 0 2>/dev/null || missing="$missing ruby ruby-jwt"
 [ -e /usr/include/google/protobuf/descriptor.proto ] || missing="$missing libprotobuf-dev"
+if [ "$extra" = browsers ]; then
+  need firefox-esr firefox-esr
+  need WebKitWebDriver webkit2gtk-driver
+  need xvfb-run xvfb
+  need xauth xauth
+  [ -e /usr/share/fonts/truetype/noto/NotoColorEmoji.ttf ] || missing="$missing fonts-noto-color-emoji"
+fi
 
 if [ -n "$missing" ]; then
   if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null 2>&1; then
@@ -81,10 +90,16 @@ conda() { # PACKAGES DIRECTORY PROGRAM
 }
 
 conda kubernetes-helm=4.2 helm helm
-if [ "${1:-}" = control-plane ]; then # only `make test-release` needs it
+if [ "$extra" = control-plane ]; then
   conda kubernetes-server=1.34 kubernetes kube-apiserver
   conda kubernetes-client=1.34 kubectl kubectl
   conda etcd etcd etcd
+fi
+if [ "$extra" = browsers ]; then
+  conda geckodriver geckodriver geckodriver
+fi
+if [ "$extra" = browsers ] || [ "$extra" = expo ]; then
+  conda nodejs=24 node node
 fi
 conda seaweedfs seaweedfs weed # the S3 server for the tests of attachments
 # One minor version, because each formats and analyzes a little differently.

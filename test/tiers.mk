@@ -117,7 +117,7 @@ test-more:
 ## test-release: what is too slow for every change, such as all seeds and upgrades from all releases
 test-release:
 	@$(call lanes,prepare-more test-all-seeds test-heavy test-slow-system test-race-bulk test-race-node \
-	  test-old-releases test-released test-rollout vet-macos,)
+	  test-old-releases test-released test-rollout test-browsers test-expo vet-macos,)
 
 ## race: all tests of the server and the Go SDK, with the race detector
 race:
@@ -272,6 +272,19 @@ test-released:
 test-rollout: bin/releases/0.4
 	@sh .ci/packages.sh control-plane
 	cd tools/release && $(call gotest,rollout) -count=1 .
+
+# Selenium and Expo need a newer Node than the SDK does.
+NEW_NODE := PATH="$(CURDIR)/bin/node/bin:$$PATH" TEST_MUSTER_BINARY=$(CURDIR)/$(BIN)
+
+test-browsers:
+	@sh .ci/packages.sh browsers
+	@$(NEW_NODE) $(MAKE) --no-print-directory $(SELENIUM)
+	cd clients/js && npx tsc -p platforms
+	$(NEW_NODE) xvfb-run --auto-servernum node --test clients/js/platforms/browsers.check.ts
+
+test-expo:
+	@sh .ci/packages.sh expo
+	$(NEW_NODE) node --test clients/js/platforms/expo.check.ts
 
 vet-macos:
 	GOOS=darwin $(LESS_GC) $(GO) vet $(TAGS) ./...
