@@ -443,12 +443,13 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
   /** See {@link Muster#jump}. */
   async jump(log: Log, to: number | Date | "unread" | "latest"): Promise<number | undefined> {
     const room = log.id;
-    await log.loaded(() => this.session.begun && !!this.subscriptions.room(room));
+    const entered = () => this.session.begun && !!this.subscriptions.room(room);
+    await log.loaded(entered);
     if (to instanceof Date) {
       const query = { room, at: Math.max(to.getTime(), 1), limit: 1, ...queryOf(log.filter) };
-      return log.jump((await request(this.session, "history", query)).from);
+      return log.jump((await request(this.session, "history", query)).from, entered);
     }
-    if (to !== "unread") return log.jump(to === "latest" ? undefined : to);
+    if (to !== "unread") return log.jump(to === "latest" ? undefined : to, entered);
     await this.blocks.loaded();
     const listed = this.conversations.headOf(room) === undefined ? undefined : this.conversations.get(room);
     const { read = 0, settings } = listed
@@ -457,7 +458,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     const marked = settings?.marked_from || Infinity;
     const counts = (m: wire.RoomMessage) => m.from !== this.writes.user && !m.thread_only && !m.only;
     const unread = (m: wire.RoomMessage) => m.offset === marked || counts(m);
-    return log.jump(Math.min(read + 1, marked), (m) => unread(m) && !this.blocks.hides(room, m));
+    return log.jump(Math.min(read + 1, marked), entered, (m) => unread(m) && !this.blocks.hides(room, m));
   }
 
   // Data that the application caches.

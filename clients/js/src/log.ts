@@ -43,6 +43,7 @@ export interface LogHost {
  */
 export class Log {
   #host: LogHost;
+  #jumps = 0; // only the latest jump may start again
   #cursorAt = 0; // when the entry at the cursor was written
   #head = 0; // the highest offset known to exist
   #ahead = new Map<number, wire.RoomMessage>();
@@ -100,8 +101,13 @@ export class Log {
   setTopLevel(on: boolean): void {
     if (on === !!this.filter.top_level) return;
     this.filter = { ...this.filter, top_level: on || undefined };
-    this.view?.window.applyFilter();
-    if (this.view?.window.last !== undefined) this.#reload();
+    const window = this.view?.window;
+    window?.applyFilter();
+    if (window?.last === undefined) return;
+    // A narrower filter needs no other messages, and the latest page would replace the place where the room has opened.
+    const staysInPlace = on && this.openedAt !== undefined && window.inside && window.messages.length > 0;
+    if (staysInPlace) this.#host.show(this);
+    else this.#reload();
   }
   /** Shows saved messages until the first page arrives. Returns false if it is too late for that. */
   restore(saved: SavedWindow): boolean {
@@ -350,12 +356,19 @@ export class Log {
   }
   /**
    * Moves the window to the first message at or after an offset that passes a test, and returns the message's offset.
-   * Without an offset, it moves to the latest page.
+   * Without an offset, it moves to the latest page. If the window is reloaded meanwhile, it starts again.
    */
-  async jump(offset?: number, test = (_: wire.RoomMessage) => true): Promise<number | undefined> {
+  async jump(offset?: number, entered = () => true, test = (_: wire.RoomMessage) => true): Promise<number | undefined> {
     const window = this.view?.window;
     if (!window) throw notEntered(this.id);
+    const turn = ++this.#jumps;
+    const { version, outdated } = window;
     const found = await this.#move(window, offset, test);
+    const wasReloaded = (outdated || version !== window.version) && this.view?.window === window;
+    if (wasReloaded && offset !== undefined) {
+      await this.loaded(entered);
+      return turn === this.#jumps ? this.jump(offset, entered, test) : undefined;
+    }
     window.anchor = found;
     if (found !== this.view?.room.anchor) this.#host.show(this);
     return found;

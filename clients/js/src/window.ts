@@ -116,6 +116,10 @@ export class MessageWindow {
     this.#host = host;
   }
 
+  /** Changes whenever the contents and the pages in flight are discarded. */
+  get version(): number {
+    return this.#version;
+  }
   get messages(): Item["message"][] {
     return this.#items.map((item) => item.message);
   }

@@ -282,3 +282,19 @@ test("a cache that fails is reported once", async () => {
   await pass(1_000);
   assert.deepEqual([range(m), m.events("error").map(({ name }) => name)], [[1, 2], ["CACHE_FAILED"]]);
 });
+
+test("a jump arrives although the window is reloaded meanwhile", async () => {
+  const { m, hall, s } = await open(200);
+  const jumped = m.jump(ROOM, 70);
+  await turn();
+  m.enter(ROOM, { top_level: true });
+  await hall.answer(s);
+  assert.deepEqual([await jumped, range(m)], [70, [20, 119]]);
+});
+
+test("a room that has opened at a message stays there when it starts to leave out replies", async () => {
+  const { m, hall, room, s } = await open(200, {}, { at: 70 });
+  m.enter(ROOM, { at: 70, top_level: true });
+  await hall.answer(s);
+  assert.deepEqual([room.anchor, range(m), status(m)], [70, [20, 119], "ready"]);
+});
