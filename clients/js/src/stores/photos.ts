@@ -13,16 +13,28 @@ export interface PreparedFile {
   height?: number;
 }
 
+/** The Blob of React Native has no `arrayBuffer`, and Node has no FileReader. */
+function readBytes(blob: Blob): Promise<ArrayBuffer> {
+  if (typeof blob.arrayBuffer === "function") return blob.arrayBuffer();
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(reader.result as ArrayBuffer);
+    reader.onerror = () => reject(reader.error);
+    reader.readAsArrayBuffer(blob);
+  });
+}
+
 /**
  * Encodes a JPEG, PNG, WebP, AVIF or HEIC picture again, with at most 4.2 megapixels, which removes its location and
  * all other metadata. Other files stay as they are. It rejects with UNREADABLE_PICTURE rather than pass on a photo that
  * it cannot decode. With `original`, it only measures the picture.
  */
 export async function prepareFile(file: File, options?: { original?: boolean }): Promise<PreparedFile> {
-  const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 12).arrayBuffer()));
+  const start = String.fromCharCode(...new Uint8Array(await readBytes(file.slice(0, 12))));
   const isPhoto = PHOTO_START.test(start) || PHOTO_TYPE.test(file.type) || PHOTO_NAME.test(file.name);
   if (!isPhoto && file.type !== "image/gif") return { file };
-  const bitmap = await createImageBitmap(file).catch(() => undefined); // it applies the EXIF orientation
+  // It applies the EXIF orientation. React Native lacks it, so pictures can only be sent as originals there.
+  const bitmap = await globalThis.createImageBitmap?.(file).catch(() => undefined);
   if (!bitmap && options?.original) return { file };
   if (!bitmap) throw Object.assign(new Error(`cannot read the picture ${file.name}`), { name: "UNREADABLE_PICTURE" });
   try {
