@@ -1,5 +1,5 @@
 import { type EmojiDataResolver, type EmojiPickerListComponents, EmojiPicker as Picker } from "frimousse";
-import { type ReactNode, createContext, useContext, useEffect, useState } from "react";
+import { type ReactNode, createContext, useContext, useLayoutEffect, useState } from "react";
 import { replaceable, useKit } from "./context.js";
 import { IconButton } from "./controls.js";
 import { Dialog } from "./dialogs.js";
@@ -12,6 +12,20 @@ const loadEnglish: EmojiDataResolver = async () => (await import("./emojidata.js
 // The picker sorts its results by category and selects the first. The emoji with exactly this name takes its place.
 const WantedName = /* @__PURE__ */ createContext("");
 
+/**
+ * Selects an emoji until the returned function is called. The picker publishes its state once per frame, so new results
+ * in the same frame undo a selection without a render.
+ */
+function repeatEachFrame(select: () => void): () => void {
+  let frame = 0;
+  const run = () => {
+    select();
+    frame = requestAnimationFrame(run);
+  };
+  run();
+  return () => cancelAnimationFrame(frame);
+}
+
 // The picker counts rows and columns from 0, and ARIA from 1. The picker therefore scrolls to the row before the active
 // one, and the rows' scroll margin in layout.css makes up for that.
 const plusOne = (index: number | undefined) => (index === undefined ? index : index + 1);
@@ -19,7 +33,7 @@ const GRID: Partial<EmojiPickerListComponents> = {
   Row: (props) => <div {...{ ...props, "aria-rowindex": plusOne(props["aria-rowindex"]) }} />,
   Emoji({ emoji, ...props }) {
     const select = useContext(WantedName) === emoji.label.toLowerCase() && !emoji.isActive && props.onPointerEnter;
-    useEffect(() => void (select && (select as () => void)()));
+    useLayoutEffect(() => (select ? repeatEachFrame(select as () => void) : undefined), [select]);
     const column = { "aria-colindex": plusOne(props["aria-colindex"]) };
     return <button {...props} {...column} type="button">{emoji.emoji}</button>;
   },
