@@ -1,18 +1,15 @@
 // The kit inside other people's pages: their props, style sheets, shortcuts and navigation.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { compile } from "tailwindcss";
-import { Site, assertAccessible, here, reference, until } from "./harness.js";
+import { Site, assertAccessible, reference, until } from "./harness.js";
 import { PHONE, button, field, gone, row, say, see } from "./steps.js";
+import { MARKDOWN, assertSameStyles, buildFrameworks, readStyles } from "./styles.js";
 
 const site = new Site({ fixtures: "guest.jsx" });
 before(() => site.start());
 after(() => site.stop());
 
-const read = (path) => readFileSync(join(here, path), "utf8");
 const openApp = (t, user, room, props) => site.open(t, `/fixtures.html?as=${user}&room=${room}&props=${props}`);
 
 /** Creates a room in which Maria has written to a new user. */
@@ -79,42 +76,10 @@ test("without a connection, no URL or room ID shows", async (t) => {
   assert.doesNotMatch(await page.locator("body").ariaSnapshot(), /:\/\/|[\da-f]{8}-/);
 });
 
-/**
- * Runs in the page, and returns the styles of the kit with and without a style sheet, and those of the app's card
- * inside and outside the kit. It reads them in one task, so that the page cannot change in between.
- */
-function readStyles(sheet) {
-  const names = `display box-sizing margin padding border-width border-radius color background-color font-family
-    font-size font-weight line-height letter-spacing text-decoration-line text-transform vertical-align
-    list-style-type opacity`.split(/\s+/);
-  const describe = (element) => {
-    const style = getComputedStyle(element);
-    const label = `${element.parentNode.classList} > ${element.localName}.${element.classList}`;
-    return names.map((name) => `${label} { ${name}: ${style.getPropertyValue(name)} }`);
-  };
-  const find = (selector) => [...document.querySelectorAll(selector)].filter((element) => element.checkVisibility());
-  const kit = find(".mu :not(.card, .card *, svg *)");
-  const styled = kit.flatMap(describe);
-  const [inside, outside] = [".mu", "#outside"].map((place) => find(`${place} .card *`).flatMap(describe));
-  sheet.remove();
-  return { styled, plain: kit.flatMap(describe), inside, outside };
-}
-
-function assertSameStyles(got, want) {
-  assert.ok(want.length > 0);
-  const changes = got.flatMap((line, i) => (line === want[i] ? [] : `${line}, was ${want[i]?.split("{")[1]}`));
-  assert.deepEqual([...new Set(changes)], []);
-}
-
 test("Tailwind and Bootstrap don't change the kit, and the kit doesn't change their components", async (t) => {
-  const tailwind = await compile(read("node_modules/tailwindcss/index.css"));
-  const frameworks = {
-    Tailwind: tailwind.build(read("browser/guest.jsx").match(/[\w-]+/g)),
-    Bootstrap: read("node_modules/bootstrap/dist/css/bootstrap.css"),
-  };
+  const frameworks = await buildFrameworks("browser/guest.jsx");
   const { user, maria, room } = await createChat();
-  const markdown = "# A\n**b** `c` https://d.example\n\n- e\n  1. f\n\n> g\n\n---\n\n```\nh\n```\n\ni|j\n-|-\nk|l";
-  await site.post(room, "", markdown);
+  await site.post(room, "", MARKDOWN);
   await site.post(room, maria, "", { body: { order: 7 } });
   const page = await openApp(t, user, room, "card");
   await page.setViewportSize({ width: 1200, height: 1400 });
@@ -127,9 +92,7 @@ test("Tailwind and Bootstrap don't change the kit, and the kit doesn't change th
   for (const [name, css] of Object.entries(frameworks)) {
     for (const place of ["prepend", "append"]) {
       await t.test(`${name}, ${place === "prepend" ? "before" : "after"} the kit's style sheet`, async () => {
-        const sheet = await page.addStyleTag({ content: css });
-        await sheet.evaluate((element, place) => document.head[place](element), place);
-        const { styled, plain, inside, outside } = await page.evaluate(readStyles, sheet);
+        const { styled, plain, inside, outside } = await page.evaluate(readStyles, { css, place });
         assertSameStyles(inside, outside);
         assertSameStyles(styled, plain);
       });
