@@ -2652,6 +2652,9 @@ var MessageWindow = class {
 	constructor(host) {
 		this.#host = host;
 	}
+	get version() {
+		return this.#version;
+	}
 	get messages() {
 		return this.#items.map((item) => item.message);
 	}
@@ -2997,6 +3000,7 @@ const notEntered = (room) => new MusterError({
 });
 var Log = class {
 	#host;
+	#jumps = 0;
 	#cursorAt = 0;
 	#head = 0;
 	#ahead = /* @__PURE__ */ new Map();
@@ -3046,8 +3050,11 @@ var Log = class {
 			...this.filter,
 			top_level: on || void 0
 		};
-		this.view?.window.applyFilter();
-		if (this.view?.window.last !== void 0) this.#reload();
+		const window = this.view?.window;
+		window?.applyFilter();
+		if (window?.last === void 0) return;
+		if (on && this.openedAt !== void 0 && window.inside && window.messages.length > 0) this.#host.show(this);
+		else this.#reload();
 	}
 	restore(saved) {
 		const window = this.view?.window;
@@ -3284,10 +3291,16 @@ var Log = class {
 		}
 		throw notEntered(this.id);
 	}
-	async jump(offset, test = (_) => true) {
+	async jump(offset, entered = () => true, test = (_) => true) {
 		const window = this.view?.window;
 		if (!window) throw notEntered(this.id);
+		const turn = ++this.#jumps;
+		const { version, outdated } = window;
 		const found = await this.#move(window, offset, test);
+		if ((outdated || version !== window.version) && this.view?.window === window && offset !== void 0) {
+			await this.loaded(entered);
+			return turn === this.#jumps ? this.jump(offset, entered, test) : void 0;
+		}
 		window.anchor = found;
 		if (found !== this.view?.room.anchor) this.#host.show(this);
 		return found;
@@ -4227,7 +4240,8 @@ var Chat = class {
 	}
 	async jump(log, to) {
 		const room = log.id;
-		await log.loaded(() => this.session.begun && !!this.subscriptions.room(room));
+		const entered = () => this.session.begun && !!this.subscriptions.room(room);
+		await log.loaded(entered);
 		if (to instanceof Date) {
 			const query = {
 				room,
@@ -4235,9 +4249,9 @@ var Chat = class {
 				limit: 1,
 				...queryOf(log.filter)
 			};
-			return log.jump((await request(this.session, "history", query)).from);
+			return log.jump((await request(this.session, "history", query)).from, entered);
 		}
-		if (to !== "unread") return log.jump(to === "latest" ? void 0 : to);
+		if (to !== "unread") return log.jump(to === "latest" ? void 0 : to, entered);
 		await this.blocks.loaded();
 		const listed = this.conversations.headOf(room) === void 0 ? void 0 : this.conversations.get(room);
 		const { read = 0, settings } = listed ? {
@@ -4250,7 +4264,7 @@ var Chat = class {
 		const marked = settings?.marked_from || 1e400;
 		const counts = (m) => m.from !== this.writes.user && !m.thread_only && !m.only;
 		const unread = (m) => m.offset === marked || counts(m);
-		return log.jump(Math.min(read + 1, marked), (m) => unread(m) && !this.blocks.hides(room, m));
+		return log.jump(Math.min(read + 1, marked), entered, (m) => unread(m) && !this.blocks.hides(room, m));
 	}
 	#invalidateAll(room) {
 		this.#invalidateRoom(room, ROOM_COPIES);

@@ -213,11 +213,20 @@ const QUALITY = .85;
 const PHOTO_TYPE = /^image\/(jpeg|png|webp|avif|hei[cf])$/;
 const PHOTO_NAME = /\.(jpe?g|png|webp|avif|hei[cf])$/i;
 const PHOTO_START = /^(\xff\xd8\xff|.PNG\r\n|RIFF.{4}WEBP|.{4}ftyp(avi[fs]|hei[cx]|mif1))/s;
+function readBytes(blob) {
+	if (typeof blob.arrayBuffer === "function") return blob.arrayBuffer();
+	return new Promise((resolve, reject) => {
+		const reader = new FileReader();
+		reader.onload = () => resolve(reader.result);
+		reader.onerror = () => reject(reader.error);
+		reader.readAsArrayBuffer(blob);
+	});
+}
 async function prepareFile(file, options) {
-	const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 12).arrayBuffer()));
+	const start = String.fromCharCode(...new Uint8Array(await readBytes(file.slice(0, 12))));
 	const isPhoto = PHOTO_START.test(start) || PHOTO_TYPE.test(file.type) || PHOTO_NAME.test(file.name);
 	if (!isPhoto && file.type !== "image/gif") return { file };
-	const bitmap = await createImageBitmap(file).catch(() => void 0);
+	const bitmap = await globalThis.createImageBitmap?.(file).catch(() => void 0);
 	if (!bitmap && options?.original) return { file };
 	if (!bitmap) throw Object.assign(/* @__PURE__ */ new Error(`cannot read the picture ${file.name}`), { name: "UNREADABLE_PICTURE" });
 	try {

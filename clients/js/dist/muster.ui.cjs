@@ -3840,6 +3840,15 @@ const FREQUENT = [
 ];
 const loadEnglish = async () => (await import("./muster.emoji.js")).default;
 const WantedName = /* @__PURE__ */ (0, react.createContext)("");
+function repeatEachFrame(select) {
+	let frame = 0;
+	const run = () => {
+		select();
+		frame = requestAnimationFrame(run);
+	};
+	run();
+	return () => cancelAnimationFrame(frame);
+}
 const plusOne = (index) => index === void 0 ? index : index + 1;
 const GRID = {
 	Row: (props) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
@@ -3848,7 +3857,7 @@ const GRID = {
 	}),
 	Emoji({ emoji, ...props }) {
 		const select = (0, react.useContext)(WantedName) === emoji.label.toLowerCase() && !emoji.isActive && props.onPointerEnter;
-		(0, react.useEffect)(() => void (select && select()));
+		(0, react.useLayoutEffect)(() => select ? repeatEachFrame(select) : void 0, [select]);
 		const column = { "aria-colindex": plusOne(props["aria-colindex"]) };
 		return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("button", {
 			...props,

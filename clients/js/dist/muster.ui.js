@@ -1419,6 +1419,15 @@ const FREQUENT = [
 ];
 const loadEnglish = async () => (await import("./muster.emoji.js")).default;
 const WantedName = /* @__PURE__ */ createContext("");
+function repeatEachFrame(select) {
+	let frame = 0;
+	const run = () => {
+		select();
+		frame = requestAnimationFrame(run);
+	};
+	run();
+	return () => cancelAnimationFrame(frame);
+}
 const plusOne = (index) => index === void 0 ? index : index + 1;
 const GRID = {
 	Row: (props) => /* @__PURE__ */ jsx("div", {
@@ -1427,7 +1436,7 @@ const GRID = {
 	}),
 	Emoji({ emoji, ...props }) {
 		const select = useContext(WantedName) === emoji.label.toLowerCase() && !emoji.isActive && props.onPointerEnter;
-		useEffect(() => void (select && select()));
+		useLayoutEffect(() => select ? repeatEachFrame(select) : void 0, [select]);
 		const column = { "aria-colindex": plusOne(props["aria-colindex"]) };
 		return /* @__PURE__ */ jsx("button", {
 			...props,
