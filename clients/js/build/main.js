@@ -14,7 +14,7 @@ for (const entry of ENTRIES) {
   built.set(`${entry.name}.js`, await bundleEntry(entry, "esm"));
   built.set(`${entry.name}.cjs`, await bundleEntry(entry, "cjs"));
 }
-built.set("muster.ui.css", css);
+built.set("muster.ui.css", css.replaceAll(/\s*\/\*.*?\*\//gs, "").trimStart());
 built.set("muster.emoji.js", emojiModule());
 built.set("muster.min.js", await bundleMinifiedClient());
 built.set("muster.lexer.js", await bundleLexer());
