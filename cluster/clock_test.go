@@ -4,9 +4,9 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"muster/test/testkit/virtualtime"
 	"muster/test/testkit/wait"
 )
 
@@ -59,7 +59,7 @@ func TestClocks(t *testing.T) {
 		{"ahead of three of four", 0, []time.Duration{-3 * second, -4 * second, -9 * second}, " 3s off"},
 		{"five, all apart", 0, []time.Duration{-2 * second, -second, second, 2 * second}, ""},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			w := newClockWorld(c.own, c.peers...)
 			w.pass(2 * second)
 			if why := w.Wrong(); (why == "") != (c.wrong == "") || !strings.Contains(why, c.wrong) {
@@ -71,7 +71,7 @@ func TestClocks(t *testing.T) {
 
 // A wrong time is right again when it is right to a second.
 func TestClockIsRightAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		w := newClockWorld(0, 0, 0)
 		for i, step := range []struct {
 			own   time.Duration
@@ -110,7 +110,7 @@ func TestClockJumps(t *testing.T) {
 		{"alone, back for long", nil, -day, time.Minute, true},
 		{"all have jumped", []time.Duration{day, day}, day, 2 * time.Second, true},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			w := newClockWorld(0, make([]time.Duration, len(c.peers))...)
 			w.pass(5 * time.Second)
 			w.wrong, w.peers = c.by, c.peers
@@ -139,7 +139,7 @@ func TestClockJumps(t *testing.T) {
 
 // A node that starts with a wrong clock takes over the right time as soon as the clock has it.
 func TestClockStartsWrong(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		w := newClockWorld(-24*time.Hour, 0, 0)
 		w.pass(time.Minute)
 		if w.Wrong() == "" {
@@ -155,7 +155,7 @@ func TestClockStartsWrong(t *testing.T) {
 
 // A clock that was behind what the node had stored is believed at once when it jumps ahead.
 func TestClockWasBehindTheStore(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		right := time.Now()
 		w := newClockWorld(-1000 * time.Hour)
 		w.Committed(right)
@@ -172,7 +172,7 @@ func TestClockWasBehindTheStore(t *testing.T) {
 func TestClockAfterSleep(t *testing.T) {
 	for _, peers := range [][]time.Duration{nil, {0, 0}} {
 		for _, wrong := range []time.Duration{0, 24 * time.Hour} {
-			synctest.Test(t, func(t *testing.T) {
+			virtualtime.Test(t, func(t *testing.T) {
 				w := newClockWorld(0, peers...)
 				w.pass(5 * time.Second)
 				w.slept, w.wrong = 8*time.Hour, wrong
@@ -228,7 +228,7 @@ func TestWrongClockLeadsNothing(t *testing.T) {
 func TestWrongClockIsNotElected(t *testing.T) {
 	const wrong = 3
 	for first := range uint64(2) {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			c := newCluster(t, 3, 3, 8, nil)
 			clocks := map[uint64]*Clock{}
 			for _, n := range c.nodes {

@@ -4,10 +4,11 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/test/testkit/virtualtime"
 )
 
 // exchangePulses delivers the pulses when pings are due.
@@ -237,7 +238,7 @@ func (w watchedTransport) Send(to uint64, ms []Message) {
 }
 
 func TestTicksShareTheWakeupsOfPings(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		var inStep, outOfStep atomic.Int64
 		count := func() {
 			if time.Duration(time.Now().UnixNano())%(100*time.Millisecond) == 0 {

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"go.etcd.io/raft/v3/raftpb"
 
 	"muster/persistence"
+	"muster/test/testkit/virtualtime"
 )
 
 // TestSpare has members whose disks do not keep up. They store nothing that others lead, and cost no leadership.
@@ -85,7 +85,7 @@ func (d noCompaction) Create(name string, c vfs.DiskWriteCategory) (vfs.File, er
 // TestFollowerSpares has tables pile up on the disk of a follower. It stores no more before Pebble holds its writes up,
 // still answers its leader, which needs it, and goes on when the disk has caught up.
 func TestFollowerSpares(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, 3, 1, nil)
 		gates := make([]chan struct{}, len(c.nodes))
 		for i, n := range c.nodes {

@@ -5,8 +5,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"muster/test/testkit/virtualtime"
 )
 
 // Disks and the network take no virtual time, so all of a write's latency comes from the window.
@@ -14,7 +15,7 @@ func TestOnlyTheWindowDelaysWrites(t *testing.T) {
 	const writes, shards = 2000, 4 // in one second
 	for _, nodes := range []int{1, 3} {
 		for _, window := range []time.Duration{0, 10 * time.Millisecond} {
-			synctest.Test(t, func(t *testing.T) {
+			virtualtime.Test(t, func(t *testing.T) {
 				var syncs atomic.Int64
 				c := newCluster(t, nodes, nodes, shards, func(cfg *EngineConfig) {
 					cfg.Window = window

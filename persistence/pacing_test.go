@@ -3,15 +3,15 @@ package persistence
 import (
 	"fmt"
 	"math/rand/v2"
-	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"muster/test/testkit/virtualtime"
 )
 
 // slowTables is a file system on which each write to a table takes minWork of virtual time.
@@ -40,7 +40,6 @@ func (f slowTable) Write(b []byte) (int, error) {
 }
 
 func TestCompactionsPauseOnlyWhileTheStoreIsWritten(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // see maintained
 	for name, c := range map[string]struct {
 		before func(*Store)
 		paced  bool
@@ -49,7 +48,7 @@ func TestCompactionsPauseOnlyWhileTheStoreIsWritten(t *testing.T) {
 		"idle":    {func(s *Store) { s.Behind() }, false},
 		"hurried": {func(s *Store) { s.pacer.hurry() }, false},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			fs, rng := &slowTables{FS: vfs.NewMem()}, rand.New(rand.NewPCG(1, 2))
 			s, err := Open("data", small(fs))
 			must := func(err error) {
@@ -109,7 +108,6 @@ func TestPacedCompactionsKeepUp(t *testing.T) {
 }
 
 func TestFlushesPauseOnlyWhileWritesAreSlow(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // see maintained
 	for name, c := range map[string]struct {
 		bytes  int // written within a second
 		waited bool
@@ -119,7 +117,7 @@ func TestFlushesPauseOnlyWhileWritesAreSlow(t *testing.T) {
 		"fast writes": {10_000, false, false},
 		"a waiter":    {100, true, false},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			must := func(err error) {
 				if err != nil {
 					t.Fatal(err)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"muster/persistence/memdisk"
+	"muster/test/testkit/virtualtime"
 )
 
 // history is a maintained store on virtual time. Its memtable is a 64th of the default, so a room of 1 MiB stands for
@@ -32,9 +32,7 @@ const (
 )
 
 func maintained(t *testing.T, test func(h *history)) {
-	// In virtual time the race detector crashes when two threads fire timers at once (golang/go#78156).
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		h := &history{t: t, disk: memdisk.New(), random: rand.NewChaCha8([32]byte{})}
 		h.setFree(50 << 30)
 		h.open()

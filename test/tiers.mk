@@ -33,7 +33,7 @@ FAST := ./test/repo ./internal/... ./actors/... ./edge/... ./clients/go/... ./cl
 PURE := $(addprefix ./actors/,chat chat/search/... core directory/... files lobby match/... notify occupancy presence)
 PURE += ./cluster/health ./actors/row/... ./clients/wire/... ./edge/request ./lab/matchsim ./tools/limitsgen
 # With the race detector, these need -cpu 1: in virtual time, it crashes when two threads fire timers at once
-# (golang/go#78156).
+# (golang/go#78156). Other packages use test/testkit/virtualtime.
 VIRTUAL_TIME := ./actors/... ./edge/... ./clients/go/...
 REAL_TIME := ./persistence/... ./cluster/...
 # These start server processes, browsers and other programs.

@@ -10,10 +10,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
+
+	"muster/test/testkit/virtualtime"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -83,7 +84,7 @@ func reopen(t *testing.T, b *Bootstrap) *Bootstrap {
 }
 
 func TestThreeNodes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		w := newTown()
 		decisions := make(chan Decision, 3)
 		var born string
@@ -124,7 +125,7 @@ func TestThreeNodes(t *testing.T) {
 
 // TestResume: an initiator that lost its process goes on with the same cluster, and decides the same for ever.
 func TestResume(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		w := newTown()
 		var all []*Bootstrap
 		for _, name := range []string{"a", "b", "c"} {

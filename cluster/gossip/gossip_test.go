@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/test/testkit/leaks"
+	"muster/test/testkit/virtualtime"
 )
 
 func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }
@@ -16,7 +17,7 @@ func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }
 // bubble runs f in virtual time and then lets memberlist's last timers run out.
 func bubble(t *testing.T, f func(*testing.T)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(time.Minute) })
 		f(t)
 	})

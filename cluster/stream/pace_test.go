@@ -8,19 +8,19 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"golang.org/x/time/rate"
 
 	"muster/cluster"
+	"muster/test/testkit/virtualtime"
 	"muster/test/testkit/wait"
 )
 
 // TestPace sends two bodies of 32 MB in two virtual seconds, since they share one limit.
 func TestPace(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		limit := rate.NewLimiter(snapshotRate, chunkBytes)
 		began := time.Now()
 		var both sync.WaitGroup

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"muster/test/testkit/virtualtime"
 )
 
 // idle is a listener to which nobody connects. Its user has noticed that it is closed when the first Close returns.
@@ -27,7 +29,7 @@ func (l idle) Close() error {
 
 // Stopping in good order says nothing.
 func TestStopIsSilent(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		var logs bytes.Buffer
 		n, err := Listen(Config{Self: Peer{Node: 1, Name: "n1"}, Listener: make(idle), Classes: 1, Logger: slog.New(slog.NewTextHandler(&logs, nil))})
 		if err != nil {

@@ -25,6 +25,7 @@ import (
 	"muster/actors/row"
 	"muster/actors/row/userrow"
 	"muster/persistence"
+	"muster/test/testkit/virtualtime"
 )
 
 func userKey(id string) core.Key { return core.Key{App: "shop", ID: id} }
@@ -121,7 +122,7 @@ func (s *fakeShards) record(_ context.Context, entries []*ledger.Entry) (err err
 }
 
 func TestRecorder(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		r, s := NewRecorder(), &fakeShards{rows: map[uint32][]*ledger.Entry{}}
 		go r.Run(t.Context(), s, s.record, slog.New(slog.DiscardHandler))
 		add := func(shard uint32, n int) {

@@ -3,13 +3,14 @@ package members
 import (
 	"maps"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"muster/test/testkit/virtualtime"
 )
 
 // A backup waits for a replica that is about to catch up, and does not use one that stays behind.
 func TestAwaitIndexes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		start := time.Now()
 		applied := func(uint32) uint64 { return uint64(time.Since(start) / time.Second) }
 		got, err := awaitIndexes(t.Context(), map[uint32]uint64{1: 1}, applied)

@@ -4,16 +4,16 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
 	"muster/internal/release"
+	"muster/test/testkit/virtualtime"
 )
 
 func TestOlderNodesHoldTheLevelBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		var l level
 		expect := func(after time.Duration, allowed bool, when string) {
 			t.Helper()

@@ -7,19 +7,19 @@ import (
 	"log/slog"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
 	"muster/cluster/stream"
+	"muster/test/testkit/virtualtime"
 )
 
 // A node that lost its disk comes back under its name, once the cluster holds its former self as down; the name
 // of a node that lives is refused in the end.
 func TestNameOfFormerSelf(t *testing.T) {
 	for _, down := range []time.Duration{10 * time.Second, time.Hour} {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			n, begin := &Node{log: slog.New(slog.DiscardHandler)}, time.Now()
 			_, err := n.retryJoin(t.Context(), func(context.Context) (meta.Joined, error) {
 				if time.Since(begin) < down {
@@ -36,7 +36,7 @@ func TestNameOfFormerSelf(t *testing.T) {
 
 // A leader of the meta group that is new must first miss the former self for itself.
 func TestNameWhileTheLeaderChanges(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		n, begin := &Node{log: slog.New(slog.DiscardHandler)}, time.Now()
 		_, err := n.retryJoin(t.Context(), func(context.Context) (meta.Joined, error) {
 			switch at := time.Since(begin); {

@@ -8,10 +8,10 @@ import (
 	"io"
 	"iter"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"muster/internal/bucket"
+	"muster/test/testkit/virtualtime"
 )
 
 // beatingPlace holds the heartbeat of a cluster that runs until a time. Its clock is an hour behind.
@@ -61,7 +61,7 @@ func TestWatch(t *testing.T) {
 		"disaster":    {other: original, runsFor: -time.Minute, otherPlace: outage},
 		"lost bucket": {other: self, otherPlace: &bucket.Error{Cause: bucket.MissingBucket}},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			began := time.Now()
 			places := Places{
 				beatingPlace{heartbeat: c.other, until: began.Add(c.runsFor)},

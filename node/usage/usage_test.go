@@ -29,6 +29,7 @@ import (
 	"muster/clients/wire"
 	"muster/cluster/stream"
 	"muster/persistence"
+	"muster/test/testkit/virtualtime"
 )
 
 func check(t *testing.T, err error) {
@@ -170,7 +171,7 @@ func TestReportCountsEachShardOnce(t *testing.T) {
 }
 
 func TestDiskBytesIncludeOutboxes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		const size = 1 << 20 // larger than a memtable, so that it is flushed at once
 		n := newNode(t, "a", 0, link.Shards-1)
 		outbox := make([]row.Write, size/1024)
@@ -195,7 +196,7 @@ func TestDiskBytesIncludeOutboxes(t *testing.T) {
 }
 
 func TestFailuresAreReported(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		a, b, closed := newNode(t, "a", 0, 60), newNode(t, "b", 7, 7), newNode(t, "closed", 61, 61)
 		closed.meter.Close()
 		a.putRoom(7, "shop", "team:x", sized(70))
@@ -258,7 +259,7 @@ func scrape(t *testing.T, registry *prometheus.Registry, name string) map[string
 }
 
 func TestMetricsAreBoundedAndCached(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		n := newNode(t, "a", 0, 1)
 		for i := range uint64(maxAppLabels + 3) {
 			n.putRoom(1, fmt.Sprint("app", i+1), "team:x", sized(i+1))
@@ -291,7 +292,7 @@ func TestMetricsAreBoundedAndCached(t *testing.T) {
 }
 
 func TestMetricsAreMeasuredWithPauses(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		const pauses = 3
 		n := newNode(t, "a", 0, 1)
 		for i := range uint32(pauses * rowsPerPause) {

@@ -375,9 +375,10 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{"github.com/chromedp", "github.com/coder/websocket", "github.com/aws/aws-sdk-go-v2/aws"},
 	},
-	"test/testkit/simtest": {},
-	"test/testkit/leaks":   {thirdParty: []string{"go.uber.org/goleak"}},
-	"test/testkit/wait":    {},
+	"test/testkit/simtest":     {},
+	"test/testkit/virtualtime": {},
+	"test/testkit/leaks":       {thirdParty: []string{"go.uber.org/goleak"}},
+	"test/testkit/wait":        {},
 	"test/testkit/rawsocket": {
 		module:     []string{"test/testkit/wait", "clients/wire"},
 		thirdParty: []string{"github.com/coder/websocket"},

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"muster/clients/wire"
 	"muster/node/push/native/providertest"
 	"muster/node/push/queue"
 	"muster/test/testkit/simtest"
+	"muster/test/testkit/virtualtime"
 )
 
 // overreach is a provider with a bug: it takes one answer for more than it is.
@@ -68,7 +68,7 @@ func brokenPhones(r *rig, seed uint64) (broken []wire.PushDevice, epidemics [][]
 // sender has read it.
 func isolation(wrap func(queue.Provider) queue.Provider) simtest.Simulator {
 	return func(t *testing.T, seed uint64) (trace, failure string) {
-		synctest.Test(t, func(t *testing.T) {
+		virtualtime.Test(t, func(t *testing.T) {
 			defer simtest.Recover(&failure)
 			r, random := newRig(t, providertest.New(t), true), rand.New(rand.NewPCG(seed, 0))
 			r.wrap = wrap

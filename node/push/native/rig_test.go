@@ -20,6 +20,7 @@ import (
 	"muster/clients/wire"
 	"muster/node/push/native/providertest"
 	"muster/node/push/queue"
+	"muster/test/testkit/virtualtime"
 )
 
 type (
@@ -71,7 +72,7 @@ func onLoopback(t *testing.T) *rig { return newRig(t, providertest.Start(t, 0), 
 func inVirtualTime(t *testing.T, providers []string, test func(r *rig, provider string)) {
 	for _, provider := range providers {
 		t.Run(provider, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { test(newRig(t, providertest.New(t), true), provider) })
+			virtualtime.Test(t, func(t *testing.T) { test(newRig(t, providertest.New(t), true), provider) })
 		})
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/test/testkit/virtualtime"
 )
 
 // rig is a sender with one service and one shard, in virtual time. It is also the provider, the store and the users.
@@ -40,7 +41,7 @@ type sent struct {
 }
 
 func inBubble(t *testing.T, latency time.Duration, test func(t *testing.T, r *rig)) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		r := &rig{answer: func(string, int) (time.Duration, Verdict) { return latency, Verdict{Outcome: Sent} }}
 		r.lead()
 		defer func() { r.sender.Close() }()

@@ -24,6 +24,7 @@ import (
 	"muster/clients/wire"
 	"muster/node/push/queue"
 	"muster/node/push/web/pushtest"
+	"muster/test/testkit/virtualtime"
 )
 
 const (
@@ -56,7 +57,7 @@ type cursor struct {
 
 // inBubble runs a story in virtual time. No request of it may be wrong.
 func inBubble(t *testing.T, story func(r *rig)) {
-	synctest.Test(t, func(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
 		r := &rig{t: t, cursors: map[cursor]uint64{}, waiting: map[cursor][]byte{}}
 		r.google, r.mozilla = pushtest.New("fcm.googleapis.com"), pushtest.New("updates.push.services.mozilla.com")
 		r.key, _ = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
