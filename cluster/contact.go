@@ -29,8 +29,6 @@ func (g *group) recordContact(m *raftpb.Message) {
 		g.lastResponse[m.GetFrom()] = g.host.now
 		if m.GetType() == raftpb.MsgHeartbeatResp {
 			g.recordCondition(m.GetFrom(), m.GetReject(), reportsLowSpace(m))
-		} else if !m.GetReject() {
-			g.appendingUntil[m.GetFrom()] = g.host.now + confirmationLife
 		}
 	}
 }
@@ -56,7 +54,6 @@ func (h *Host) Late(d time.Duration) { h.late = d }
 func (g *group) beginLease() {
 	g.yields, g.lowOnSpace, g.appended = map[uint64]bool{}, map[uint64]bool{}, map[uint64]lastAppend{}
 	g.lastResponse, g.caughtUpSince = map[uint64]time.Duration{}, map[uint64]time.Duration{}
-	g.appendingUntil = map[uint64]time.Duration{}
 	g.confirmedUntil = map[uint64]time.Duration{}
 	g.leaseEnd = g.host.now + g.host.cfg.Lease + g.host.late
 }

@@ -84,7 +84,7 @@
 // wrong clock. If they are inconclusive, it waits until 2 s after it connected to the first peer.
 //
 // From level 0.5 on, the responses to pings carry the heartbeats of all groups (pulse.go). Raft sends its own only
-// while a follower is stuck or silent.
+// while a follower is behind or silent.
 //
 // A leader steps down if no quorum has responded for 700 ms, because another leader may have been elected and its
 // in-memory state may be stale. After a stall of that length, the loop checks this before it handles any other input.

@@ -54,7 +54,6 @@ type group struct {
 	lowOnSpace map[uint64]bool // replica → its disk is low
 
 	confirmedUntil map[uint64]time.Duration // replica → until when its last beat replaces heartbeats
-	appendingUntil map[uint64]time.Duration // replica → until when its last acknowledgement does
 	lastAtTick     uint64                   // the log's last index at the previous tick
 
 	seq            uint64             // seq of the last proposal in the open term

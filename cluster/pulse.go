@@ -25,7 +25,7 @@ import (
 const (
 	confirmationLife = 250 * time.Millisecond // a little more than the time between two pings
 	beatLife         = 350 * time.Millisecond // likewise, but the pings of two nodes may cross
-	maxPulseDelay    = 250 * time.Millisecond // of waiting for a slow pulse; a heartbeat must still renew the lease
+	maxPulseDelay    = 250 * time.Millisecond // with slower responses (see Late), leases need every heartbeat
 )
 
 // The flags of a pulse, which describe its sender.
@@ -123,7 +123,7 @@ func (h *Host) ReceivePulse(from uint64, pulse []byte) {
 			g.receiveHeartbeat(from, b)
 		case g.leading && b.term == g.term:
 			g.lastResponse[b.from] = h.now
-			g.confirmedUntil[b.from] = h.now + confirmationLife + h.pulseJitter()
+			g.confirmedUntil[b.from] = h.now + confirmationLife
 			g.recordCondition(b.from, flags&pulseYields != 0, flags&pulseLowOnSpace != 0)
 		}
 	}
@@ -140,12 +140,9 @@ func (g *group) receiveHeartbeat(node uint64, b beat) {
 		status = g.raft.BasicStatus()
 	}
 	if status.GetTerm() == b.term && status.Lead == b.from {
-		g.rest = rest{term: b.term, leader: b.from, until: g.host.now + beatLife + g.host.pulseJitter()}
+		g.rest = rest{term: b.term, leader: b.from, until: g.host.now + beatLife}
 	}
 }
-
-// pulseJitter returns by how much a pulse may be late. Leases are extended by at least that much.
-func (h *Host) pulseJitter() time.Duration { return min(h.late, maxPulseDelay) }
 
 func answersPulse(m *raftpb.Message) bool { return bytes.Equal(m.GetContext(), pulseContext) }
 
@@ -183,26 +180,14 @@ func (g *group) tick() {
 // needsHeartbeats reports whether pulses are not enough for a leader. Raft repeats lost appends and reads after a
 // heartbeat, and times out transfers by its clock.
 func (g *group) needsHeartbeats() bool {
-	needs := g.host.stopping || len(g.reads.sent) > 0 || g.raft.BasicStatus().LeadTransferee != raft.None
+	h := g.host
+	needs := h.stopping || h.late >= maxPulseDelay || len(g.reads.sent) > 0 ||
+		g.raft.BasicStatus().LeadTransferee != raft.None
 	g.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) {
-		if id != g.state.Replica && !g.keepsUp(id, &p) {
-			needs = true
-		}
+		keepsUp := p.State == tracker.StateReplicate && p.Match >= g.lastAtTick
+		needs = needs || id != g.state.Replica && (!keepsUp || h.now >= g.confirmedUntil[id])
 	})
 	return needs
-}
-
-// keepsUp reports whether a follower needs no heartbeat. One that is acknowledging entries needs none even if it is
-// slow, so that heartbeats don't add to an overload. Its pulses must still arrive, because they report its condition.
-func (g *group) keepsUp(id uint64, p *progress) bool {
-	h := g.host
-	confirmedUntil, pulses := g.confirmedUntil[id]
-	if p.State != tracker.StateReplicate || !pulses {
-		return false
-	}
-	resting := p.Match >= g.lastAtTick && h.now < confirmedUntil
-	appending := h.now < g.appendingUntil[id] && h.now < confirmedUntil+silence
-	return resting || appending
 }
 
 // Pulse returns the pulse to send with the response to a node's ping. Only the pong of Ping may call it.

@@ -56,7 +56,7 @@ func TestHeartbeatsPerSecond(t *testing.T) {
 		{name: "the leader sends no pulses", prepare: losePulses(1), want: 10},
 		{name: "a follower sends no pulses", prepare: losePulses(3), want: 10},
 		{name: "a follower is gone", prepare: func(s *script) { s.die(3) }, want: 10},
-		{name: "peers respond slowly", prepare: func(s *script) { s.hosts[1].Late(maxPulseDelay) }, want: 0},
+		{name: "peers respond slowly", prepare: func(s *script) { s.hosts[1].Late(maxPulseDelay) }, want: 10},
 		{name: "the node is stopping", prepare: func(s *script) { s.hosts[1].stopping = true }, want: 10},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -77,45 +77,6 @@ func TestHeartbeatsPerSecond(t *testing.T) {
 				t.Errorf("sent %v in term %d; want %d heartbeats in term %d", sent, s.open[1], c.want, term)
 			}
 		})
-	}
-}
-
-// countHeartbeats counts the heartbeats from now on.
-func (s *script) countHeartbeats() *int {
-	count := new(int)
-	s.lose = func(m Message) bool {
-		if m.Raft.GetType() == raftpb.MsgHeartbeat {
-			*count++
-		}
-		return false
-	}
-	return count
-}
-
-func TestSlowFollowersThatAppendGetNoHeartbeats(t *testing.T) {
-	s, write := pulsingWriter(t)
-	s.pulses = func(from, _ uint64) bool { return from == 1 || s.now%(600*time.Millisecond) == 0 }
-	heartbeats := s.countHeartbeats()
-	for range 20 {
-		write(1)
-		s.idle(100 * time.Millisecond)
-	}
-	if *heartbeats > 0 || s.open[1] == 0 {
-		t.Errorf("%d heartbeats; the open term is %d", *heartbeats, s.open[1])
-	}
-}
-
-func TestPulsesMayBeAsLateAsPongs(t *testing.T) {
-	s, _ := pulsingWriter(t)
-	for _, h := range s.hosts {
-		h.Late(200 * time.Millisecond)
-	}
-	s.idle(time.Second)
-	s.pulses = func(_, _ uint64) bool { return s.now%(400*time.Millisecond) == 0 }
-	heartbeats := s.countHeartbeats()
-	s.idle(2 * time.Second)
-	if *heartbeats > 0 || s.open[1] == 0 {
-		t.Errorf("%d heartbeats; the open term is %d", *heartbeats, s.open[1])
 	}
 }
 
