@@ -5317,13 +5317,20 @@ function open(Socket, url) {
 }
 async function nodeSocket() {
 	try {
-		return (await nodeSocket.constructor("return import(\"ws\")")()).WebSocket;
+		return (await importWs().catch(requireWs)).WebSocket;
 	} catch {
 		throw new FatalError({
 			name: "NO_WEBSOCKET",
 			message: "WebSocket is not available: install the ws package or set options.WebSocket"
 		});
 	}
+}
+async function importWs() {
+	return importWs.constructor("return import(\"ws\")")();
+}
+function requireWs() {
+	const node = Reflect.get(globalThis, "process");
+	return node.getBuiltinModule("module").createRequire(node.argv[1])("ws");
 }
 function ownUrl() {
 	if (!globalThis.location) throw new FatalError({

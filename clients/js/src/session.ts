@@ -433,12 +433,22 @@ function open(Socket: SocketClass, url: string): Socket {
 /** Loads the WebSocket class of the `ws` package. Node has its own only since version 22. */
 async function nodeSocket(): Promise<SocketClass> {
   try {
-    // The import is compiled only here: bundlers would resolve it, and Hermes rejects any file that contains one.
-    return (await nodeSocket.constructor('return import("ws")')()).WebSocket;
+    return (await importWs().catch(requireWs)).WebSocket;
   } catch {
     const message = "WebSocket is not available: install the ws package or set options.WebSocket";
     throw new FatalError({ name: "NO_WEBSOCKET", message });
   }
+}
+
+/** The import is compiled only here: bundlers would resolve it, and Hermes rejects any file that contains one. */
+async function importWs(): Promise<{ WebSocket: SocketClass }> {
+  return importWs.constructor('return import("ws")')();
+}
+
+/** For a process that may not compile strings. It searches from the program, because Hermes rejects import.meta. */
+function requireWs(): { WebSocket: SocketClass } {
+  const node = Reflect.get(globalThis, "process");
+  return node.getBuiltinModule("module").createRequire(node.argv[1])("ws");
 }
 
 function ownUrl(): string {

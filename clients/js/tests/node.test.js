@@ -12,7 +12,7 @@ import { WebSocketServer } from "ws";
 const here = fileURLToPath(new URL("..", import.meta.url));
 
 /** Runs a program beside the client, with or without the package ws, and returns what it prints, also as it comes. */
-async function run(t, { ws, program, printed = () => {} }) {
+async function run(t, { ws, program, flags = [], printed = () => {} }) {
   const folder = mkdtempSync(join(tmpdir(), "muster-node-"));
   t.after(() => rmSync(folder, { recursive: true }));
   for (const file of ["dist/muster.js", "package.json"]) copyFileSync(join(here, file), join(folder, basename(file)));
@@ -22,7 +22,7 @@ async function run(t, { ws, program, printed = () => {} }) {
     join(folder, "program.js"),
     `import { Muster } from "./muster.js";\ndelete globalThis.WebSocket;\n${program}`,
   );
-  const running = promisify(execFile)(process.execPath, [join(folder, "program.js")], { cwd: tmpdir() });
+  const running = promisify(execFile)(process.execPath, [...flags, join(folder, "program.js")], { cwd: tmpdir() });
   running.child.stdout.on("data", printed);
   return (await running).stdout;
 }
@@ -89,4 +89,19 @@ test("a signal removes its listener even after a garbage collection", async () =
     muster.dispatchEvent(new Event("cast"));`;
   const flags = ["--expose-gc", "--input-type=module", "--eval", program];
   assert.equal((await promisify(execFile)(process.execPath, flags, { cwd: here })).stdout, "");
+});
+
+test("it finds the package ws in a process that may not compile strings", async (t) => {
+  const server = await serve();
+  t.after(() => server.close());
+  const out = await run(t, {
+    ws: true,
+    flags: ["--disallow-code-generation-from-strings"],
+    program: `
+const m = new Muster({ url: "ws://127.0.0.1:${server.address().port}/v1/ws", token: "t" });
+await m.connect();
+console.log(m.connection.state);
+m.close();`,
+  });
+  assert.equal(out, "connected\n");
 });
