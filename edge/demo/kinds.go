@@ -1,6 +1,9 @@
 package demo
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // Search and ListedRooms are the values of the settings search and listed-rooms that the chat needs.
 var (
@@ -14,15 +17,15 @@ const puckTeams = `lobby.types=[{"type":"red","capacity":2},{"type":"blue","capa
 const heartsTransfers = `[{"from":"hand","to":"hands","max":3},{"from":"hand","to":"table","max":1},` +
 	`{"from":"table","to":"deck","max":52},{"from":"deck","to":"hands","max":52}]`
 
-// deck returns the setting piles for 52 playing cards, of which each player is dealt 13.
-func deck() string {
+// deck returns the setting piles for 52 playing cards, of which each player is dealt some.
+func deck(dealt int) string {
 	var cards []string
 	for rank := range strings.FieldsSeq("2 3 4 5 6 7 8 9 10 J Q K A") {
 		for _, suit := range "♠♥♦♣" {
 			cards = append(cards, rank+string(suit))
 		}
 	}
-	return `[{"name":"deck","deal":13,"items":["` + strings.Join(cards, `","`) + `"]}]`
+	return fmt.Sprintf(`[{"name":"deck","deal":%d,"items":["%s"]}]`, dealt, strings.Join(cards, `","`))
 }
 
 // Kinds are the lobbies of the games and of the desk, as entries of the setting room-defaults.
@@ -71,10 +74,22 @@ var Kinds = []string{
 	`demo-hearts:lobby.turn_order=together`, // for passing; a card names the next player
 	`demo-hearts:lobby.fresh_turns=2`,       // whoever takes a trick with its last card also leads
 	`demo-hearts:lobby.strict_results=true`,
-	`demo-hearts:lobby.piles=` + deck(),
+	`demo-hearts:lobby.piles=` + deck(13),
 	`demo-hearts:lobby.transfers=` + heartsTransfers,
 	`demo-hearts:lock=all`,
 	`demo-hearts:unlock=lobby.listed`,
+
+	// No page uses this kind, but programs for 0.4 may.
+	`demo-cards:lobby.types=[{"type":"player","capacity":4,"min":2}]`,
+	`demo-cards:lobby.code=true`,
+	`demo-cards:lobby.start=ready`,
+	`demo-cards:lobby.countdown_ms=0`,
+	`demo-cards:lobby.turn_ms=60000`,
+	`demo-cards:lobby.on_timeout=skip`,
+	`demo-cards:lobby.turn_order=together`,
+	`demo-cards:lobby.piles=` + deck(3),
+	`demo-cards:lock=all`,
+	`demo-cards:unlock=lobby.listed`,
 
 	`demo-case:lobby.types=[{"type":"customer","capacity":1},{"type":"agent","capacity":1}]`,
 	`demo-case:lobby.spectators=0`,
