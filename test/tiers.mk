@@ -117,7 +117,7 @@ test-more:
 ## test-release: what is too slow for every change, such as all seeds and upgrades from all releases
 test-release:
 	@$(call lanes,prepare-more test-all-seeds test-heavy test-slow-system test-race-bulk test-race-node \
-	  test-old-releases test-released test-rollout test-browsers test-expo vet-macos,)
+	  test-old-releases test-released test-upgrade test-rollout test-browsers test-expo vet-macos,)
 
 ## race: all tests of the server and the Go SDK, with the race detector
 race:
@@ -268,6 +268,9 @@ test-old-releases: $(addprefix bin/releases/,0.3 0.2 0.1)
 
 test-released:
 	$(call systest,released) -timeout=4h -tags released ./test/released -releases all
+
+test-upgrade:
+	$(BIN) bench upgrade --release bin/releases/$(RELEASE)
 
 test-rollout: bin/releases/0.4
 	@sh .ci/packages.sh control-plane

@@ -20,6 +20,7 @@ Scenarios:
   app      how many users of the UI kit a cluster holds; with --conns, what that many cost
   costs    CPU, proposals and log bytes of fixed chat workloads, and costs on 3 to 12 nodes
   soak     an hour of "app" while nodes are killed; fails unless memory and backlogs level off
+  upgrade  "app" during a rolling upgrade from --release; fails if a message is lost or a user seems to leave
   floor    baseline cost of WebSocket writes on this machine
   idle     memory and CPU of idle connections
   connect  authenticated connects, then a reconnect of all clients within the grace period
@@ -108,15 +109,15 @@ func benchCommand() *cobra.Command {
 		"costs: rooms10, rooms50, absent, skew, nodes")
 	f.IntVar(&opt.Rounds, "rounds", 0,
 		"rounds of a comparison, whose result is their median (default 5; 1 for app and costs)")
-	f.IntVar(&opt.Nodes, "nodes", 0, "app, costs, soak: number of nodes (default 3, or depends on the part)")
-	f.IntVar(&opt.Registered, "registered", 0, "app, soak: registered users (default five times --conns)")
-	f.Uint64Var(&opt.Seed, "seed", 1, "app, costs, soak: seed of the users, their rooms and their actions")
+	f.IntVar(&opt.Nodes, "nodes", 0, "app, costs, soak, upgrade: number of nodes (default 3, or depends on the part)")
+	f.IntVar(&opt.Registered, "registered", 0, "app, soak, upgrade: registered users (default five times --conns)")
+	f.Uint64Var(&opt.Seed, "seed", 1, "app, costs, soak, upgrade: seed of the users, their rooms and their actions")
 	f.StringVar(&opt.Release, "release", "",
 		"path to an earlier build of muster (default: muster-release in this program's directory);\n"+
 			"latency, overload: measure that build instead of this one; app, costs, search: also measure it")
 	f.StringVar(&opt.Plot, "plot", "", "latency: write an SVG plot of latency against load to this file")
 	f.BoolVar(&opt.Verbose, "verbose", false,
-		"app, soak, latency, overload: print a line of progress for each step, turn or second")
+		"app, soak, upgrade, latency, overload: print a line of progress for each step, turn or second")
 	f.StringVar(&opt.Command, "command", "", "abuse: send only this command, or \"each\" for one run per command")
 	f.IntVar(&opt.Cores, "cores", 0,
 		"number of core nodes for across (default 1) and lobby (3); maximum for cluster (9)")
@@ -133,12 +134,13 @@ func benchCommand() *cobra.Command {
 // ignoreBenchFlags declares the flags that only some scenarios use.
 func ignoreBenchFlags(cmd *cobra.Command) {
 	for flag, scenarios := range map[string]string{
-		"half": "watch churn", "law": "growth", "plot": "latency", "verbose": "app soak latency overload", "command": "abuse",
-		"peer": "peer room latency", "release": "app costs release latency overload push search",
+		"half": "watch churn", "law": "growth", "plot": "latency", "command": "abuse",
+		"verbose": "app soak upgrade latency overload",
+		"peer":    "peer room latency", "release": "app costs release latency overload push search upgrade",
 		"edges": "across cluster lobby release", "cores": "across cluster lobby release size latency overload",
 		"rounds": "app costs peer room lobby turns release latency",
 		"part":   "costs peer room lobby turns search release size latency overload bots",
-		"nodes":  "app costs soak", "seed": "app costs soak", "registered": "app soak", "app": "app",
+		"nodes":  "app costs soak upgrade", "seed": "app costs soak upgrade", "registered": "app soak upgrade", "app": "app",
 	} {
 		ignoreFlags(cmd, unlessScenario(strings.Fields(scenarios)...), flag)
 	}

@@ -107,13 +107,7 @@ func (c *crowdRun) failNode(i int, period time.Duration) error {
 	if err := c.runFor("a node is down", min(period/3, longestDown)); err != nil {
 		return err
 	}
-	restarted, err := startProgram(c.r.place, "", node.child.Cmd.Args[1:]...)
-	if err != nil {
-		return err
-	}
-	err = c.beside("a node restarts", func() error { return restarted.await(time.Minute) })
-	*node = *restarted
-	if err != nil {
+	if err := c.restartNode(node); err != nil {
 		return err
 	}
 	return c.runFor("all nodes are up", end-c.world.Now())

@@ -131,11 +131,7 @@ func (r *runner) visit(d *deployment, run func(*deployment) error) (err error) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	d.r = r
 	d.world = app.NewWorld(r.opt.Seed, d.dial)
-	options := backend.Options{Key: r.opt.APIKey, App: r.opt.App, Timeout: 5 * time.Minute}
-	for _, node := range d.nodes {
-		options.URLs = append(options.URLs, node.api)
-	}
-	if d.api, err = backend.New(options); err != nil {
+	if d.api, err = d.newAPIClient(); err != nil {
 		return d.blame("--api", err)
 	}
 	defer d.api.Close()
@@ -148,6 +144,15 @@ func (r *runner) visit(d *deployment, run func(*deployment) error) (err error) {
 		d.nodes = nil
 	}
 	return run(d)
+}
+
+// newAPIClient returns a client for the nodes' current addresses.
+func (d *deployment) newAPIClient() (*backend.Client, error) {
+	options := backend.Options{Key: d.r.opt.APIKey, App: d.r.opt.App, Timeout: 5 * time.Minute}
+	for _, node := range d.nodes {
+		options.URLs = append(options.URLs, node.api)
+	}
+	return backend.New(options)
 }
 
 // token signs a token that allows all that the kit does, even without --client-rooms.
@@ -226,6 +231,17 @@ func (d *deployment) beside(step string, call func() error) error {
 	go func() { result <- call() }()
 	err := d.runUntil(step, time.Hour, func() bool { return len(result) > 0 })
 	return cmp.Or(err, <-result)
+}
+
+// restartNode starts this build in place of a node that has exited.
+func (d *deployment) restartNode(node *target) error {
+	restarted, err := startProgram(d.r.place, "", node.child.Cmd.Args[1:]...)
+	if err != nil {
+		return err
+	}
+	err = d.beside("a node restarts", func() error { return restarted.await(time.Minute) })
+	*node = *restarted
+	return err
 }
 
 func (d *deployment) register(p app.Population) error {

@@ -48,6 +48,7 @@
 //	latency.go, plot.go, tls.go                         latency against load; its plot; the generator's TLS
 //	overload.go, reconnectstorm.go                      three times the capacity, in messages or in reconnects
 //	app.go, costs.go, scale.go, appsoak.go              a chat app: users held, fixed workloads, more nodes, failures
+//	upgrade.go                                          that app during a rolling upgrade
 //	deployment.go, builds.go, app/                      their servers and sockets; two builds in turns; their users
 //	reading.go                                          what their servers have used
 package bench

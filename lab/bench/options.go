@@ -9,7 +9,7 @@ import (
 var Scenarios = []string{
 	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
 	"peer", "room", "crowd", "lobby", "match", "turns", "abuse", "search", "release", "size", "latency",
-	"overload", "push", "bots", "app", "costs", "soak",
+	"overload", "push", "bots", "app", "costs", "soak", "upgrade",
 }
 
 // Options of one call.
@@ -41,7 +41,7 @@ type Options struct {
 	Progress io.Writer     // progress and notes
 	Terminal bool          // Progress is a terminal
 
-	// For app, costs and soak. With these, URL and API can be lists, separated by commas.
+	// For app, costs, soak and upgrade. With these, URL and API can be lists, separated by commas.
 	Nodes      int    // 0: the scenario's own number
 	Registered int    // users, of whom Conns are online; 0: five times as many
 	Seed       uint64 // of the population and its actions

@@ -37,6 +37,7 @@ func (u *User) Open(id string) {
 		u.call(&wire.Command{Method: &wire.Command_RoomLeave{RoomLeave: &wire.RoomLeave{Room: previous.id}}}, nil)
 	}
 	u.open = r
+	u.world.Audit.recordOpen(u)
 	if u.client == Bare {
 		u.enter(r, true, nil)
 		return
@@ -121,7 +122,8 @@ func (u *User) Send(text string, due time.Duration) {
 		send.Room = ""
 		send.User = r.partner
 	}
-	u.call(&wire.Command{Method: &wire.Command_Send{Send: send}}, nil)
+	u.call(&wire.Command{Method: &wire.Command_Send{Send: send}},
+		func(reply *wire.Reply) { u.world.Audit.recordSend(r.id, reply.GetSend().GetOffset(), send.Body) })
 	if r.typedAt != 0 {
 		r.typedAt = 0
 		u.notify(&wire.Command{Method: &wire.Command_Typing{Typing: &wire.Typing{Room: r.id, Stop: true}}})

@@ -1,4 +1,4 @@
-// Package app simulates the users of a chat app, for `muster bench app`, `costs` and `soak`.
+// Package app simulates the users of a chat app, for `muster bench app`, `costs`, `soak` and `upgrade`.
 //
 // A [Population] is what a backend has registered. A [User] is one connected client, and sends the commands that the
 // UI kit or the JavaScript SDK would. A [Crowd] decides what its users do and when. Users learn their rooms from the

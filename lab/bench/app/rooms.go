@@ -73,7 +73,8 @@ func (u *User) partners() (users []string) {
 
 func (u *User) watch(change *wire.Watch) {
 	if len(change.Add)+len(change.Remove) > 0 {
-		u.call(&wire.Command{Method: &wire.Command_Watch{Watch: change}}, nil)
+		u.call(&wire.Command{Method: &wire.Command_Watch{Watch: change}},
+			func(reply *wire.Reply) { u.world.Audit.checkWatch(u, change.Add, reply.GetWatch()) })
 	}
 }
 

@@ -106,6 +106,7 @@ func (u *User) Opened() {
 }
 
 func (u *User) connected(reply *wire.Reply) {
+	u.world.Audit.recordConnect(u)
 	u.session = reply.GetConnect().GetSessionId()
 	u.online = true
 	u.failures = 0
@@ -156,13 +157,14 @@ var (
 	pushPrefix       = []byte(`{"push":`)
 	messagesKey      = []byte(`"messages":[`)
 	conversationsKey = []byte(`"conversations":[`)
+	missedKey        = []byte(`"missed":[`)
 )
 
 // Receive handles one line from the server, other than a ping.
 func (u *User) Receive(line []byte) {
 	needsNoAnswer := bytes.HasPrefix(line, pushPrefix) &&
-		!bytes.Contains(line, messagesKey) && !bytes.Contains(line, conversationsKey)
-	if needsNoAnswer || u.left {
+		!bytes.Contains(line, messagesKey) && !bytes.Contains(line, conversationsKey) && !bytes.Contains(line, missedKey)
+	if needsNoAnswer && u.world.Audit == nil || u.left {
 		return
 	}
 	var reply wire.Reply
@@ -170,11 +172,15 @@ func (u *User) Receive(line []byte) {
 		u.world.Stats.Errors["unreadable line"]++
 		return
 	}
+	u.world.Audit.checkPush(u, reply.GetPush())
 	for _, message := range reply.GetPush().GetMessages() {
 		u.deliver(message)
 	}
 	for _, conversation := range reply.GetPush().GetConversations() {
 		u.update(conversation)
+	}
+	for _, id := range reply.GetPush().GetMissed() {
+		u.catchUp(u.room(id), 0)
 	}
 	if c, ok := u.calls[reply.Id]; ok {
 		u.answer(c, &reply)

@@ -13,6 +13,7 @@ import (
 // World is what all users of a run share: a clock with timers, a source of randomness, and their statistics.
 type World struct {
 	Stats Stats
+	Audit *Audit // nil in a measurement, because it makes users decode every push
 
 	dial     func(*User) Socket
 	random   *rand.Rand
