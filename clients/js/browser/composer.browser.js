@@ -376,6 +376,47 @@ test("a failure in another chat names that chat, and its text survives a reload"
   await until(() => field(page).inputValue(), "Sign it");
 });
 
+test("a message that fails after a reload has a notice, and so has the draft that it becomes", async (t) => {
+  const { page, user } = await openRoom(t);
+  await site.api("rooms", { room: `team:${randomUUID()}`, members: [user], document: { public: { title: "Sales" } } });
+  await holdUploads(page);
+  await page.locator("nav").getByText("Sales").click();
+  await attach(page, CONTRACT);
+  await say(page, "Sign it");
+  await see(row(page, "Sign it"));
+  await page.reload();
+  await see(page.getByText("Sales: Not sent. Attach the file again."));
+  await page.reload();
+  await page.locator("nav").getByText("Not sent. Sign it").click();
+  await see(page.locator(".mu-composer").getByText("Not sent."));
+  await field(page).fill("Sign it, please");
+  await gone(page.getByText("Not sent."));
+});
+
+for (const query of ["cache", ""]) {
+  test(`a reload during an upload counts the file once, ${query ? "with" : "without"} a cache`, async (t) => {
+    const { page, stored, texts } = await openRoom(t, { query });
+    const line = await holdUploads(page);
+    const reserved = page.waitForRequest((request) => request.method() === "PUT");
+    await attach(page, CONTRACT);
+    await say(page, "Sign it");
+    await see(row(page, "Sign it"));
+    await until(() => line.requests, 1);
+    if (query) await until(() => savedFiles(page), 1);
+    await page.reload();
+    if (!query) {
+      await button(row(page, "Sign it"), "Edit").click();
+      await attach(page, CONTRACT);
+      await field(page).press("Enter");
+    }
+    line.release();
+    await until(texts, "Sign it");
+    const [message] = await stored();
+    assert.ok((await reserved).url().includes(message.files[0].id));
+    assert.equal(await download(page, message), "Sign here");
+  });
+}
+
 test("after a restore, nothing refers to the message that has taken a lost one's offset", async (t) => {
   let online = true;
   const prepare = (page) =>
@@ -385,7 +426,7 @@ test("after a restore, nothing refers to the message that has taken a lost one's
   site.backUp();
   await site.post(room, "bob", "Lunch?");
   await choose(row(page, "Lunch?"), "Reply in thread");
-  await see(field(page, "Reply"));
+  await field(page, "Reply").fill("Threaded");
   await act(row(page, "Lunch?"), "Reply");
   online = false;
   await site.restore();
@@ -399,7 +440,8 @@ test("after a restore, nothing refers to the message that has taken a lost one's
   await gone(page.getByText("Reply to bob"));
   await gone(field(page, "Reply"));
   await button(row(page, "Queued"), "Retry").click();
+  await until(() => field(page).inputValue(), "Threaded\nDrafted");
   await field(page).press("Enter");
-  await until(texts, "Cancel?|Queued|Drafted");
+  await until(texts, "Cancel?|Queued|Threaded\nDrafted");
   assert.ok((await stored()).every(({ reply_to }) => !reply_to));
 });

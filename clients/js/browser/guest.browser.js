@@ -144,7 +144,7 @@ test("the support widget keeps its read state, stays open and keeps its transcri
   await assertAccessible(page);
 
   await site.api(`users/${agent}`, undefined, "DELETE");
-  await gone(row(page, "It arrives today"));
+  await see(row(page, "It arrives today").getByText("Support"));
   await until(() => page.evaluate((id) => JSON.stringify(sessionStorage).includes(id), agent), false);
   await see(row(page, "My parcel"));
 
@@ -162,8 +162,26 @@ test("a guest's transcript outlasts their access to the agent's profile", async 
   await site.api(`rooms/${room}`, undefined, "DELETE");
   await see(page.getByText("This conversation has ended."));
   await page.reload();
-  await page.waitForFunction((agent) => document.querySelector("muster-chat").client?.profile(agent), agent);
-  await see(row(page, "Solved"));
+  await see(row(page, "Solved").getByText("Support"));
+  // A guest could not notice an erasure now, so nothing may name the agent.
+  const saved = () => page.evaluate(() => JSON.stringify(sessionStorage));
+  await until(async () => new RegExp(`${agent}|Maria`).test(await saved()), false);
+
+  await page.clock.setSystemTime(Date.now() + 86_400_000);
+  await page.reload();
+  await until(async () => (await saved()).includes("Solved"), false);
+});
+
+test("clearing an agent's profile keeps their messages in the transcript", async (t) => {
+  const { agent, room, path } = await createCase();
+  await site.post(room, agent, "Solved");
+  const page = await site.open(t, path);
+  await button(page, "Chats").click();
+  await see(row(page, "Solved").getByText("Maria Silva"));
+  await site.api(`rooms/${room}`, undefined, "DELETE");
+  await see(page.getByText("This conversation has ended."));
+  await site.api(`users/${agent}/profile`, {}, "PUT");
+  await see(row(page, "Solved").getByText("Support"));
 });
 
 test("the widget has methods and a position, and typing fires no shortcut of the page", async (t) => {

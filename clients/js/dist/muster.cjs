@@ -2398,6 +2398,44 @@ var Tab = class {
 		this.#channel = void 0;
 	}
 };
+// src/uploadnotes.ts
+const KEY$2 = "uploads";
+var UploadNotes = class {
+	#store;
+	#session;
+	constructor(store, session) {
+		this.#store = store;
+		this.#session = session;
+	}
+	get(key) {
+		return this.#read().find(([other]) => other === key)?.[1];
+	}
+	set(key, id, expiresAt) {
+		this.#replace(key, [[
+			key,
+			id,
+			expiresAt
+		]]);
+	}
+	delete(key) {
+		this.#replace(key, []);
+	}
+	clear() {
+		this.#store.removeItem(KEY$2);
+	}
+	#read() {
+		try {
+			return JSON.parse(this.#store.getItem(KEY$2) ?? "[]").filter(([, , expiresAt]) => expiresAt > this.#session.serverTime());
+		} catch {
+			return [];
+		}
+	}
+	#replace(key, added) {
+		const notes = [...this.#read().filter(([other]) => other !== key), ...added];
+		if (notes.length) this.#store.setItem(KEY$2, JSON.stringify(notes));
+		else this.clear();
+	}
+};
 // src/files.ts
 const MAX_ATTEMPTS = 8;
 const RENEW_MS = 6e4;
@@ -2415,13 +2453,18 @@ const TEMPORARY = [
 	429
 ];
 var Files = class {
+	notes;
 	#session;
+	#device;
 	#stallMs;
 	#uploads = /* @__PURE__ */ new Set();
 	#running = /* @__PURE__ */ new WeakMap();
+	#reservations = /* @__PURE__ */ new Map();
 	#cache = /* @__PURE__ */ new Map();
-	constructor(session, stallMs = STALL_MS) {
+	constructor({ session, store, device }, stallMs = STALL_MS) {
+		this.notes = new UploadNotes(store, session);
 		this.#session = session;
+		this.#device = device;
 		this.#stallMs = stallMs;
 	}
 	#resolve(url) {
@@ -2467,6 +2510,7 @@ var Files = class {
 		} finally {
 			signal?.removeEventListener("abort", cancel);
 			this.#uploads.delete(abort);
+			this.#reservations.delete(controller.signal);
 			if (this.#running.get(data)?.result === result) this.#running.delete(data);
 		}
 	}
@@ -2481,6 +2525,29 @@ var Files = class {
 			signal.addEventListener("abort", () => running.abort(reasonOf(signal)));
 		}
 		return result;
+	}
+	async #reserve(params, signal) {
+		const note = JSON.stringify([
+			this.#device.id,
+			params.user || params.room,
+			params.name,
+			params.type,
+			params.size
+		]);
+		const earlier = !this.#reservations.has(signal) && this.notes.get(note);
+		const resumed = !!earlier && ![...this.#reservations.values()].includes(earlier);
+		const client_id = resumed ? earlier : messageId(this.#session.serverTime());
+		this.#reservations.set(signal, client_id);
+		const reply = await request(this.#session, "upload", {
+			...params,
+			client_id
+		}, signal);
+		this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
+		return {
+			...reply,
+			note,
+			resumed
+		};
 	}
 	async #upload(place, data, options) {
 		const session = this.#session;
@@ -2501,10 +2568,7 @@ var Files = class {
 		for (let failures = 0, breaks = 0, renewed = false;;) {
 			await abortable(session.up(false), signal);
 			const now = session.serverTime();
-			if (!reserved || now > reserved.expires_at - RENEW_MS) reserved = await request(session, "upload", {
-				...params,
-				client_id: messageId(now)
-			}, signal);
+			if (!reserved || now > reserved.expires_at - RENEW_MS) reserved = await this.#reserve(params, signal);
 			const { file, url, headers = [] } = reserved;
 			progress(0);
 			const { conn } = session;
@@ -2517,7 +2581,12 @@ var Files = class {
 				stallMs,
 				progress
 			});
+			if (status === ALREADY_STORED && reserved.resumed) {
+				reserved = void 0;
+				continue;
+			}
 			if (status >= 200 && status < 300 || status === ALREADY_STORED) {
+				this.notes.delete(reserved.note);
 				if (sent < size) progress(size);
 				return file;
 			}
@@ -3783,6 +3852,9 @@ var Unsent = class {
 		const stored = new Set(own.length ? shown.filter((m) => m.from === this.#writes.user).map((m) => m.client_id) : []);
 		return own.filter((m) => !stored.has(m.client_id));
 	}
+	get failed() {
+		return this.#settled.filter((m) => m.error);
+	}
 	keyOf({ from, client_id, offset }) {
 		if (from !== this.#writes.user || !client_id) return String(offset);
 		return `own ${this.#firstIds.get(client_id) ?? client_id}`;
@@ -3877,7 +3949,7 @@ var Chat = class {
 		this.#unsent = new Unsent(writes);
 		this.writes = writes;
 		this.blocks = new BlockList(!!options.hideBlocked, this);
-		this.files = new Files(client.session, options.uploadStallMs);
+		this.files = new Files(client, options.uploadStallMs);
 		this.saved = new SavedWindows(this, !!options.cache);
 		this.logs = new Logs(this);
 		this.conversations = new Conversations(conversations, this);
@@ -4125,6 +4197,7 @@ var Chat = class {
 		this.blocks.clear();
 		this.saved.clear();
 		this.files.abortUploads(cause);
+		this.files.notes.clear();
 		this.files.forgetUrls();
 		this.logs.clear(false);
 		for (const place of places) this.#showPlace(place);
@@ -4155,6 +4228,9 @@ var Chat = class {
 			}
 		}
 		this.saved.check();
+	}
+	get failedMessages() {
+		return this.#unsent.failed;
 	}
 	queueChanged(write) {
 		if (isShown(write)) this.#showPlace(write.params);
@@ -8503,6 +8579,7 @@ function trim(keys) {
 }
 // src/uploadqueue.ts
 const PROGRESS_STEP = .05;
+const UPLOADED_MS = 18e6;
 const isBlob = (file) => typeof file === "object" && !!file && "slice" in file;
 const fileIdsOf = ({ data }) => data.params.files ?? [];
 function describeFile(file, failed) {
@@ -8593,9 +8670,13 @@ var UploadQueue = class extends DurableQueue {
 			if (this.list.includes(write)) continue;
 			this.#jobs.delete(write);
 			controller.abort();
-			for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#saved.remove(id);
+			for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#forget(id);
 		}
 		for (const write of this.list) if (write.data.localIds && !this.#jobs.has(write)) this.#startJob(write);
+	}
+	#forget(localId) {
+		this.#saved.remove(localId);
+		this.#host.chat.files.notes.delete(localId);
 	}
 	#startJob(write) {
 		const job = { controller: new AbortController() };
@@ -8650,27 +8731,39 @@ var UploadQueue = class extends DurableQueue {
 		if (error && !isInterrupted) this.finish(write, void 0, error);
 		else this.pump();
 	}
-	async #uploadAll(write, { controller: { signal } }) {
+	async #uploadFile(write, index, signal) {
+		const { files } = this.#host.chat;
 		const { room, user } = write.data.params;
+		const local = write.data.attachments?.[index];
+		const uploaded = files.notes.get(local.id);
+		if (uploaded) return {
+			...local,
+			id: uploaded
+		};
+		const { name, type } = local;
+		const data = write.uploads?.[index]?.data;
+		if (!data) throw fault("FILE_LOST", `the file ${name} is no longer available; attach it again`);
+		const onProgress = (sent, total) => {
+			const progress = sent / (total || 1);
+			const shown = write.uploads?.[index]?.progress ?? 0;
+			if (Math.abs(progress - shown) >= PROGRESS_STEP) this.#show(write, index, { progress });
+		};
+		const file = await files.takeOver({
+			room,
+			user
+		}, data, {
+			name,
+			type,
+			onProgress,
+			signal
+		});
+		files.notes.set(local.id, file.id, this.#host.session.serverTime() + UPLOADED_MS);
+		return file;
+	}
+	async #uploadAll(write, { controller: { signal } }) {
 		const uploadOne = async (id, index) => {
 			if (!isLocalId(id)) return;
-			const { name, type } = write.data.attachments?.[index] ?? {};
-			const data = write.uploads?.[index]?.data;
-			if (!data) throw fault("FILE_LOST", `the file ${name} is no longer available; attach it again`);
-			const onProgress = (sent, total) => {
-				const progress = sent / (total || 1);
-				const shown = write.uploads?.[index]?.progress ?? 0;
-				if (Math.abs(progress - shown) >= PROGRESS_STEP) this.#show(write, index, { progress });
-			};
-			const file = await this.#host.chat.files.takeOver({
-				room,
-				user
-			}, data, {
-				name,
-				type,
-				onProgress,
-				signal
-			});
+			const file = await this.#uploadFile(write, index, signal);
 			if (!isLocalId(fileIdsOf(write)[index])) return;
 			Object.assign(write.data.params, { files: fileIdsOf(write).map((id, i) => i === index ? file.id : id) });
 			write.data.attachments = write.data.attachments?.map((local, i) => i === index ? file : local);
@@ -8749,12 +8842,12 @@ var FullClient = class extends Client {
 		const fields = params;
 		const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : void 0;
 		const firstEpoch = failed && failed.reply_to === fields.reply_to ? replyEpochs.get(failed) : void 0;
-		const epoch = namesOffset(method, fields) ? firstEpoch ?? this.#epochOf(fields) : void 0;
+		const epoch = namesOffset(method, fields) ? firstEpoch ?? this.epochOf(fields) : void 0;
 		const { files, ...contents } = splitFiles(fields.files, failed);
 		const source = fields.forward ?? failed?.forward;
 		const forward = source && {
 			...source,
-			epoch: source.epoch ?? this.#epochOf(source)
+			epoch: source.epoch ?? this.epochOf(source)
 		};
 		const only = fields.only ?? failed?.only;
 		const result = this.writes.add(method, {
@@ -8771,7 +8864,7 @@ var FullClient = class extends Client {
 		if (method === "send" && !fields.due) this.chat.wrote(fields);
 		return result;
 	}
-	#epochOf(place) {
+	epochOf(place) {
 		const room = this.chat.roomOf(place);
 		return this.chat.logs.get(room)?.epoch || this.chat.conversations.get(room)?.epoch;
 	}
@@ -9705,14 +9798,17 @@ var Muster = class extends PresenceClient {
 	setNotificationSettings(settings) {
 		return this.#client.write("notifications.set", settings);
 	}
+	get failedMessages() {
+		return this.#client.chat.failedMessages;
+	}
+	epochOf(place) {
+		return this.#client.epochOf(typeof place === "string" ? { room: place } : place);
+	}
 	profile(user) {
 		return this.#client.profiles.get(user);
 	}
 	watchProfile(user, listener) {
 		return this.#client.profiles.watch(user, listener);
-	}
-	isEmptyProfile(profile) {
-		return this.#client.profiles.isEmpty(profile);
 	}
 	setProfile({ name, picture, data }) {
 		return this.#client.write("profile.set", {

@@ -2648,6 +2648,50 @@ var Tab = class {
 		this.#channel = void 0;
 	}
 };
+// src/uploadnotes.ts
+const KEY$2 = "uploads";
+/**
+* @internal
+* Keeps the IDs of recent uploads across a reload. The server counts each reservation toward the user's quota for
+* hours, so the next page should use it instead of making another.
+*/
+var UploadNotes = class {
+	#store;
+	#session;
+	constructor(store, session) {
+		this.#store = store;
+		this.#session = session;
+	}
+	get(key) {
+		return this.#read().find(([other]) => other === key)?.[1];
+	}
+	/** Saves an ID until a time on the server's clock. */
+	set(key, id, expiresAt) {
+		this.#replace(key, [[
+			key,
+			id,
+			expiresAt
+		]]);
+	}
+	delete(key) {
+		this.#replace(key, []);
+	}
+	clear() {
+		this.#store.removeItem(KEY$2);
+	}
+	#read() {
+		try {
+			return JSON.parse(this.#store.getItem(KEY$2) ?? "[]").filter(([, , expiresAt]) => expiresAt > this.#session.serverTime());
+		} catch {
+			return [];
+		}
+	}
+	#replace(key, added) {
+		const notes = [...this.#read().filter(([other]) => other !== key), ...added];
+		if (notes.length) this.#store.setItem(KEY$2, JSON.stringify(notes));
+		else this.clear();
+	}
+};
 // src/files.ts
 const MAX_ATTEMPTS = 8;
 const RENEW_MS = 6e4;
@@ -2666,13 +2710,18 @@ const TEMPORARY = [
 ];
 /** @internal Uploads files, and caches their download URLs. */
 var Files = class {
+	notes;
 	#session;
+	#device;
 	#stallMs;
 	#uploads = /* @__PURE__ */ new Set();
 	#running = /* @__PURE__ */ new WeakMap();
+	#reservations = /* @__PURE__ */ new Map();
 	#cache = /* @__PURE__ */ new Map();
-	constructor(session, stallMs = STALL_MS) {
+	constructor({ session, store, device }, stallMs = STALL_MS) {
+		this.notes = new UploadNotes(store, session);
 		this.#session = session;
+		this.#device = device;
 		this.#stallMs = stallMs;
 	}
 	/** Makes a URL absolute, because a single node returns only a path. React Native's `URL` cannot do this. */
@@ -2720,6 +2769,7 @@ var Files = class {
 		} finally {
 			signal?.removeEventListener("abort", cancel);
 			this.#uploads.delete(abort);
+			this.#reservations.delete(controller.signal);
 			if (this.#running.get(data)?.result === result) this.#running.delete(data);
 		}
 	}
@@ -2735,6 +2785,30 @@ var Files = class {
 			signal.addEventListener("abort", () => running.abort(reasonOf(signal)));
 		}
 		return result;
+	}
+	/** Reserves a file. At first, it prefers what this tab has reserved for an upload that was interrupted. */
+	async #reserve(params, signal) {
+		const note = JSON.stringify([
+			this.#device.id,
+			params.user || params.room,
+			params.name,
+			params.type,
+			params.size
+		]);
+		const earlier = !this.#reservations.has(signal) && this.notes.get(note);
+		const resumed = !!earlier && ![...this.#reservations.values()].includes(earlier);
+		const client_id = resumed ? earlier : messageId(this.#session.serverTime());
+		this.#reservations.set(signal, client_id);
+		const reply = await request(this.#session, "upload", {
+			...params,
+			client_id
+		}, signal);
+		this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
+		return {
+			...reply,
+			note,
+			resumed
+		};
 	}
 	async #upload(place, data, options) {
 		const session = this.#session;
@@ -2755,10 +2829,7 @@ var Files = class {
 		for (let failures = 0, breaks = 0, renewed = false;;) {
 			await abortable(session.up(false), signal);
 			const now = session.serverTime();
-			if (!reserved || now > reserved.expires_at - RENEW_MS) reserved = await request(session, "upload", {
-				...params,
-				client_id: messageId(now)
-			}, signal);
+			if (!reserved || now > reserved.expires_at - RENEW_MS) reserved = await this.#reserve(params, signal);
 			const { file, url, headers = [] } = reserved;
 			progress(0);
 			const { conn } = session;
@@ -2771,7 +2842,12 @@ var Files = class {
 				stallMs,
 				progress
 			});
+			if (status === ALREADY_STORED && reserved.resumed) {
+				reserved = void 0;
+				continue;
+			}
 			if (status >= 200 && status < 300 || status === ALREADY_STORED) {
+				this.notes.delete(reserved.note);
 				if (sent < size) progress(size);
 				return file;
 			}
@@ -4173,6 +4249,9 @@ var Unsent = class {
 		const stored = new Set(own.length ? shown.filter((m) => m.from === this.#writes.user).map((m) => m.client_id) : []);
 		return own.filter((m) => !stored.has(m.client_id));
 	}
+	get failed() {
+		return this.#settled.filter((m) => m.error);
+	}
 	/** Returns {@link Message#key}. The user's own messages have it from their first ID, and others from their offset. */
 	keyOf({ from, client_id, offset }) {
 		if (from !== this.#writes.user || !client_id) return String(offset);
@@ -4274,7 +4353,7 @@ var Chat = class {
 		this.#unsent = new Unsent(writes);
 		this.writes = writes;
 		this.blocks = new BlockList(!!options.hideBlocked, this);
-		this.files = new Files(client.session, options.uploadStallMs);
+		this.files = new Files(client, options.uploadStallMs);
 		this.saved = new SavedWindows(this, !!options.cache);
 		this.logs = new Logs(this);
 		this.conversations = new Conversations(conversations, this);
@@ -4528,6 +4607,7 @@ var Chat = class {
 		this.blocks.clear();
 		this.saved.clear();
 		this.files.abortUploads(cause);
+		this.files.notes.clear();
 		this.files.forgetUrls();
 		this.logs.clear(false);
 		for (const place of places) this.#showPlace(place);
@@ -4559,6 +4639,9 @@ var Chat = class {
 			}
 		}
 		this.saved.check();
+	}
+	get failedMessages() {
+		return this.#unsent.failed;
 	}
 	queueChanged(write) {
 		if (isShown(write)) this.#showPlace(write.params);
@@ -9332,6 +9415,7 @@ function trim(keys) {
 }
 // src/uploadqueue.ts
 const PROGRESS_STEP = .05;
+const UPLOADED_MS = 18e6;
 const isBlob = (file) => typeof file === "object" && !!file && "slice" in file;
 const fileIdsOf = ({ data }) => data.params.files ?? [];
 /** Describes a file of a message. A retry names the files of `failed` by their IDs. */
@@ -9432,9 +9516,13 @@ var UploadQueue = class extends DurableQueue {
 			if (this.list.includes(write)) continue;
 			this.#jobs.delete(write);
 			controller.abort();
-			for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#saved.remove(id);
+			for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#forget(id);
 		}
 		for (const write of this.list) if (write.data.localIds && !this.#jobs.has(write)) this.#startJob(write);
+	}
+	#forget(localId) {
+		this.#saved.remove(localId);
+		this.#host.chat.files.notes.delete(localId);
 	}
 	#startJob(write) {
 		const job = { controller: new AbortController() };
@@ -9490,27 +9578,40 @@ var UploadQueue = class extends DurableQueue {
 		if (error && !isInterrupted) this.finish(write, void 0, error);
 		else this.pump();
 	}
-	async #uploadAll(write, { controller: { signal } }) {
+	/** Uploads one file of a message, unless an earlier page has. */
+	async #uploadFile(write, index, signal) {
+		const { files } = this.#host.chat;
 		const { room, user } = write.data.params;
+		const local = write.data.attachments?.[index];
+		const uploaded = files.notes.get(local.id);
+		if (uploaded) return {
+			...local,
+			id: uploaded
+		};
+		const { name, type } = local;
+		const data = write.uploads?.[index]?.data;
+		if (!data) throw fault("FILE_LOST", `the file ${name} is no longer available; attach it again`);
+		const onProgress = (sent, total) => {
+			const progress = sent / (total || 1);
+			const shown = write.uploads?.[index]?.progress ?? 0;
+			if (Math.abs(progress - shown) >= PROGRESS_STEP) this.#show(write, index, { progress });
+		};
+		const file = await files.takeOver({
+			room,
+			user
+		}, data, {
+			name,
+			type,
+			onProgress,
+			signal
+		});
+		files.notes.set(local.id, file.id, this.#host.session.serverTime() + UPLOADED_MS);
+		return file;
+	}
+	async #uploadAll(write, { controller: { signal } }) {
 		const uploadOne = async (id, index) => {
 			if (!isLocalId(id)) return;
-			const { name, type } = write.data.attachments?.[index] ?? {};
-			const data = write.uploads?.[index]?.data;
-			if (!data) throw fault("FILE_LOST", `the file ${name} is no longer available; attach it again`);
-			const onProgress = (sent, total) => {
-				const progress = sent / (total || 1);
-				const shown = write.uploads?.[index]?.progress ?? 0;
-				if (Math.abs(progress - shown) >= PROGRESS_STEP) this.#show(write, index, { progress });
-			};
-			const file = await this.#host.chat.files.takeOver({
-				room,
-				user
-			}, data, {
-				name,
-				type,
-				onProgress,
-				signal
-			});
+			const file = await this.#uploadFile(write, index, signal);
 			if (!isLocalId(fileIdsOf(write)[index])) return;
 			Object.assign(write.data.params, { files: fileIdsOf(write).map((id, i) => i === index ? file.id : id) });
 			write.data.attachments = write.data.attachments?.map((local, i) => i === index ? file : local);
@@ -9591,12 +9692,12 @@ var FullClient = class extends Client {
 		const fields = params;
 		const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : void 0;
 		const firstEpoch = failed && failed.reply_to === fields.reply_to ? replyEpochs.get(failed) : void 0;
-		const epoch = namesOffset(method, fields) ? firstEpoch ?? this.#epochOf(fields) : void 0;
+		const epoch = namesOffset(method, fields) ? firstEpoch ?? this.epochOf(fields) : void 0;
 		const { files, ...contents } = splitFiles(fields.files, failed);
 		const source = fields.forward ?? failed?.forward;
 		const forward = source && {
 			...source,
-			epoch: source.epoch ?? this.#epochOf(source)
+			epoch: source.epoch ?? this.epochOf(source)
 		};
 		const only = fields.only ?? failed?.only;
 		const result = this.writes.add(method, {
@@ -9614,7 +9715,7 @@ var FullClient = class extends Client {
 		return result;
 	}
 	/** Returns the epoch in which the user has seen a room's messages. */
-	#epochOf(place) {
+	epochOf(place) {
 		const room = this.chat.roomOf(place);
 		return this.chat.logs.get(room)?.epoch || this.chat.conversations.get(room)?.epoch;
 	}
@@ -10754,6 +10855,14 @@ var Muster = class extends PresenceClient {
 	setNotificationSettings(settings) {
 		return this.#client.write("notifications.set", settings);
 	}
+	/** @internal The failed messages of all rooms and threads. */
+	get failedMessages() {
+		return this.#client.chat.failedMessages;
+	}
+	/** @internal See `FullClient.epochOf`. */
+	epochOf(place) {
+		return this.#client.epochOf(typeof place === "string" ? { room: place } : place);
+	}
 	/**
 	* Returns a user's name and picture from the cache, or undefined until they are loaded. The first call for a user
 	* loads and watches the profile, and a `profile` event reports each change. If they have none, only `user` is set.
@@ -10764,10 +10873,6 @@ var Muster = class extends PresenceClient {
 	/** Calls a listener with a user's profile and with each change. Returns a function that unsubscribes. */
 	watchProfile(user, listener) {
 		return this.#client.profiles.watch(user, listener);
-	}
-	/** @internal See `ProfileCache.isEmpty`. */
-	isEmptyProfile(profile) {
-		return this.#client.profiles.isEmpty(profile);
 	}
 	/** Replaces this user's profile. The token must list `profile.set` in its `caps`. */
 	setProfile({ name, picture, data }) {

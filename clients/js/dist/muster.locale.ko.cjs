@@ -1,8 +1,12 @@
 Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
 // src/ui/strings/errors.ts
 const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
-const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
-const REFUSALS = [/^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /, /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/];
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
+const TECHNICAL_REFUSALS = [
+	/^(room|lobby|send|settings)\.\S+: |\bonly the backend can |^rejected by the moderation hook$/,
+	/(^|: )the token (does not allow|is restricted to) /,
+	/^\S+ is not invited$|^users cannot be added to a lobby |^no member owns this lobby/
+];
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -24,11 +28,10 @@ function describeError(texts, name, message = "") {
 	if (known) return known;
 	const muted = MUTED.exec(message);
 	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
-	const reason = INTERNALS.test(message) ? "" : message;
 	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
-	const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
-	if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
-	return !TECHNICAL.test(name) && reason || texts.unknown;
+	const hasReason = message && !TECHNICAL_REFUSALS.some((pattern) => pattern.test(message));
+	if (name === "PERMISSION_DENIED") return hasReason ? `${texts.notAllowed}: ${message}` : texts.notAllowed;
+	return !TECHNICAL.test(name) && !INTERNALS.test(message) && message || texts.unknown;
 }
 // src/ui/strings/translation.ts
 function pluralsOf(locale) {

@@ -314,22 +314,22 @@ var ComposerStore = class {
 	#muster;
 	#place;
 	#thread;
-	#changed;
+	#host;
 	#draft = EMPTY;
 	#beforeEdit = EMPTY;
 	#listeners = /* @__PURE__ */ new Set();
 	#tasks = /* @__PURE__ */ new Map();
 	#leaving = [];
 	#lastSend = Promise.resolve();
-	#failedTexts = /* @__PURE__ */ new Set();
+	#failedKeys = /* @__PURE__ */ new Set();
 	#resets = 0;
 	#lastId = 0;
 	initial = EMPTY;
-	constructor(muster, place, thread, changed) {
+	constructor(muster, place, thread, host) {
 		this.#muster = muster;
 		this.#place = place;
 		this.#thread = thread;
-		this.#changed = changed;
+		this.#host = host;
 	}
 	get = () => this.#draft;
 	subscribe = (listener) => {
@@ -348,35 +348,63 @@ var ComposerStore = class {
 			leaving: this.#leaving
 		} : draft;
 		for (const listener of [...this.#listeners]) listener(this.#draft);
-		this.#changed();
+		this.#host.changed();
 	}
 	#replace(draft) {
 		this.#draft = draft;
 		this.#set({});
 	}
 	get saved() {
-		const { text, mentions } = join([
-			...(this.#failedTexts.size ? this.#muster.messages(this.#place).filter(({ error }) => error) : []).map(draftOf).filter(({ text }) => this.#failedTexts.has(text)),
-			...this.#leaving,
-			this.#draft.editing ? this.#beforeEdit : this.#draft
-		]);
+		const keys = this.#failedKeys;
+		const failed = keys.size ? this.#muster.failedMessages.filter(({ key }) => keys.has(key)) : [];
+		const { text, mentions } = join([...failed.map(draftOf), this.#unposted]);
 		return {
 			text,
-			mentions
+			mentions,
+			failed: failed.length > 0 || this.#draft.failed
 		};
+	}
+	get #unposted() {
+		return join([...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
+	}
+	keepFailed(key) {
+		this.#failedKeys.add(key);
+		this.#muster.addEventListener("messages", this.#host.changed);
+		this.#host.changed();
+	}
+	moveTo(other) {
+		const tasks = [...this.#tasks.values()];
+		for (const task of tasks) task.upload = {
+			...task.upload,
+			id: ++other.#lastId
+		};
+		other.#prepend({
+			...this.#unposted,
+			uploads: tasks.map(({ upload }) => upload)
+		});
+		for (const { upload, source } of tasks) other.#start(upload, source);
+		for (const key of this.#failedKeys) other.keepFailed(key);
+		this.reset();
 	}
 	reset(saved) {
 		for (const { controller } of this.#tasks.values()) controller.abort();
 		this.#tasks.clear();
-		this.#failedTexts.clear();
+		this.#failedKeys.clear();
 		this.#leaving = [];
 		this.#lastSend = Promise.resolve();
 		this.#resets++;
 		this.#beforeEdit = EMPTY;
-		this.#replace(draftOf({ body: saved }));
+		this.#replace({
+			...draftOf({ body: saved }),
+			...saved?.failed && { failed: true }
+		});
 	}
 	setText(text) {
-		this.#set({ text });
+		const { failed: _, ...draft } = this.#draft;
+		this.#replace({
+			...draft,
+			text
+		});
 		if (this.#draft.editing) return;
 		const [place, { conversations }] = [this.#place, this.#muster];
 		const room = typeof place === "string" ? place : conversations.find((c) => c.user === place.user)?.room;
@@ -591,9 +619,7 @@ var ComposerStore = class {
 			in_room: !this.#thread && !!replyTo || void 0
 		}).catch((error) => {
 			if (error.kept || error.name === "CANCELLED") return;
-			this.#failedTexts.add(text);
-			this.#muster.addEventListener("messages", this.#changed);
-			this.#changed();
+			this.#host.sendFailed(error);
 			onFailure?.(error);
 		});
 		for (const { id } of uploads) this.#tasks.delete(id);
@@ -677,16 +703,41 @@ var Drafts = class {
 	constructor(muster) {
 		this.#muster = muster;
 		muster.addEventListener("state", () => this.#followUser());
+		for (const type of ["conversations", "messages"]) muster.addEventListener(type, () => this.#followEpochs());
 		this.#followUser();
 	}
 	composer(place, thread) {
 		const key = JSON.stringify([place, thread]);
 		const known = this.#composers.get(key);
 		if (known) return known;
-		const composer = new ComposerStore(this.#muster, place, thread, () => this.#save(key, composer));
+		const composer = new ComposerStore(this.#muster, place, thread, {
+			changed: () => this.#save(key, composer),
+			sendFailed: (error) => this.keepFailed(error)
+		});
 		this.#composers.set(key, composer);
 		if (this.#saved[key]) composer.reset(this.#saved[key]);
 		return composer;
+	}
+	composerOf({ room, user, reply_to, in_room }) {
+		const place = user ? { user } : room;
+		return reply_to && !in_room ? this.composer(place, reply_to) : this.#roomComposer(place);
+	}
+	keepFailed(error) {
+		const message = this.#muster.failedMessages.find((one) => one.error === error);
+		if (message && Object(message.body).text && !message.only && !message.forward) this.composerOf(message).keepFailed(message.key);
+		return message;
+	}
+	#roomComposer(place) {
+		const user = this.#muster.conversations.find(({ room }) => room === place)?.user;
+		return this.#composers.get(JSON.stringify([place, void 0])) ?? this.composer(user ? { user } : place);
+	}
+	#followEpochs() {
+		for (const [key, saved] of Object.entries(this.#saved)) {
+			const epoch = saved?.epoch;
+			if (!epoch) continue;
+			const [place, thread] = JSON.parse(key);
+			if ([this.#muster.conversations.find(({ room }) => room === place)?.epoch, this.#muster.epochOf(place)].some((current = "") => current > epoch)) this.composer(place, thread).moveTo(this.#roomComposer(place));
+		}
 	}
 	#followUser() {
 		const { connection, me, user } = this.#muster;
@@ -698,10 +749,17 @@ var Drafts = class {
 		this.#saved = Object(this.#withStorage((storage, key) => JSON.parse(storage.getItem(key) ?? "{}")));
 		for (const [key, composer] of this.#composers) if (previous || this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
 		else this.#save(key, composer);
+		this.#followEpochs();
 	}
-	#save(key, { saved }) {
-		if (!saved.text && !this.#saved[key]) return;
-		this.#saved[key] = saved.text ? saved : void 0;
+	#save(key, { saved, get }) {
+		const hasContent = saved.text || get().uploads.length;
+		if (!hasContent && !this.#saved[key]) return;
+		const [place, thread] = JSON.parse(key);
+		const epoch = thread ? this.#saved[key]?.epoch ?? this.#muster.epochOf(place) : void 0;
+		this.#saved[key] = hasContent ? {
+			...saved,
+			epoch
+		} : void 0;
 		this.#withStorage((storage, key) => storage.setItem(key, JSON.stringify(this.#saved)));
 	}
 	#withStorage(use) {
@@ -713,10 +771,13 @@ var Drafts = class {
 	}
 };
 const draftsByClient = /* @__PURE__ */ new WeakMap();
-function composerStore(muster, place, thread) {
+function draftsOf(muster) {
 	const drafts = draftsByClient.get(muster) ?? new Drafts(muster);
 	draftsByClient.set(muster, drafts);
-	return drafts.composer(place, thread);
+	return drafts;
+}
+function composerStore(muster, place, thread) {
+	return draftsOf(muster).composer(place, thread);
 }
 // src/entries.ts
 const MAX_PARTICIPANTS = 5;
@@ -1351,58 +1412,6 @@ function lastMessageStore(muster, room) {
 		}
 	});
 }
-// src/stores/permissions.ts
-const BY_WILDCARD = [
-	"block",
-	"search",
-	"report",
-	"room.get",
-	"threads",
-	"reactions",
-	"conversation",
-	"notifications.set"
-];
-const MAX_MENTIONED = 100;
-function allows(caps, command) {
-	const wildcards = BY_WILDCARD.includes(command) ? ["*", command.replace(/\..*/, ".*")] : [];
-	return !caps || [command, ...wildcards].some((name) => caps.includes(name));
-}
-function permissionsOf(state, error, caps) {
-	const { room = "", role, settings = {}, muted_until = 0, members = 0 } = state ?? { role: "member" };
-	const gone = !!error?.code && !error.retryable && allows(caps, "room.get");
-	const may = (command) => !gone && allows(caps, command);
-	const [member, moderator, direct] = [
-		!!role,
-		role === "moderator" || role === "owner",
-		room.startsWith("direct:")
-	];
-	const silenced = settings.closed ? "closed" : muted_until > Date.now() ? "muted" : void 0;
-	const writer = {
-		everyone: true,
-		members: member,
-		moderators: moderator
-	}[settings.send ?? "members"];
-	const reason = gone ? "unavailable" : silenced ?? (writer && may("send") ? void 0 : "restricted");
-	return {
-		send: !reason,
-		reason,
-		upload: !reason && may("upload"),
-		mentionAll: !reason && !direct && (moderator || members <= MAX_MENTIONED),
-		react: !silenced && member && may("react"),
-		editOwn: !reason && may("edit"),
-		deleteOwn: may("delete"),
-		deleteAny: moderator && may("delete"),
-		pin: !silenced && (moderator || direct) && may("pin"),
-		report: may("report"),
-		block: may("block"),
-		stopBots: !reason && may("room.stop"),
-		addMembers: moderator && !settings.closed && may("room.add"),
-		removeMembers: moderator && may("room.remove"),
-		assignRoles: role === "owner" && may("room.add"),
-		join: !member && !settings.closed && (settings.join ?? "invite") !== "invite" && may("room.join"),
-		quit: member && !direct && may("room.quit")
-	};
-}
 // src/pages.ts
 const RELOAD_MS = 250;
 var PagedList = class {
@@ -1519,6 +1528,20 @@ var PagedList = class {
 		this.#report();
 	}
 };
+// src/stores/fetched.ts
+const DEBOUNCE_MS = 300;
+const IDLE = {
+	status: "ready",
+	loading: false,
+	more: false,
+	loadMore() {},
+	error: void 0
+};
+const LOADING = {
+	...IDLE,
+	status: "loading",
+	loading: true
+};
 function followUser(muster, list, connected = () => {}) {
 	let user = muster.user;
 	const check = () => {
@@ -1531,6 +1554,173 @@ function followUser(muster, list, connected = () => {}) {
 	};
 	check();
 	return all$1(listen(muster, ["state"], check), () => list.stop()).end;
+}
+function followChanges(muster, changed) {
+	const headsNow = () => new Map(muster.conversations.map(({ room, head }) => [room, head]));
+	let heads = headsNow();
+	return all$1(listen(muster, ["message"], ({ room, offset, edits, reload }) => {
+		if (heads.has(room)) heads.set(room, offset);
+		if (edits || reload) changed(room, reload ? void 0 : edits);
+	}), listen(muster, ["conversations"], () => {
+		const before = heads;
+		heads = headsNow();
+		for (const [room, head] of before) if ((heads.get(room) ?? 1e400) > head) changed(room);
+	})).end;
+}
+function search(query, scope) {
+	const { room, user, limit, sender, mentions, has_files, min_at, max_at } = scope;
+	const filters = {
+		sender,
+		mentions,
+		has_files,
+		min_at,
+		max_at
+	};
+	if (!query.trim() && !Object.values(filters).some(Boolean)) return unset({
+		messages: NONE$1,
+		...IDLE
+	});
+	return {
+		key: `search ${JSON.stringify([
+			query,
+			room,
+			user,
+			limit,
+			filters
+		])}`,
+		empty: {
+			messages: NONE$1,
+			...LOADING
+		},
+		begin({ muster }, show) {
+			const fetchPage = async (after, signal) => {
+				const { messages, next } = await muster.search(query, {
+					...filters,
+					room,
+					user,
+					limit,
+					after,
+					signal
+				});
+				return {
+					items: messages,
+					next
+				};
+			};
+			const list = new PagedList(fetchPage, (messages, view) => show({
+				messages,
+				...view
+			}));
+			let stop = () => clearTimeout(timer);
+			const timer = setTimeout(() => stop = followUser(muster, list, () => list.start()), DEBOUNCE_MS);
+			const changed = (room, offset) => list.mayHave((found) => found.room === room && (!offset || found.offset === offset)) && list.reload();
+			return all$1(() => stop(), followChanges(muster, changed));
+		}
+	};
+}
+function threads(id) {
+	if (!id) return unset({
+		threads: NONE$1,
+		...IDLE
+	});
+	return {
+		key: `threads ${id}`,
+		empty: {
+			threads: NONE$1,
+			...LOADING
+		},
+		begin(hub, show) {
+			const { muster } = hub;
+			const fetchPage = async (before, signal) => {
+				const { threads = [], next } = await muster.threads(id, {
+					before,
+					signal
+				});
+				return {
+					items: threads,
+					next
+				};
+			};
+			const list = new PagedList(fetchPage, (threads, view) => show({
+				threads,
+				...view
+			}));
+			if (muster.connected) list.start();
+			return all$1(followUser(muster, list), hub.hold(room(id, { subscribe_only: true })), listen(muster, ["stale"], (stale) => stale.what === "threads" && stale.room === id && list.reload()), listen(muster, ["room"], (event) => event.room === id && event.error && list.reset(event.error)));
+		}
+	};
+}
+const notificationSettings = {
+	key: "notifications",
+	empty: {
+		status: "loading",
+		error: void 0
+	},
+	begin({ muster }, show) {
+		const list = new PagedList(async () => ({ items: [await muster.notificationSettings()] }), ([settings], { status, error }) => show({
+			settings,
+			status,
+			error
+		}));
+		if (muster.connected) list.start();
+		return all$1(followUser(muster, list), listen(muster, ["stale"], ({ what }) => what === "notifications" && list.reload()));
+	}
+};
+// src/stores/lists.ts
+const searchStore = (muster, query, room) => storeOf(muster, search(query, { room }));
+const threadsStore = (muster, room) => storeOf(muster, threads(room));
+const notificationsStore = (muster) => storeOf(muster, notificationSettings);
+// src/stores/permissions.ts
+const BY_WILDCARD = [
+	"block",
+	"search",
+	"report",
+	"room.get",
+	"threads",
+	"reactions",
+	"conversation",
+	"notifications.set"
+];
+const MAX_MENTIONED = 100;
+function allows(caps, command) {
+	const wildcards = BY_WILDCARD.includes(command) ? ["*", command.replace(/\..*/, ".*")] : [];
+	return !caps || [command, ...wildcards].some((name) => caps.includes(name));
+}
+function permissionsOf(state, error, caps) {
+	const { room = "", role, settings = {}, muted_until = 0, members = 0 } = state ?? { role: "member" };
+	const gone = !!error?.code && !error.retryable && allows(caps, "room.get");
+	const may = (command) => !gone && allows(caps, command);
+	const [member, moderator, direct] = [
+		!!role,
+		role === "moderator" || role === "owner",
+		room.startsWith("direct:")
+	];
+	const silenced = settings.closed ? "closed" : muted_until > Date.now() ? "muted" : void 0;
+	const writer = {
+		everyone: true,
+		members: member,
+		moderators: moderator
+	}[settings.send ?? "members"];
+	const reason = gone ? "unavailable" : silenced ?? (writer && may("send") ? void 0 : "restricted");
+	return {
+		send: !reason,
+		reason,
+		upload: !reason && may("upload"),
+		mentionAll: !reason && !direct && (moderator || members <= MAX_MENTIONED),
+		react: !silenced && member && may("react"),
+		editOwn: !reason && may("edit"),
+		deleteOwn: may("delete"),
+		deleteAny: moderator && may("delete"),
+		pin: !silenced && (moderator || direct) && may("pin"),
+		report: may("report"),
+		block: may("block"),
+		stopBots: !reason && may("room.stop"),
+		addMembers: moderator && !settings.closed && may("room.add"),
+		removeMembers: moderator && may("room.remove"),
+		assignRoles: role === "owner" && may("room.add"),
+		join: !member && !settings.closed && (settings.join ?? "invite") !== "invite" && may("room.join"),
+		quit: member && !direct && may("room.quit")
+	};
 }
 // src/stores/members.ts
 const covers = ({ next }, user) => next === void 0 || user <= next;
@@ -1771,12 +1961,14 @@ exports.ComposerStore = ComposerStore;
 exports.allows = allows;
 exports.composerStore = composerStore;
 exports.conversationsStore = conversationsStore;
+exports.draftsOf = draftsOf;
 exports.isMarkdown = isMarkdown;
 exports.lastMessageStore = lastMessageStore;
 exports.maskLiterals = maskLiterals;
 exports.membersStore = membersStore;
 exports.mentionsIn = mentionsIn;
 exports.messageStore = messageStore;
+exports.notificationsStore = notificationsStore;
 exports.permissionsStore = permissionsStore;
 exports.pinsStore = pinsStore;
 exports.prepareFile = prepareFile;
@@ -1785,7 +1977,9 @@ exports.previewOfMessage = previewOfMessage;
 exports.readBody = readBody;
 exports.resend = resend;
 exports.roomStore = roomStore;
+exports.searchStore = searchStore;
 exports.splitMentions = splitMentions;
 exports.threadStore = threadStore;
+exports.threadsStore = threadsStore;
 exports.timelineStore = timelineStore;
 exports.typingStore = typingStore;

@@ -133,6 +133,8 @@ interface Draft {
   readonly waiting?: boolean;
   /** The drafts that the user has sent, and that wait for `beforeSend` or for their photos to be encoded. */
   readonly leaving?: readonly Draft[];
+  /** Whether the text includes a message that failed before a reload. It ends when the user changes the text. */
+  readonly failed?: boolean;
 }
 /** The draft of one room or thread, and the actions on it. Get one from {@link composerStore}. */
 export declare class ComposerStore implements Store<Draft> {

@@ -242,8 +242,12 @@ const conversations = {
 };
 // src/ui/strings/errors.ts
 const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
-const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
-const REFUSALS = [/^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /, /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/];
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
+const TECHNICAL_REFUSALS = [
+	/^(room|lobby|send|settings)\.\S+: |\bonly the backend can |^rejected by the moderation hook$/,
+	/(^|: )the token (does not allow|is restricted to) /,
+	/^\S+ is not invited$|^users cannot be added to a lobby |^no member owns this lobby/
+];
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -265,11 +269,10 @@ function describeError(texts, name, message = "") {
 	if (known) return known;
 	const muted = MUTED.exec(message);
 	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
-	const reason = INTERNALS.test(message) ? "" : message;
 	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
-	const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
-	if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
-	return !TECHNICAL.test(name) && reason || texts.unknown;
+	const hasReason = message && !TECHNICAL_REFUSALS.some((pattern) => pattern.test(message));
+	if (name === "PERMISSION_DENIED") return hasReason ? `${texts.notAllowed}: ${message}` : texts.notAllowed;
+	return !TECHNICAL.test(name) && !INTERNALS.test(message) && message || texts.unknown;
 }
 // src/ui/strings/general.ts
 const ERROR_TEXTS = {
@@ -3217,6 +3220,8 @@ function linkTo(url) {
 	};
 }
 // src/ui/lexer.ts
+const BOLD = /^\*\*(?![\s\p{Term}\p{Pe}\p{Pf}])((?:[^*`\\]|`[^*`]*`)+)(?<!\s)\*\*(?!\*)/u;
+const CJK = new RegExp(`[${UNSPACED}、-〟！-･]`, "u");
 var ChatTokenizer = class extends w {
 	html = () => void 0;
 	tag = () => void 0;
@@ -3224,6 +3229,16 @@ var ChatTokenizer = class extends w {
 	url = (text) => {
 		const url = leadingUrl(text);
 		return url ? linkTo(url) : super.url(text);
+	};
+	emStrong = (source, masked, before = "") => {
+		const [raw = "", text] = BOLD.exec(source) ?? [];
+		if (!(text && CJK.test(before + text[0] + text.at(-1) + source.charAt(raw.length)))) return super.emStrong(source, masked, before);
+		return {
+			type: "strong",
+			raw,
+			text,
+			tokens: this.lexer.inlineTokens(text)
+		};
 	};
 };
 const lex = (text) => new q({
@@ -4213,10 +4228,10 @@ function useTitle({ room = "", user, title }) {
 function LastMessage({ conversation }) {
 	const { strings } = useKit();
 	const me = useMe();
-	const { user, head } = conversation;
+	const { user, last_blocked } = conversation;
 	const last = useLast(conversation);
 	const author = useAuthor(last);
-	if (!last) return head > 1 ? "\xA0" : strings.noMessages;
+	if (!last) return last_blocked ? "\xA0" : strings.noMessages;
 	const prefix = last.from === me ? strings.you : !user && last.from && author;
 	return `${prefix ? `${prefix}: ` : ""}${excerptOf(last, strings)}`;
 }
@@ -4226,7 +4241,9 @@ const ConversationItem = /* @__PURE__ */ replaceable("ConversationItem", (props)
 	const { room, user, at, marked, muted_until, pinned_at } = conversation;
 	const unread = conversation.unread_visible + conversation.unread_replies;
 	const mentions = conversation.mentions + conversation.reply_mentions;
-	const draft = useStore((0, __muster_stores_cjs.composerStore)((0, __muster_react_cjs.useMuster)(), placeOf(conversation))).text.trim();
+	const { text, failed } = useStore((0, __muster_stores_cjs.composerStore)((0, __muster_react_cjs.useMuster)(), placeOf(conversation)));
+	const draft = text.trim();
+	const draftLabel = failed ? strings.notSent : strings.draft;
 	const muted = muted_until > Date.now();
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("button", {
 		type: "button",
@@ -4259,7 +4276,7 @@ const ConversationItem = /* @__PURE__ */ replaceable("ConversationItem", (props)
 							children: draft && !selected ? /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(react_jsx_runtime.Fragment, { children: [
 								/* @__PURE__ */ (0, react_jsx_runtime.jsx)("span", {
 									className: "mu-error",
-									children: strings.draft
+									children: draftLabel
 								}),
 								" ",
 								displayText((0, __muster_stores_cjs.previewOf)(draft))
@@ -4346,9 +4363,28 @@ function savedPlace(muster, room) {
 	return conversationAt(muster, room)?.marked_from ? void 0 : placesByClient.get(muster)?.get(keyOf(muster, room));
 }
 // src/ui/notsent.tsx
+const onScreen = /* @__PURE__ */ new WeakSet();
 function NotSent({ room, error }) {
 	const { strings } = useKit();
 	return `${useTitle(conversationAt((0, __muster_react_cjs.useMuster)(), room) ?? (typeof room === "string" ? { room } : room))}: ${strings.notSent} ${strings.error(error.name, error.message)}`;
+}
+function useFailureNotice(place) {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	const { notify } = useKit();
+	return (error) => {
+		const drafts = (0, __muster_stores_cjs.draftsOf)(muster);
+		const message = drafts.keepFailed(error);
+		if (message && onScreen.has(drafts.composerOf(message))) return;
+		const room = message?.user ? { user: message.user } : message?.room ?? place;
+		if (room) notify(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(NotSent, {
+			room,
+			error
+		}));
+	};
+}
+function QueuedFailures() {
+	(0, __muster_react_cjs.useEvent)((0, __muster_react_cjs.useMuster)(), "error", useFailureNotice());
+	return null;
 }
 // src/ui/forward.tsx
 const MAX_OFFERED$1 = 50;
@@ -4702,7 +4738,7 @@ function ThreadItem({ thread, onOpen }) {
 }
 const ThreadList = /* @__PURE__ */ replaceable("ThreadList", ({ room, onOpen, onClose }) => {
 	const { strings } = useKit();
-	const view = (0, __muster_react_cjs.useThreads)(room);
+	const view = useStoreOf(__muster_stores_cjs.threadsStore, room);
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Panel, {
 		title: strings.threads,
 		onClose,
@@ -4895,9 +4931,9 @@ function Quote({ offset, quoted }) {
 function Failure({ message }) {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { strings } = useKit();
-	const { error, room, user, reply_to, in_room, only } = message;
+	const { error, only } = message;
 	const isFileLost = error?.name === "FILE_LOST";
-	const edit = () => (0, __muster_stores_cjs.composerStore)(muster, user ? { user } : room, in_room ? void 0 : reply_to).takeBack(message);
+	const edit = () => (0, __muster_stores_cjs.draftsOf)(muster).composerOf(message).takeBack(message);
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-failure",
 		role: "alert",
@@ -5154,7 +5190,6 @@ const FINAL_ERRORS = [
 	"UNREADABLE_PICTURE",
 	"TOO_LARGE"
 ];
-const onScreen = /* @__PURE__ */ new WeakSet();
 function useRoomId(place) {
 	const { items } = useStoreOf(__muster_stores_cjs.conversationsStore);
 	return typeof place === "string" ? place : items.find(({ user }) => user === place.user)?.room;
@@ -5263,6 +5298,11 @@ function DraftDetails({ draft, store }) {
 	const { strings } = useKit();
 	const author = useAuthor(subject);
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(react_jsx_runtime.Fragment, { children: [
+		draft.failed && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("small", {
+			className: "mu-error",
+			role: "alert",
+			children: strings.notSent
+		}),
 		draft.leaving && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Leaving, { drafts: draft.leaving }),
 		subject && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 			className: "mu-line",
@@ -5355,7 +5395,7 @@ function AttachButton({ onFiles }) {
 }
 function Editor({ room, place, thread, store, buttons }) {
 	const muster = (0, __muster_react_cjs.useMuster)();
-	const { strings, attempt, notify, beforeSend, voice } = useKit();
+	const { strings, attempt, beforeSend, voice } = useKit();
 	const draft = useStore(store);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, room);
 	const form = (0, react.useRef)(null);
@@ -5364,10 +5404,7 @@ function Editor({ room, place, thread, store, buttons }) {
 	const dropping = useDrop(form, store, canAttach);
 	const picker = useMentionPicker(room, draft.text.slice(0, caret.at), draft.mentions, (mention, start) => caret.place(store.mention(mention, start, caret.at)));
 	const attach = (files) => attempt(() => store.attach(files));
-	const onFailure = (error) => onScreen.has(store) || notify(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(NotSent, {
-		room: place,
-		error
-	}));
+	const onFailure = useFailureNotice(place);
 	const submit = () => attempt(() => store.send({
 		beforeSend,
 		onFailure
@@ -5627,8 +5664,7 @@ function QuietHoursFields({ hours }) {
 const NotificationsDialog = /* @__PURE__ */ replaceable("NotificationsDialog", () => {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { strings } = useKit();
-	const settings = (0, __muster_react_cjs.useNotificationSettings)();
-	const view = (0, __muster_react_cjs.useViewState)("notifications");
+	const { settings, ...view } = useStoreOf(__muster_stores_cjs.notificationsStore);
 	const save = (data) => {
 		const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 		const period = {
@@ -6689,7 +6725,7 @@ const SearchResult = /* @__PURE__ */ replaceable("SearchResult", ({ message, sho
 const Search = /* @__PURE__ */ replaceable("Search", ({ room, onSelect, otherResults, children }) => {
 	const { strings } = useKit();
 	const [query, setQuery] = (0, react.useState)("");
-	const found = (0, __muster_react_cjs.useSearch)(query, { room });
+	const found = useStoreOf(__muster_stores_cjs.searchStore, query, room);
 	const label = room ? strings.searchChat : strings.search;
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(react_jsx_runtime.Fragment, { children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)("input", {
 		className: "mu-input mu-search",
@@ -7138,17 +7174,21 @@ function saveJson(area, key, value) {
 	} catch {}
 }
 // src/ui/transcript.tsx
-function withoutErased(muster, transcript, profiles) {
-	const named = new Set(transcript.named);
-	let { messages } = transcript;
-	for (const profile of profiles) {
-		if (profile?.name) named.add(profile.user);
-		if (profile && muster.isEmptyProfile(profile) && named.delete(profile.user)) messages = messages.filter(({ from }) => from !== profile.user);
-	}
-	return messages === transcript.messages && named.size === (transcript.named?.length ?? 0) ? transcript : {
+const MAX_AGE_MS = 864e5;
+function anonymize(transcript, profiles) {
+	const nameless = profiles.flatMap((profile) => profile && !profile.name ? profile.user : []);
+	if (!nameless.length) return transcript;
+	const messages = transcript.messages.map((message) => ({
+		...message,
+		...nameless.includes(message.from ?? "") && {
+			from: void 0,
+			from_erased: true
+		},
+		mentions: message.mentions?.filter((user) => !nameless.includes(user))
+	}));
+	return {
 		...transcript,
-		messages,
-		named: [...named]
+		messages
 	};
 }
 function useTranscript(kind, only) {
@@ -7160,7 +7200,7 @@ function useTranscript(kind, only) {
 	(0, react.useEffect)(() => {
 		if (only || !(me || signedOut)) return;
 		const saved = loadJson("sessionStorage", key);
-		if (!signedOut && saved?.user === me && Array.isArray(saved.messages)) setTranscript((current) => current?.user === me ? current : saved);
+		if (!signedOut && saved?.user === me && Array.isArray(saved.messages) && Date.now() - saved.at < MAX_AGE_MS) setTranscript((current) => current?.user === me ? current : saved);
 		else saveJson("sessionStorage", key, void 0);
 	}, [
 		key,
@@ -7173,17 +7213,19 @@ function useTranscript(kind, only) {
 		const sent = entries.filter(({ state }) => state === "sent");
 		if (!sent.length) return;
 		const messages = sent.filter(({ body, deleted }) => body !== void 0 && !deleted).slice(-200);
-		const named = transcript?.named?.filter((user) => messages.some(({ from }) => from === user));
+		const seat = muster.lobbies.get(room)?.me;
+		const isCustomer = seat ? seat.type === "customer" : !!transcript?.isCustomer;
 		setTranscript({
 			user: muster.user,
 			room,
 			messages,
-			named
+			isCustomer,
+			at: Date.now()
 		});
 	});
 	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
-	const profiles = (0, __muster_react_cjs.useProfiles)([...new Set(own?.messages.flatMap(({ from }) => from ?? []))]);
-	const current = own && withoutErased(muster, own, profiles);
+	const profiles = (0, __muster_react_cjs.useProfiles)([...new Set(own?.messages.flatMap(({ from }) => from && from !== me ? from : []))]);
+	const current = own && anonymize(own, profiles);
 	if (current !== own) setTranscript(current);
 	useBeforePaint(() => {
 		if (current && !only) saveJson("sessionStorage", key, current);
@@ -7194,9 +7236,10 @@ function useTranscript(kind, only) {
 	]);
 	return current;
 }
-function PastMessage({ message }) {
+function PastMessage({ message, standIn }) {
 	const { strings, format } = useKit();
 	const author = useAuthor(message);
+	const isNameless = !(0, __muster_react_cjs.useProfile)(message.from)?.name && (message.from || message.from_erased);
 	const mine = message.from === useMe();
 	const { files = [], ...content } = message;
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("article", {
@@ -7212,7 +7255,7 @@ function PastMessage({ message }) {
 						/* @__PURE__ */ (0, react_jsx_runtime.jsx)("b", {
 							className: mine ? "mu-hidden" : "mu-author",
 							style: hueOf(message.from),
-							children: mine ? strings.you : author
+							children: mine ? strings.you : isNameless ? standIn : author
 						}),
 						files.length > 0 && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("i", {
 							className: "mu-faint",
@@ -7229,13 +7272,16 @@ function PastMessage({ message }) {
 		})
 	});
 }
-function PastMessages({ messages }) {
+function PastMessages({ messages, isCustomer }) {
 	const { strings } = useKit();
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("section", {
 		className: "mu-transcript",
 		"aria-label": strings.messages,
 		tabIndex: 0,
-		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", { children: messages.map((message) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PastMessage, { message }, message.offset)) })
+		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", { children: messages.map((message) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PastMessage, {
+			message,
+			standIn: isCustomer ? strings.support : strings.someone
+		}, message.offset)) })
 	});
 }
 // src/ui/support.tsx
@@ -7366,7 +7412,7 @@ const SupportChat = /* @__PURE__ */ replaceable("SupportChat", ({ kind, lobby: g
 					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(BotStatus, { room }),
 					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Composer, { room })
 				] }),
-				ended && transcript && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PastMessages, { messages: transcript.messages }),
+				ended && transcript && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PastMessages, { ...transcript }),
 				!room && canOpen && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(NewCase, {
 					kind,
 					ended,
@@ -7457,9 +7503,9 @@ function ChatProvider(props) {
 	}
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(__muster_react_cjs.MusterProvider, {
 		client,
-		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(SetupWarning, {}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(KitContext.Provider, {
+		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(SetupWarning, {}), /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(KitContext.Provider, {
 			value: kit,
-			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Replacements.Provider, {
+			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(QueuedFailures, {}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Replacements.Provider, {
 				value: components ?? NO_REPLACEMENTS,
 				children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 					className: "mu",
@@ -7479,7 +7525,7 @@ function ChatProvider(props) {
 						})
 					]
 				})
-			})
+			})]
 		})]
 	});
 }

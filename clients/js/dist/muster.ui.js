@@ -1,7 +1,7 @@
 "use client";
 import { Component, Fragment, createContext, createElement, isValidElement, memo, useCallback, useContext, useEffect, useId, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
-import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, useNotificationSettings, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom, useSearch, useThreads, useViewState } from "./muster.react.js";
-import { allows, composerStore, conversationsStore, isMarkdown, lastMessageStore, maskLiterals, membersStore, messageStore, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, splitMentions, threadStore, timelineStore, typingStore } from "./muster.stores.js";
+import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom } from "./muster.react.js";
+import { allows, composerStore, conversationsStore, draftsOf, isMarkdown, lastMessageStore, maskLiterals, membersStore, messageStore, notificationsStore, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, searchStore, splitMentions, threadStore, threadsStore, timelineStore, typingStore } from "./muster.stores.js";
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
 import { Lexer, Tokenizer } from "marked";
 import { Virtualizer } from "virtua";
@@ -195,8 +195,12 @@ const conversations = {
 };
 // src/ui/strings/errors.ts
 const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
-const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
-const REFUSALS = [/^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /, /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/];
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
+const TECHNICAL_REFUSALS = [
+	/^(room|lobby|send|settings)\.\S+: |\bonly the backend can |^rejected by the moderation hook$/,
+	/(^|: )the token (does not allow|is restricted to) /,
+	/^\S+ is not invited$|^users cannot be added to a lobby |^no member owns this lobby/
+];
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -218,11 +222,10 @@ function describeError(texts, name, message = "") {
 	if (known) return known;
 	const muted = MUTED.exec(message);
 	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
-	const reason = INTERNALS.test(message) ? "" : message;
 	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
-	const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
-	if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
-	return !TECHNICAL.test(name) && reason || texts.unknown;
+	const hasReason = message && !TECHNICAL_REFUSALS.some((pattern) => pattern.test(message));
+	if (name === "PERMISSION_DENIED") return hasReason ? `${texts.notAllowed}: ${message}` : texts.notAllowed;
+	return !TECHNICAL.test(name) && !INTERNALS.test(message) && message || texts.unknown;
 }
 // src/ui/strings/general.ts
 const ERROR_TEXTS = {
@@ -796,6 +799,8 @@ function linkTo(url) {
 	};
 }
 // src/ui/lexer.ts
+const BOLD = /^\*\*(?![\s\p{Term}\p{Pe}\p{Pf}])((?:[^*`\\]|`[^*`]*`)+)(?<!\s)\*\*(?!\*)/u;
+const CJK = new RegExp(`[${UNSPACED}、-〟！-･]`, "u");
 var ChatTokenizer = class extends Tokenizer {
 	html = () => void 0;
 	tag = () => void 0;
@@ -803,6 +808,16 @@ var ChatTokenizer = class extends Tokenizer {
 	url = (text) => {
 		const url = leadingUrl(text);
 		return url ? linkTo(url) : super.url(text);
+	};
+	emStrong = (source, masked, before = "") => {
+		const [raw = "", text] = BOLD.exec(source) ?? [];
+		if (!(text && CJK.test(before + text[0] + text.at(-1) + source.charAt(raw.length)))) return super.emStrong(source, masked, before);
+		return {
+			type: "strong",
+			raw,
+			text,
+			tokens: this.lexer.inlineTokens(text)
+		};
 	};
 };
 const lex = (text) => new Lexer({
@@ -1792,10 +1807,10 @@ function useTitle({ room = "", user, title }) {
 function LastMessage({ conversation }) {
 	const { strings } = useKit();
 	const me = useMe();
-	const { user, head } = conversation;
+	const { user, last_blocked } = conversation;
 	const last = useLast(conversation);
 	const author = useAuthor(last);
-	if (!last) return head > 1 ? "\xA0" : strings.noMessages;
+	if (!last) return last_blocked ? "\xA0" : strings.noMessages;
 	const prefix = last.from === me ? strings.you : !user && last.from && author;
 	return `${prefix ? `${prefix}: ` : ""}${excerptOf(last, strings)}`;
 }
@@ -1805,7 +1820,9 @@ const ConversationItem = /* @__PURE__ */ replaceable("ConversationItem", (props)
 	const { room, user, at, marked, muted_until, pinned_at } = conversation;
 	const unread = conversation.unread_visible + conversation.unread_replies;
 	const mentions = conversation.mentions + conversation.reply_mentions;
-	const draft = useStore(composerStore(useMuster(), placeOf(conversation))).text.trim();
+	const { text, failed } = useStore(composerStore(useMuster(), placeOf(conversation)));
+	const draft = text.trim();
+	const draftLabel = failed ? strings.notSent : strings.draft;
 	const muted = muted_until > Date.now();
 	return /* @__PURE__ */ jsxs("button", {
 		type: "button",
@@ -1838,7 +1855,7 @@ const ConversationItem = /* @__PURE__ */ replaceable("ConversationItem", (props)
 							children: draft && !selected ? /* @__PURE__ */ jsxs(Fragment$1, { children: [
 								/* @__PURE__ */ jsx("span", {
 									className: "mu-error",
-									children: strings.draft
+									children: draftLabel
 								}),
 								" ",
 								displayText(previewOf(draft))
@@ -1925,9 +1942,28 @@ function savedPlace(muster, room) {
 	return conversationAt(muster, room)?.marked_from ? void 0 : placesByClient.get(muster)?.get(keyOf(muster, room));
 }
 // src/ui/notsent.tsx
+const onScreen = /* @__PURE__ */ new WeakSet();
 function NotSent({ room, error }) {
 	const { strings } = useKit();
 	return `${useTitle(conversationAt(useMuster(), room) ?? (typeof room === "string" ? { room } : room))}: ${strings.notSent} ${strings.error(error.name, error.message)}`;
+}
+function useFailureNotice(place) {
+	const muster = useMuster();
+	const { notify } = useKit();
+	return (error) => {
+		const drafts = draftsOf(muster);
+		const message = drafts.keepFailed(error);
+		if (message && onScreen.has(drafts.composerOf(message))) return;
+		const room = message?.user ? { user: message.user } : message?.room ?? place;
+		if (room) notify(/* @__PURE__ */ jsx(NotSent, {
+			room,
+			error
+		}));
+	};
+}
+function QueuedFailures() {
+	useEvent(useMuster(), "error", useFailureNotice());
+	return null;
 }
 // src/ui/forward.tsx
 const MAX_OFFERED$1 = 50;
@@ -2281,7 +2317,7 @@ function ThreadItem({ thread, onOpen }) {
 }
 const ThreadList = /* @__PURE__ */ replaceable("ThreadList", ({ room, onOpen, onClose }) => {
 	const { strings } = useKit();
-	const view = useThreads(room);
+	const view = useStoreOf(threadsStore, room);
 	return /* @__PURE__ */ jsx(Panel, {
 		title: strings.threads,
 		onClose,
@@ -2474,9 +2510,9 @@ function Quote({ offset, quoted }) {
 function Failure({ message }) {
 	const muster = useMuster();
 	const { strings } = useKit();
-	const { error, room, user, reply_to, in_room, only } = message;
+	const { error, only } = message;
 	const isFileLost = error?.name === "FILE_LOST";
-	const edit = () => composerStore(muster, user ? { user } : room, in_room ? void 0 : reply_to).takeBack(message);
+	const edit = () => draftsOf(muster).composerOf(message).takeBack(message);
 	return /* @__PURE__ */ jsxs("div", {
 		className: "mu-failure",
 		role: "alert",
@@ -2733,7 +2769,6 @@ const FINAL_ERRORS = [
 	"UNREADABLE_PICTURE",
 	"TOO_LARGE"
 ];
-const onScreen = /* @__PURE__ */ new WeakSet();
 function useRoomId(place) {
 	const { items } = useStoreOf(conversationsStore);
 	return typeof place === "string" ? place : items.find(({ user }) => user === place.user)?.room;
@@ -2842,6 +2877,11 @@ function DraftDetails({ draft, store }) {
 	const { strings } = useKit();
 	const author = useAuthor(subject);
 	return /* @__PURE__ */ jsxs(Fragment$1, { children: [
+		draft.failed && /* @__PURE__ */ jsx("small", {
+			className: "mu-error",
+			role: "alert",
+			children: strings.notSent
+		}),
 		draft.leaving && /* @__PURE__ */ jsx(Leaving, { drafts: draft.leaving }),
 		subject && /* @__PURE__ */ jsxs("div", {
 			className: "mu-line",
@@ -2934,7 +2974,7 @@ function AttachButton({ onFiles }) {
 }
 function Editor({ room, place, thread, store, buttons }) {
 	const muster = useMuster();
-	const { strings, attempt, notify, beforeSend, voice } = useKit();
+	const { strings, attempt, beforeSend, voice } = useKit();
 	const draft = useStore(store);
 	const can = useStoreOf(permissionsStore, room);
 	const form = useRef(null);
@@ -2943,10 +2983,7 @@ function Editor({ room, place, thread, store, buttons }) {
 	const dropping = useDrop(form, store, canAttach);
 	const picker = useMentionPicker(room, draft.text.slice(0, caret.at), draft.mentions, (mention, start) => caret.place(store.mention(mention, start, caret.at)));
 	const attach = (files) => attempt(() => store.attach(files));
-	const onFailure = (error) => onScreen.has(store) || notify(/* @__PURE__ */ jsx(NotSent, {
-		room: place,
-		error
-	}));
+	const onFailure = useFailureNotice(place);
 	const submit = () => attempt(() => store.send({
 		beforeSend,
 		onFailure
@@ -3206,8 +3243,7 @@ function QuietHoursFields({ hours }) {
 const NotificationsDialog = /* @__PURE__ */ replaceable("NotificationsDialog", () => {
 	const muster = useMuster();
 	const { strings } = useKit();
-	const settings = useNotificationSettings();
-	const view = useViewState("notifications");
+	const { settings, ...view } = useStoreOf(notificationsStore);
 	const save = (data) => {
 		const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 		const period = {
@@ -4268,7 +4304,7 @@ const SearchResult = /* @__PURE__ */ replaceable("SearchResult", ({ message, sho
 const Search = /* @__PURE__ */ replaceable("Search", ({ room, onSelect, otherResults, children }) => {
 	const { strings } = useKit();
 	const [query, setQuery] = useState("");
-	const found = useSearch(query, { room });
+	const found = useStoreOf(searchStore, query, room);
 	const label = room ? strings.searchChat : strings.search;
 	return /* @__PURE__ */ jsxs(Fragment$1, { children: [/* @__PURE__ */ jsx("input", {
 		className: "mu-input mu-search",
@@ -4717,17 +4753,21 @@ function saveJson(area, key, value) {
 	} catch {}
 }
 // src/ui/transcript.tsx
-function withoutErased(muster, transcript, profiles) {
-	const named = new Set(transcript.named);
-	let { messages } = transcript;
-	for (const profile of profiles) {
-		if (profile?.name) named.add(profile.user);
-		if (profile && muster.isEmptyProfile(profile) && named.delete(profile.user)) messages = messages.filter(({ from }) => from !== profile.user);
-	}
-	return messages === transcript.messages && named.size === (transcript.named?.length ?? 0) ? transcript : {
+const MAX_AGE_MS = 864e5;
+function anonymize(transcript, profiles) {
+	const nameless = profiles.flatMap((profile) => profile && !profile.name ? profile.user : []);
+	if (!nameless.length) return transcript;
+	const messages = transcript.messages.map((message) => ({
+		...message,
+		...nameless.includes(message.from ?? "") && {
+			from: void 0,
+			from_erased: true
+		},
+		mentions: message.mentions?.filter((user) => !nameless.includes(user))
+	}));
+	return {
 		...transcript,
-		messages,
-		named: [...named]
+		messages
 	};
 }
 function useTranscript(kind, only) {
@@ -4739,7 +4779,7 @@ function useTranscript(kind, only) {
 	useEffect(() => {
 		if (only || !(me || signedOut)) return;
 		const saved = loadJson("sessionStorage", key);
-		if (!signedOut && saved?.user === me && Array.isArray(saved.messages)) setTranscript((current) => current?.user === me ? current : saved);
+		if (!signedOut && saved?.user === me && Array.isArray(saved.messages) && Date.now() - saved.at < MAX_AGE_MS) setTranscript((current) => current?.user === me ? current : saved);
 		else saveJson("sessionStorage", key, void 0);
 	}, [
 		key,
@@ -4752,17 +4792,19 @@ function useTranscript(kind, only) {
 		const sent = entries.filter(({ state }) => state === "sent");
 		if (!sent.length) return;
 		const messages = sent.filter(({ body, deleted }) => body !== void 0 && !deleted).slice(-200);
-		const named = transcript?.named?.filter((user) => messages.some(({ from }) => from === user));
+		const seat = muster.lobbies.get(room)?.me;
+		const isCustomer = seat ? seat.type === "customer" : !!transcript?.isCustomer;
 		setTranscript({
 			user: muster.user,
 			room,
 			messages,
-			named
+			isCustomer,
+			at: Date.now()
 		});
 	});
 	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
-	const profiles = useProfiles([...new Set(own?.messages.flatMap(({ from }) => from ?? []))]);
-	const current = own && withoutErased(muster, own, profiles);
+	const profiles = useProfiles([...new Set(own?.messages.flatMap(({ from }) => from && from !== me ? from : []))]);
+	const current = own && anonymize(own, profiles);
 	if (current !== own) setTranscript(current);
 	useBeforePaint(() => {
 		if (current && !only) saveJson("sessionStorage", key, current);
@@ -4773,9 +4815,10 @@ function useTranscript(kind, only) {
 	]);
 	return current;
 }
-function PastMessage({ message }) {
+function PastMessage({ message, standIn }) {
 	const { strings, format } = useKit();
 	const author = useAuthor(message);
+	const isNameless = !useProfile(message.from)?.name && (message.from || message.from_erased);
 	const mine = message.from === useMe();
 	const { files = [], ...content } = message;
 	return /* @__PURE__ */ jsx("article", {
@@ -4791,7 +4834,7 @@ function PastMessage({ message }) {
 						/* @__PURE__ */ jsx("b", {
 							className: mine ? "mu-hidden" : "mu-author",
 							style: hueOf(message.from),
-							children: mine ? strings.you : author
+							children: mine ? strings.you : isNameless ? standIn : author
 						}),
 						files.length > 0 && /* @__PURE__ */ jsx("i", {
 							className: "mu-faint",
@@ -4808,13 +4851,16 @@ function PastMessage({ message }) {
 		})
 	});
 }
-function PastMessages({ messages }) {
+function PastMessages({ messages, isCustomer }) {
 	const { strings } = useKit();
 	return /* @__PURE__ */ jsx("section", {
 		className: "mu-transcript",
 		"aria-label": strings.messages,
 		tabIndex: 0,
-		children: /* @__PURE__ */ jsx("div", { children: messages.map((message) => /* @__PURE__ */ jsx(PastMessage, { message }, message.offset)) })
+		children: /* @__PURE__ */ jsx("div", { children: messages.map((message) => /* @__PURE__ */ jsx(PastMessage, {
+			message,
+			standIn: isCustomer ? strings.support : strings.someone
+		}, message.offset)) })
 	});
 }
 // src/ui/support.tsx
@@ -4945,7 +4991,7 @@ const SupportChat = /* @__PURE__ */ replaceable("SupportChat", ({ kind, lobby: g
 					/* @__PURE__ */ jsx(BotStatus, { room }),
 					/* @__PURE__ */ jsx(Composer, { room })
 				] }),
-				ended && transcript && /* @__PURE__ */ jsx(PastMessages, { messages: transcript.messages }),
+				ended && transcript && /* @__PURE__ */ jsx(PastMessages, { ...transcript }),
 				!room && canOpen && /* @__PURE__ */ jsx(NewCase, {
 					kind,
 					ended,
@@ -5036,9 +5082,9 @@ function ChatProvider(props) {
 	}
 	return /* @__PURE__ */ jsxs(MusterProvider, {
 		client,
-		children: [/* @__PURE__ */ jsx(SetupWarning, {}), /* @__PURE__ */ jsx(KitContext.Provider, {
+		children: [/* @__PURE__ */ jsx(SetupWarning, {}), /* @__PURE__ */ jsxs(KitContext.Provider, {
 			value: kit,
-			children: /* @__PURE__ */ jsx(Replacements.Provider, {
+			children: [/* @__PURE__ */ jsx(QueuedFailures, {}), /* @__PURE__ */ jsx(Replacements.Provider, {
 				value: components ?? NO_REPLACEMENTS,
 				children: /* @__PURE__ */ jsxs("div", {
 					className: "mu",
@@ -5058,7 +5104,7 @@ function ChatProvider(props) {
 						})
 					]
 				})
-			})
+			})]
 		})]
 	});
 }

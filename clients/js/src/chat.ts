@@ -76,7 +76,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.#unsent = new Unsent(writes);
     this.writes = writes;
     this.blocks = new BlockList(!!options.hideBlocked, this);
-    this.files = new Files(client.session, options.uploadStallMs);
+    this.files = new Files(client, options.uploadStallMs);
     this.saved = new SavedWindows(this, !!options.cache);
     this.logs = new Logs(this);
     this.conversations = new Conversations(conversations, this);
@@ -332,6 +332,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.blocks.clear();
     this.saved.clear();
     this.files.abortUploads(cause);
+    this.files.notes.clear();
     this.files.forgetUrls();
     this.logs.clear(false);
     for (const place of places) this.#showPlace(place);
@@ -367,6 +368,9 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
 
   // Unsent messages.
 
+  get failedMessages(): Message[] {
+    return this.#unsent.failed;
+  }
   queueChanged(write: WriteData): void {
     if (isShown(write)) this.#showPlace(write.params);
   }

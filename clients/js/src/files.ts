@@ -3,8 +3,10 @@ import { type PutResult, put } from "./put.js";
 import { request } from "./requests.js";
 import { abortable, backoff, reasonOf } from "./retry.js";
 import type { Session } from "./session.js";
+import type { Store } from "./storage.js";
 import { messageId } from "./tab.js";
 import type { Place } from "./unsent.js";
+import { UploadNotes } from "./uploadnotes.js";
 import type * as wire from "./wire.js";
 
 const MAX_ATTEMPTS = 8; // per upload, while connected. Browsers report a CORS error as a network failure.
@@ -35,12 +37,26 @@ export interface FileUrl {
   readonly expires_at: number;
 }
 
+/** @internal */
+export interface FilesHost {
+  readonly session: Session;
+  readonly store: Store;
+  readonly device: { readonly id: string };
+}
+
 interface RunningUpload {
   place: Place;
   result: Promise<wire.Attachment>;
   /** Receive the progress. */
   listeners: Set<UploadOptions["onProgress"]>;
   abort(reason: unknown): void;
+}
+
+interface Reservation extends wire.UploadReply {
+  /** Its key in the notes. */
+  note: string;
+  /** Whether an earlier upload has made it. */
+  resumed: boolean;
 }
 
 interface CachedUrls {
@@ -52,14 +68,19 @@ interface CachedUrls {
 
 /** @internal Uploads files, and caches their download URLs. */
 export class Files {
+  readonly notes: UploadNotes;
   #session: Session;
+  #device: FilesHost["device"];
   #stallMs: number;
   #uploads = new Set<(reason: unknown) => void>(); // each function aborts one
   #running = new WeakMap<Blob, RunningUpload>();
+  #reservations = new Map<AbortSignal, string>(); // the `client_id` of each running upload
   #cache = new Map<string, CachedUrls>(); // oldest first
 
-  constructor(session: Session, stallMs = STALL_MS) {
+  constructor({ session, store, device }: FilesHost, stallMs = STALL_MS) {
+    this.notes = new UploadNotes(store, session);
     this.#session = session;
+    this.#device = device;
     this.#stallMs = stallMs;
   }
 
@@ -97,6 +118,7 @@ export class Files {
     } finally {
       signal?.removeEventListener("abort", cancel);
       this.#uploads.delete(abort);
+      this.#reservations.delete(controller.signal);
       if (this.#running.get(data)?.result === result) this.#running.delete(data);
     }
   }
@@ -113,6 +135,17 @@ export class Files {
     }
     return result;
   }
+  /** Reserves a file. At first, it prefers what this tab has reserved for an upload that was interrupted. */
+  async #reserve(params: wire.Upload, signal: AbortSignal): Promise<Reservation> {
+    const note = JSON.stringify([this.#device.id, params.user || params.room, params.name, params.type, params.size]);
+    const earlier = !this.#reservations.has(signal) && this.notes.get(note);
+    const resumed = !!earlier && ![...this.#reservations.values()].includes(earlier);
+    const client_id = resumed ? earlier : messageId(this.#session.serverTime());
+    this.#reservations.set(signal, client_id);
+    const reply = await request(this.#session, "upload", { ...params, client_id }, signal);
+    this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
+    return { ...reply, note, resumed };
+  }
   async #upload(place: Place, data: Blob, options: UploadOptions & { signal: AbortSignal }): Promise<wire.Attachment> {
     const session = this.#session;
     const { name = (data as Partial<File>).name || "file", type = data.type, onProgress, signal } = options;
@@ -123,18 +156,23 @@ export class Files {
       onProgress?.(sent, size);
     };
     const params = { ...place, name, type: type || undefined, size };
-    let reserved: wire.UploadReply | undefined;
+    let reserved: Reservation | undefined;
     for (let failures = 0, breaks = 0, renewed = false; ; ) {
       await abortable(session.up(false), signal);
       const now = session.serverTime();
       if (!reserved || now > reserved.expires_at - RENEW_MS)
-        reserved = await request(session, "upload", { ...params, client_id: messageId(now) }, signal);
+        reserved = await this.#reserve(params, signal);
       const { file, url, headers = [] } = reserved;
       progress(0);
       const { conn } = session;
       const stallMs = this.#stallMs;
       const { status, stalled } = await put({ url: this.#resolve(url), headers, data, signal, stallMs, progress });
+      if (status === ALREADY_STORED && reserved.resumed) {
+        reserved = undefined; // the earlier upload may have had other contents
+        continue;
+      }
       if ((status >= 200 && status < 300) || status === ALREADY_STORED) {
+        this.notes.delete(reserved.note);
         if (sent < size) progress(size);
         return file;
       }

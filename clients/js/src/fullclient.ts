@@ -114,10 +114,10 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     const fields = params as Fields & Pick<SendOptions, "reply_to" | "files" | "forward" | "only">;
     const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : undefined;
     const firstEpoch = failed && failed.reply_to === fields.reply_to ? replyEpochs.get(failed) : undefined;
-    const epoch = namesOffset(method, fields) ? (firstEpoch ?? this.#epochOf(fields)) : undefined;
+    const epoch = namesOffset(method, fields) ? (firstEpoch ?? this.epochOf(fields)) : undefined;
     const { files, ...contents } = splitFiles(fields.files, failed);
     const source = fields.forward ?? failed?.forward;
-    const forward = source && { ...source, epoch: source.epoch ?? this.#epochOf(source) };
+    const forward = source && { ...source, epoch: source.epoch ?? this.epochOf(source) };
     const only = fields.only ?? failed?.only; // a retry must not publish a private message
     const result = this.writes.add(method, { ...params, files, forward, only }, { epoch, ...contents, ...options });
     if ((method === "send" && !fields.due) || method === "publish") this.#stopTyping(fields);
@@ -125,7 +125,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     return result;
   }
   /** Returns the epoch in which the user has seen a room's messages. */
-  #epochOf(place: Place): string | undefined {
+  epochOf(place: Place): string | undefined {
     const room = this.chat.roomOf(place);
     return this.chat.logs.get(room)?.epoch || this.chat.conversations.get(room)?.epoch;
   }

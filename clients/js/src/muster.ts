@@ -403,6 +403,15 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
     return this.#client.write("notifications.set", settings);
   }
 
+  /** @internal The failed messages of all rooms and threads. */
+  get failedMessages(): Message[] {
+    return this.#client.chat.failedMessages;
+  }
+  /** @internal See `FullClient.epochOf`. */
+  epochOf(place: string | { user: string }): string | undefined {
+    return this.#client.epochOf(typeof place === "string" ? { room: place } : place);
+  }
+
   /**
    * Returns a user's name and picture from the cache, or undefined until they are loaded. The first call for a user
    * loads and watches the profile, and a `profile` event reports each change. If they have none, only `user` is set.
@@ -413,10 +422,6 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   /** Calls a listener with a user's profile and with each change. Returns a function that unsubscribes. */
   watchProfile(user: string, listener: ProfileListener): () => void {
     return this.#client.profiles.watch(user, listener);
-  }
-  /** @internal See `ProfileCache.isEmpty`. */
-  isEmptyProfile(profile: wire.Profile): boolean {
-    return this.#client.profiles.isEmpty(profile);
   }
   /** Replaces this user's profile. The token must list `profile.set` in its `caps`. */
   setProfile({ name, picture, data }: Omit<wire.Profile, "user">): Promise<wire.Profile> {

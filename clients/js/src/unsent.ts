@@ -63,6 +63,9 @@ export class Unsent {
     const stored = new Set(own.length ? shown.filter((m) => m.from === this.#writes.user).map((m) => m.client_id) : []);
     return own.filter((m) => !stored.has(m.client_id));
   }
+  get failed(): Message[] {
+    return this.#settled.filter((m) => m.error);
+  }
   /** Returns {@link Message#key}. The user's own messages have it from their first ID, and others from their offset. */
   keyOf({ from, client_id, offset }: Partial<wire.RoomMessage>): string {
     if (from !== this.#writes.user || !client_id) return String(offset);

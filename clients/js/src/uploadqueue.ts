@@ -11,6 +11,7 @@ import type * as wire from "./wire.js";
 import type { Departure, MessageUpload, Write } from "./writes.js";
 
 const PROGRESS_STEP = 0.05; // each step renders the room's messages
+const UPLOADED_MS = 5 * 3_600_000; // the server keeps an unsent file for 6 hours
 
 /** @internal */
 export interface UploadHost extends DurableHost {
@@ -131,9 +132,13 @@ export class UploadQueue extends DurableQueue {
       if (this.list.includes(write)) continue;
       this.#jobs.delete(write);
       controller.abort();
-      for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#saved.remove(id);
+      for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#forget(id);
     }
     for (const write of this.list) if (write.data.localIds && !this.#jobs.has(write)) this.#startJob(write);
+  }
+  #forget(localId: string): void {
+    this.#saved.remove(localId);
+    this.#host.chat.files.notes.delete(localId);
   }
   #startJob(write: Write): void {
     const job: Job = { controller: new AbortController() };
@@ -186,19 +191,29 @@ export class UploadQueue extends DurableQueue {
     if (error && !isInterrupted) this.finish(write, undefined, error);
     else this.pump();
   }
-  async #uploadAll(write: Write, { controller: { signal } }: Job): Promise<void> {
+  /** Uploads one file of a message, unless an earlier page has. */
+  async #uploadFile(write: Write, index: number, signal: AbortSignal): Promise<wire.Attachment> {
+    const { files } = this.#host.chat;
     const { room, user } = write.data.params;
+    const local = write.data.attachments?.[index] as wire.Attachment;
+    const uploaded = files.notes.get(local.id);
+    if (uploaded) return { ...local, id: uploaded };
+    const { name, type } = local;
+    const data = write.uploads?.[index]?.data;
+    if (!data) throw fault("FILE_LOST", `the file ${name} is no longer available; attach it again`);
+    const onProgress = (sent: number, total: number) => {
+      const progress = sent / (total || 1);
+      const shown = write.uploads?.[index]?.progress ?? 0;
+      if (Math.abs(progress - shown) >= PROGRESS_STEP) this.#show(write, index, { progress });
+    };
+    const file = await files.takeOver({ room, user }, data, { name, type, onProgress, signal });
+    files.notes.set(local.id, file.id, this.#host.session.serverTime() + UPLOADED_MS);
+    return file;
+  }
+  async #uploadAll(write: Write, { controller: { signal } }: Job): Promise<void> {
     const uploadOne = async (id: string, index: number) => {
       if (!isLocalId(id)) return;
-      const { name, type } = write.data.attachments?.[index] ?? {};
-      const data = write.uploads?.[index]?.data;
-      if (!data) throw fault("FILE_LOST", `the file ${name} is no longer available; attach it again`);
-      const onProgress = (sent: number, total: number) => {
-        const progress = sent / (total || 1);
-        const shown = write.uploads?.[index]?.progress ?? 0;
-        if (Math.abs(progress - shown) >= PROGRESS_STEP) this.#show(write, index, { progress });
-      };
-      const file = await this.#host.chat.files.takeOver({ room, user }, data, { name, type, onProgress, signal });
+      const file = await this.#uploadFile(write, index, signal);
       if (!isLocalId(fileIdsOf(write)[index])) return; // another tab has been faster
       Object.assign(write.data.params, { files: fileIdsOf(write).map((id, i) => (i === index ? file.id : id)) });
       write.data.attachments = write.data.attachments?.map((local, i) => (i === index ? file : local));

@@ -32,3 +32,10 @@ test("counts and durations follow the rules of each language", async () => {
   const { error } = await load("de");
   assert.match(error("PERMISSION_DENIED", "the user is muted for another 599155 ms"), /in 10 Minuten wieder/);
 });
+
+test("Arabic notices keep the pronoun for the user out of their sentence", async () => {
+  const { joined, left, you } = await load("ar");
+  for (const notice of [joined, left])
+    for (const text of [notice(you, ""), notice(you, "Ann"), notice("Ann", you)])
+      assert.ok(text.includes(`: ${you}`), text);
+});

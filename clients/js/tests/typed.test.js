@@ -120,6 +120,22 @@ test("deliberate formatting works", () => {
   }
 });
 
+test("bold text needs no spaces around its punctuation in CJK text", () => {
+  for (const markup of [
+    "<strong>「重要」</strong>です",
+    "これは<strong>「甲」</strong>と<strong>「乙」</strong>です",
+    "<strong>注意：</strong>API",
+    "<strong>50%</strong>입니다",
+  ]) {
+    const text = markup.replace(/<.*?>/g, "**");
+    assert.equal(shown(text), markup);
+    assert.equal(shown(text, {}), markup, "in full Markdown");
+    assert.equal(previewOf(text), text.replaceAll("**", ""));
+  }
+  assert.equal(shown("**「30*40*50」**です"), "<strong>「30*40*50」</strong>です");
+  for (const text of ["x**(1/2)和y**2", "张**，李**，王**", "尾号**，余额**。"]) assert.equal(shown(text), text);
+});
+
 // 0.4 gave every text to the parser, as `Markdown` still does without `typed`. An apostrophe stands for a backtick.
 const DELIBERATE = String.raw`
 # Release 2.1

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { composerStore } from "../dist/muster.stores.js";
-import { client, ROOM, turn, up } from "./harness.js";
+import { client, pass, ROOM, Store, turn, up } from "./harness.js";
 
 const FILE = { id: "f1", name: "a.txt", type: "text/plain", size: 1 };
 const newFile = () => new File(["a"], "a.txt", { type: "text/plain" });
@@ -101,4 +101,62 @@ test("a message that waits for its hook is not sent for the next user", async ()
   await turn();
   assert.deepEqual(bodies(socket), []);
   assert.deepEqual(composer.get(), composer.initial);
+});
+
+/** Opens a page and starts an upload, whose PUT gets a status or else hangs. */
+async function startUpload(t, storage, { status, deviceId = "tab" } = {}) {
+  t.mock.method(globalThis, "fetch", () => new Promise((resolve) => status && resolve({ status })));
+  const muster = client({ storage, deviceId });
+  const socket = await up(muster);
+  muster.upload(ROOM, newFile()).catch(() => {});
+  await turn();
+  socket.say({ id: socket.of("upload")[0].id, upload: { file: FILE, url: "/f1", expires_at: Date.now() + 300_000 } });
+  await turn();
+  return { muster, ids: () => socket.of("upload").map(({ upload }) => upload.client_id) };
+}
+
+test("after a reload, the same file uses its reservation, once", async (t) => {
+  const storage = new Store();
+  const first = await startUpload(t, storage);
+  assert.deepEqual((await startUpload(t, storage, { status: 200 })).ids(), first.ids());
+  assert.notDeepEqual((await startUpload(t, storage)).ids(), first.ids());
+});
+
+test("a reservation that an earlier upload has filled is replaced", async (t) => {
+  const storage = new Store();
+  await startUpload(t, storage);
+  const { ids } = await startUpload(t, storage, { status: 412 });
+  assert.equal(new Set(ids()).size, 2);
+});
+
+test("a reservation is not shared with another upload or tab, and ends with its URL or a sign-out", async (t) => {
+  const storage = new Store();
+  const first = await startUpload(t, storage);
+  first.muster.upload(ROOM, newFile()).catch(() => {});
+  await turn();
+  const other = await startUpload(t, storage, { deviceId: "other" });
+  for (const { muster } of [first, other]) muster.close();
+  await pass(300_000);
+  const late = await startUpload(t, storage);
+  assert.equal(new Set([first, other, late].flatMap(({ ids }) => ids())).size, 4);
+  const isSaved = () => [...storage.items.values()].join().includes("a.txt");
+  assert.ok(isSaved());
+  late.muster.bye();
+  assert.ok(!isSaved());
+});
+
+test("after a reload, a queued message keeps the file that it has uploaded", async (t) => {
+  const storage = new Store();
+  const before = client({ storage });
+  const first = await up(before);
+  before.send(ROOM, "ahead").catch(() => {});
+  before.send(ROOM, "file", { files: [newFile()] }).catch(() => {});
+  await finishUpload(t, first);
+  const reloaded = Object.assign(new Store(), { items: new Map(storage.items) });
+  before.bye(); // releases its lock, as the end of a page would
+  const socket = await up(client({ storage: reloaded, deviceId: "next" }));
+  await pass(3_000);
+  socket.say({ id: socket.of("send").at(-1).id, send: { offset: 1 } });
+  await new Promise(setImmediate);
+  assert.deepEqual(socket.of("send").at(-1).send.files, ["f1"]);
 });

@@ -5,7 +5,7 @@ import { createElement } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
 import { Muster } from "../dist/muster.js";
 import { MusterProvider } from "../dist/muster.react.js";
-import { english, useName } from "../dist/muster.ui.js";
+import { ChatProvider, ConversationItem, english, useName } from "../dist/muster.ui.js";
 
 const Name = ({ user }) => useName(user);
 
@@ -33,7 +33,7 @@ test("an error shows its reason only if that is fit for users", () => {
     ["PERMISSION_DENIED", "the token does not allow upload", "Not allowed"],
     ["PERMISSION_DENIED", "0b0e7a52-3c1d-4f6e-9a8b-5d2c1e0f7a6b is not invited", "Not allowed"],
     ["PERMISSION_DENIED", "no links", "Not allowed: no links"],
-    ["PERMISSION_DENIED", "only moderators can send to this room", "Not allowed"],
+    ["PERMISSION_DENIED", "room.create.room: only the backend can choose a room ID", "Not allowed"],
     ["PERMISSION_DENIED", "rejected by the moderation hook", "Not allowed"],
     ["LIMIT_EXCEEDED", "a user can store at most 100000 files with 1048576 bytes in total", "Limit reached"],
     ["UNREACHABLE", "cannot connect to wss://chat.example/v1/ws", "The server cannot be reached."],
@@ -43,4 +43,28 @@ test("an error shows its reason only if that is fit for users", () => {
     ["Error", "Choose a date first.", "Choose a date first."],
   ])
     assert.equal(english.error(name, message), want);
+});
+
+test("a moderation hook's reason is shown, even if it resembles the server's", () => {
+  for (const reason of [
+    "only members can post links",
+    "the room is for English only",
+    "users cannot share phone numbers",
+    "Never share the token from your email",
+    "spam.example: this site is blocked",
+    "Held for review as 0b0e7a52-3c1d-4f6e-9a8b-5d2c1e0f7a6b",
+  ])
+    assert.equal(english.error("PERMISSION_DENIED", reason), `Not allowed: ${reason}`);
+});
+
+test("a group that has only been renamed has no messages yet", () => {
+  const item = (fields) => {
+    const conversation = { room: "team:a", head: 2, title: "Team", ...fields };
+    const client = new Muster({ token: "t" });
+    return renderToStaticMarkup(
+      createElement(ChatProvider, { client }, createElement(ConversationItem, { conversation })),
+    );
+  };
+  assert.match(item({}), /No messages yet/);
+  assert.doesNotMatch(item({ last_blocked: true }), /No messages yet/);
 });

@@ -74,6 +74,14 @@ export interface Draft {
   readonly waiting?: boolean;
   /** The drafts that the user has sent, and that wait for `beforeSend` or for their photos to be encoded. */
   readonly leaving?: readonly Draft[];
+  /** Whether the text includes a message that failed before a reload. It ends when the user changes the text. */
+  readonly failed?: boolean;
+}
+
+/** @internal */
+export interface ComposerHost {
+  changed(): void;
+  sendFailed(error: Error): void;
 }
 
 const EMPTY: Draft = { text: "", mentions: [], uploads: [] };
@@ -122,24 +130,24 @@ export class ComposerStore implements Store<Draft> {
   #muster: Muster;
   #place: Place;
   #thread: number | undefined;
-  #changed: () => void;
+  #host: ComposerHost;
   #draft = EMPTY;
   #beforeEdit = EMPTY;
   #listeners = new Set<(draft: Draft) => void>();
   #tasks = new Map<number, UploadTask>(); // by upload ID
   #leaving: readonly Draft[] = [];
   #lastSend: Promise<unknown> = Promise.resolve();
-  #failedTexts = new Set<string>();
+  #failedKeys = new Set<Message["key"]>();
   #resets = 0;
   #lastId = 0;
   readonly initial: Draft = EMPTY;
 
   /** @internal */
-  constructor(muster: Muster, place: Place, thread: number | undefined, changed: () => void) {
+  constructor(muster: Muster, place: Place, thread: number | undefined, host: ComposerHost) {
     this.#muster = muster;
     this.#place = place;
     this.#thread = thread;
-    this.#changed = changed;
+    this.#host = host;
   }
 
   get = (): Draft => this.#draft;
@@ -153,34 +161,54 @@ export class ComposerStore implements Store<Draft> {
     const { leaving: _, ...draft } = { ...this.#draft, ...change };
     this.#draft = this.#leaving.length ? { ...draft, leaving: this.#leaving } : draft;
     for (const listener of [...this.#listeners]) listener(this.#draft);
-    this.#changed();
+    this.#host.changed();
   }
   #replace(draft: Draft): void {
     this.#draft = draft;
     this.#set({});
   }
   /** @internal The part of the draft that survives a reload. It includes failed messages, which the client forgets. */
-  get saved(): Pick<Draft, "text" | "mentions"> {
-    const failed = this.#failedTexts.size ? this.#muster.messages(this.#place).filter(({ error }) => error) : [];
-    const own = failed.map(draftOf).filter(({ text }) => this.#failedTexts.has(text));
-    const { text, mentions } = join([...own, ...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
-    return { text, mentions };
+  get saved(): Pick<Draft, "text" | "mentions" | "failed"> {
+    const keys = this.#failedKeys;
+    const failed = keys.size ? this.#muster.failedMessages.filter(({ key }) => keys.has(key)) : [];
+    const { text, mentions } = join([...failed.map(draftOf), this.#unposted]);
+    return { text, mentions, failed: failed.length > 0 || this.#draft.failed };
+  }
+  /** What the user has written, and the client does not have yet. */
+  get #unposted(): Draft {
+    return join([...this.#leaving, this.#draft.editing ? this.#beforeEdit : this.#draft]);
+  }
+  /** @internal Saves the text of a failed message with the draft, until the user retries or discards it. */
+  keepFailed(key: Message["key"]): void {
+    this.#failedKeys.add(key);
+    this.#muster.addEventListener("messages", this.#host.changed);
+    this.#host.changed();
+  }
+  /** @internal Puts everything in front of another composer's draft, and uploads the files again. */
+  moveTo(other: ComposerStore): void {
+    const tasks = [...this.#tasks.values()];
+    for (const task of tasks) task.upload = { ...task.upload, id: ++other.#lastId };
+    other.#prepend({ ...this.#unposted, uploads: tasks.map(({ upload }) => upload) });
+    for (const { upload, source } of tasks) other.#start(upload, source);
+    for (const key of this.#failedKeys) other.keepFailed(key);
+    this.reset();
   }
   /** @internal Discards everything, and starts again with a saved draft. */
-  reset(saved?: unknown): void {
+  reset(saved?: Partial<Draft>): void {
     for (const { controller } of this.#tasks.values()) controller.abort();
     this.#tasks.clear();
-    this.#failedTexts.clear();
+    this.#failedKeys.clear();
     this.#leaving = [];
     this.#lastSend = Promise.resolve();
     this.#resets++;
     this.#beforeEdit = EMPTY;
-    this.#replace(draftOf({ body: saved }));
+    this.#replace({ ...draftOf({ body: saved }), ...(saved?.failed && { failed: true }) });
   }
 
   /** Replaces the text, and shows the others that the user is typing. */
   setText(text: string): void {
-    this.#set({ text });
+    const { failed: _, ...draft } = this.#draft;
+    this.#replace({ ...draft, text });
     if (this.#draft.editing) return;
     const [place, { conversations }] = [this.#place, this.#muster];
     const room = typeof place === "string" ? place : conversations.find((c) => c.user === place.user)?.room;
@@ -351,9 +379,7 @@ export class ComposerStore implements Store<Draft> {
     });
     sent.catch((error) => {
       if (error.kept || error.name === "CANCELLED") return;
-      this.#failedTexts.add(text);
-      this.#muster.addEventListener("messages", this.#changed); // to notice a retry or a discard
-      this.#changed();
+      this.#host.sendFailed(error);
       onFailure?.(error);
     });
     for (const { id } of uploads) this.#tasks.delete(id); // the client has taken them over

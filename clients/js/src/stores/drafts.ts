@@ -1,8 +1,14 @@
-import type { Muster } from "../index.js";
-import { ComposerStore } from "./composer.js";
+import type { Message, Muster } from "../index.js";
+import { ComposerStore, type Draft } from "./composer.js";
 import type { Place } from "./store.js";
 
+interface SavedDraft extends Partial<Draft> {
+  /** For a thread, the epoch of the log that its offset refers to. */
+  epoch?: string | undefined;
+}
+
 /**
+ * @internal
  * The composers of one client. Their texts are kept in `sessionStorage`, like the client's unsent messages by default.
  * They belong to one user, and are deleted when that user signs out or is replaced.
  */
@@ -10,23 +16,55 @@ class Drafts {
   #muster: Muster;
   #composers = new Map<string, ComposerStore>();
   #user = "";
-  #saved: Record<string, unknown> = {};
+  #saved: Record<string, SavedDraft | undefined> = {};
 
   constructor(muster: Muster) {
     this.#muster = muster;
     muster.addEventListener("state", () => this.#followUser());
+    for (const type of ["conversations", "messages"]) muster.addEventListener(type, () => this.#followEpochs());
     this.#followUser();
   }
-  composer(place: Place, thread: number | undefined): ComposerStore {
+  composer(place: Place, thread?: number): ComposerStore {
     const key = JSON.stringify([place, thread]);
     const known = this.#composers.get(key);
     if (known) return known;
-    const composer: ComposerStore = new ComposerStore(this.#muster, place, thread, () => this.#save(key, composer));
+    const composer: ComposerStore = new ComposerStore(this.#muster, place, thread, {
+      changed: () => this.#save(key, composer),
+      sendFailed: (error) => this.keepFailed(error),
+    });
     this.#composers.set(key, composer);
     if (this.#saved[key]) composer.reset(this.#saved[key]);
     return composer;
   }
+  /** Returns the composer below the list that shows an unsent message. */
+  composerOf({ room, user, reply_to, in_room }: Message): ComposerStore {
+    const place = user ? { user } : room;
+    return reply_to && !in_room ? this.composer(place, reply_to) : this.#roomComposer(place);
+  }
+  /** Returns the message that has failed with an error. If a composer could send it again, its text is saved. */
+  keepFailed(error: Error): Message | undefined {
+    const message = this.#muster.failedMessages.find((one) => one.error === error);
+    if (message && Object(message.body).text && !message.only && !message.forward)
+      this.composerOf(message).keepFailed(message.key);
+    return message;
+  }
 
+  /** A thread goes by the ID of a direct room, but the room's own composer usually goes by the user. */
+  #roomComposer(place: Place): ComposerStore {
+    const user = this.#muster.conversations.find(({ room }) => room === place)?.user;
+    return this.#composers.get(JSON.stringify([place, undefined])) ?? this.composer(user ? { user } : place);
+  }
+  /** After a restore, a thread's offset may be that of another message, so its draft moves to the room. */
+  #followEpochs(): void {
+    for (const [key, saved] of Object.entries(this.#saved)) {
+      const epoch = saved?.epoch;
+      if (!epoch) continue;
+      const [place, thread] = JSON.parse(key);
+      const listed = this.#muster.conversations.find(({ room }) => room === place); // it can be ahead of the log
+      const isOutdated = [listed?.epoch, this.#muster.epochOf(place)].some((current = "") => current > epoch);
+      if (isOutdated) this.composer(place, thread).moveTo(this.#roomComposer(place));
+    }
+  }
   #followUser(): void {
     const { connection, me, user } = this.#muster;
     const signedOut = connection.state === "closed" && !me;
@@ -40,10 +78,14 @@ class Drafts {
       if (previous || (this.#saved[key] && !composer.get().text)) composer.reset(this.#saved[key]);
       else this.#save(key, composer); // what was typed before the user was known
     }
+    this.#followEpochs();
   }
-  #save(key: string, { saved }: ComposerStore): void {
-    if (!saved.text && !this.#saved[key]) return;
-    this.#saved[key] = saved.text ? saved : undefined;
+  #save(key: string, { saved, get }: ComposerStore): void {
+    const hasContent = saved.text || get().uploads.length;
+    if (!hasContent && !this.#saved[key]) return;
+    const [place, thread] = JSON.parse(key);
+    const epoch = thread ? (this.#saved[key]?.epoch ?? this.#muster.epochOf(place)) : undefined;
+    this.#saved[key] = hasContent ? { ...saved, epoch } : undefined;
     this.#withStorage((storage, key) => storage.setItem(key, JSON.stringify(this.#saved)));
   }
   #withStorage(use: (storage: Storage, key: string) => unknown): unknown {
@@ -57,9 +99,14 @@ class Drafts {
 
 const draftsByClient = new WeakMap<Muster, Drafts>();
 
-/** Returns the composer of a room, or of the thread at an offset. The same arguments return the same composer. */
-export function composerStore(muster: Muster, place: Place, thread?: number): ComposerStore {
+/** @internal */
+export function draftsOf(muster: Muster): Drafts {
   const drafts = draftsByClient.get(muster) ?? new Drafts(muster);
   draftsByClient.set(muster, drafts);
-  return drafts.composer(place, thread);
+  return drafts;
+}
+
+/** Returns the composer of a room, or of the thread at an offset. The same arguments return the same composer. */
+export function composerStore(muster: Muster, place: Place, thread?: number): ComposerStore {
+  return draftsOf(muster).composer(place, thread);
 }

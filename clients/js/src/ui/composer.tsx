@@ -11,13 +11,11 @@ import { displayText } from "./format.js";
 import { useMentionPicker } from "./mentions.js";
 import { excerptOf } from "./excerpt.js";
 import { isEditable } from "./message.js";
-import { NotSent } from "./notsent.js";
+import { onScreen, useFailureNotice } from "./notsent.js";
 import { RecordButton, RecordingBar, useRecorder } from "./voice.js";
 
 const LEAVING_MS = 200;
 const FINAL_ERRORS = ["EMPTY_FILE", "UNREADABLE_PICTURE", "TOO_LARGE"]; // of an upload, which a retry cannot fix
-
-const onScreen = /* @__PURE__ */ new WeakSet<ComposerStore>(); // their timelines show failures
 
 /** Returns the ID of a place's room. A direct room has none until its first message. */
 export function useRoomId(place: Place): string | undefined {
@@ -107,6 +105,7 @@ function DraftDetails({ draft, store }: { draft: Draft; store: ComposerStore }) 
   const author = useAuthor(subject);
   return (
     <>
+      {draft.failed && <small className="mu-error" role="alert">{strings.notSent}</small>}
       {draft.leaving && <Leaving drafts={draft.leaving} />}
       {subject && (
         <div className="mu-line">
@@ -191,7 +190,7 @@ type EditorProps = Omit<ComposerProps, "room"> & { room: string | undefined; pla
 
 function Editor({ room, place, thread, store, buttons }: EditorProps) {
   const muster = useMuster();
-  const { strings, attempt, notify, beforeSend, voice } = useKit();
+  const { strings, attempt, beforeSend, voice } = useKit();
   const draft = useStore(store);
   const can = useStoreOf(permissionsStore, room);
   const form = useRef<HTMLFormElement>(null);
@@ -201,7 +200,7 @@ function Editor({ room, place, thread, store, buttons }: EditorProps) {
   const picker = useMentionPicker(room, draft.text.slice(0, caret.at), draft.mentions, (mention, start) =>
     caret.place(store.mention(mention, start, caret.at)));
   const attach = (files: Iterable<File>) => attempt(() => store.attach(files));
-  const onFailure = (error: Error) => onScreen.has(store) || notify(<NotSent room={place} error={error} />);
+  const onFailure = useFailureNotice(place);
   const submit = () => attempt(() => store.send({ beforeSend, onFailure }));
   const recorder = useRecorder(store);
   const cancelRecording = () => {

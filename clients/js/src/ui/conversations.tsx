@@ -30,10 +30,10 @@ export function useTitle({ room = "", user, title }: { room?: string; user?: str
 function LastMessage({ conversation }: { conversation: Conversation }) {
   const { strings } = useKit();
   const me = useMe();
-  const { user, head } = conversation;
+  const { user, last_blocked } = conversation;
   const last = useLast(conversation);
   const author = useAuthor(last);
-  if (!last) return head > 1 ? "\u00a0" : strings.noMessages; // it may have expired, or its author be blocked
+  if (!last) return last_blocked ? "\u00a0" : strings.noMessages;
   const prefix = last.from === me ? strings.you : !user && last.from && author;
   return `${prefix ? `${prefix}: ` : ""}${excerptOf(last, strings)}`;
 }
@@ -51,7 +51,9 @@ export const ConversationItem = replaceable<ConversationItemProps>("Conversation
   const { room, user, at, marked, muted_until, pinned_at } = conversation;
   const unread = conversation.unread_visible + conversation.unread_replies;
   const mentions = conversation.mentions + conversation.reply_mentions;
-  const draft = useStore(composerStore(useMuster(), placeOf(conversation))).text.trim();
+  const { text, failed } = useStore(composerStore(useMuster(), placeOf(conversation)));
+  const draft = text.trim();
+  const draftLabel = failed ? strings.notSent : strings.draft;
   const muted = muted_until > Date.now();
   return (
     <button type="button" className="mu-item" aria-current={selected || undefined} onClick={onSelect}>
@@ -66,7 +68,7 @@ export const ConversationItem = replaceable<ConversationItemProps>("Conversation
           <small className="mu-grow">
             <Typing room={selected ? room : undefined}>
               {draft && !selected
-                ? <><span className="mu-error">{strings.draft}</span> {displayText(previewOf(draft))}</>
+                ? <><span className="mu-error">{draftLabel}</span> {displayText(previewOf(draft))}</>
                 : <LastMessage conversation={conversation} />}
             </Typing>
           </small>

@@ -1,7 +1,7 @@
 import { createContext, useContext } from "react";
 import type { Message as MessageData } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { allows, composerStore, isMarkdown, permissionsStore, pinsStore, readBody, resend } from "../stores/index.js";
+import { allows, draftsOf, isMarkdown, permissionsStore, pinsStore, readBody, resend } from "../stores/index.js";
 import { Attachments } from "./attachments.js";
 import { replaceable, useAuthor, useKit, useMe, useNames, useStoreOf } from "./context.js";
 import { Badges, Button, Dots, Icon, IconButton } from "./controls.js";
@@ -143,9 +143,9 @@ function Quote({ offset, quoted }: { offset: number; quoted: MessageData | undef
 function Failure({ message }: { message: MessageData }) {
   const muster = useMuster();
   const { strings } = useKit();
-  const { error, room, user, reply_to, in_room, only } = message;
+  const { error, only } = message;
   const isFileLost = error?.name === "FILE_LOST";
-  const edit = () => composerStore(muster, user ? { user } : room, in_room ? undefined : reply_to).takeBack(message);
+  const edit = () => draftsOf(muster).composerOf(message).takeBack(message);
   return (
     <div className="mu-failure" role="alert">
       <span>{strings.notSent} {error && strings.error(error.name, error.message)}</span>

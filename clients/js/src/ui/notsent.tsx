@@ -1,13 +1,38 @@
 import type { ReactNode } from "react";
-import { useMuster } from "../react/index.js";
-import type { Place } from "../stores/index.js";
+import { useEvent, useMuster } from "../react/index.js";
+import { type ComposerStore, type Place, draftsOf } from "../stores/index.js";
 import { useKit } from "./context.js";
 import { useTitle } from "./conversations.js";
 import { conversationAt } from "./places.js";
+
+/** The mounted composers. Their timelines show failures. */
+export const onScreen: WeakSet<ComposerStore> = /* @__PURE__ */ new WeakSet();
 
 /** The notice for a message that has failed in a chat that is not on screen. */
 export function NotSent({ room, error }: { room: Place; error: Error }): ReactNode {
   const { strings } = useKit();
   const title = useTitle(conversationAt(useMuster(), room) ?? (typeof room === "string" ? { room } : room));
   return `${title}: ${strings.notSent} ${strings.error(error.name, error.message)}`;
+}
+
+/**
+ * Returns a function that shows a notice if an error is that of a message which is not on screen. `place` is where the
+ * message was sent, in case the client has not kept it.
+ */
+export function useFailureNotice(place?: Place): (error: Error) => void {
+  const muster = useMuster();
+  const { notify } = useKit();
+  return (error) => {
+    const drafts = draftsOf(muster);
+    const message = drafts.keepFailed(error);
+    if (message && onScreen.has(drafts.composerOf(message))) return;
+    const room = message?.user ? { user: message.user } : (message?.room ?? place);
+    if (room) notify(<NotSent room={room} error={error} />);
+  };
+}
+
+/** Reports the failures of the messages that an earlier page has queued, and for which no composer is waiting. */
+export function QueuedFailures(): null {
+  useEvent(useMuster(), "error", useFailureNotice());
+  return null;
 }

@@ -5,6 +5,7 @@ import { MusterProvider, useConnection, useMuster } from "../react/index.js";
 import { Boundary } from "./boundary.js";
 import { type Kit, KitContext, Replacements } from "./context.js";
 import { formatsOf, languageTagOf } from "./format.js";
+import { QueuedFailures } from "./notsent.js";
 import type * as parts from "./parts.js";
 import { type Strings, completeStrings } from "./strings.js";
 
@@ -83,6 +84,7 @@ export function ChatProvider(props: ChatProviderProps): ReactNode {
     <MusterProvider client={client as Muster}>
       <SetupWarning />
       <KitContext.Provider value={kit}>
+        <QueuedFailures />
         <Replacements.Provider value={components ?? NO_REPLACEMENTS}>
           <div className="mu" data-theme={theme} lang={locale} dir={dir}>
             {children}

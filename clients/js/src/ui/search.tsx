@@ -1,7 +1,6 @@
 import { type ReactNode, useState } from "react";
 import type { Entry } from "../index.js";
-import { useSearch } from "../react/index.js";
-import { conversationsStore } from "../stores/index.js";
+import { conversationsStore, searchStore } from "../stores/index.js";
 import { replaceable, useAuthor, useKit, useStoreOf } from "./context.js";
 import { Placeholder, ShowMore } from "./controls.js";
 import { useTitle } from "./conversations.js";
@@ -46,7 +45,7 @@ export interface SearchProps {
 export const Search = replaceable<SearchProps>("Search", ({ room, onSelect, otherResults, children }) => {
   const { strings } = useKit();
   const [query, setQuery] = useState("");
-  const found = useSearch(query, { room });
+  const found = useStoreOf(searchStore, query, room);
   const label = room ? strings.searchChat : strings.search;
   return (
     <>

@@ -1,7 +1,7 @@
 import { type ReactNode, useState } from "react";
 import type { Conversation, wire } from "../index.js";
-import { useMuster, useNotificationSettings, useViewState } from "../react/index.js";
-import { allows, conversationsStore, roomStore } from "../stores/index.js";
+import { useMuster } from "../react/index.js";
+import { allows, conversationsStore, notificationsStore, roomStore } from "../stores/index.js";
 import { replaceable, useKit, useStoreOf } from "./context.js";
 import { Placeholder } from "./controls.js";
 import { FormDialog } from "./dialogs.js";
@@ -125,8 +125,7 @@ function QuietHoursFields({ hours }: { hours: wire.QuietHours | undefined }) {
 export const NotificationsDialog = replaceable<object>("NotificationsDialog", () => {
   const muster = useMuster();
   const { strings } = useKit();
-  const settings = useNotificationSettings();
-  const view = useViewState("notifications");
+  const { settings, ...view } = useStoreOf(notificationsStore);
   // The command replaces all settings, so it repeats those that the form lacks.
   const save = (data: FormData) => {
     const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;

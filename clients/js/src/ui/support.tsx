@@ -114,7 +114,7 @@ export const SupportChat = replaceable<SupportChatProps>("SupportChat", ({ kind,
         </div>
         <ConnectionBanner />
         {room && <><MessageList room={room} /><BotStatus room={room} /><Composer room={room} /></>}
-        {ended && transcript && <PastMessages messages={transcript.messages} />}
+        {ended && transcript && <PastMessages {...transcript} />}
         {!room && canOpen && <NewCase kind={kind} ended={ended} onOpen={setOwn} />}
         {!room && !canOpen &&
           <p className="mu-placeholder" role="status">{ended ? strings.caseClosed : strings.noCase}</p>}

@@ -1,7 +1,7 @@
 import { createContext, useEffect, useState } from "react";
 import type { wire } from "../index.js";
-import { useMuster, useThreads } from "../react/index.js";
-import { conversationsStore } from "../stores/index.js";
+import { useMuster } from "../react/index.js";
+import { conversationsStore, threadsStore } from "../stores/index.js";
 import { replaceable, useIsBlocked, useKit, useStoreOf } from "./context.js";
 import { Badges, Icon, Placeholder, ShowMore } from "./controls.js";
 import { Panel } from "./dialogs.js";
@@ -108,7 +108,7 @@ export interface ThreadListProps {
 /** A panel with a room's threads, most recent reply first. */
 export const ThreadList = replaceable<ThreadListProps>("ThreadList", ({ room, onOpen, onClose }) => {
   const { strings } = useKit();
-  const view = useThreads(room);
+  const view = useStoreOf(threadsStore, room);
   return (
     <Panel title={strings.threads} onClose={onClose}>
       <div className="mu-items">

@@ -1,6 +1,6 @@
 import { type ReactNode, useEffect, useState } from "react";
-import type { Message, Muster, wire } from "../index.js";
-import { useConnection, useEvent, useMuster, useProfiles } from "../react/index.js";
+import type { Message, wire } from "../index.js";
+import { useConnection, useEvent, useMuster, useProfile, useProfiles } from "../react/index.js";
 import { readBody } from "../stores/index.js";
 import { useAuthor, useKit, useMe } from "./context.js";
 import { displayText } from "./format.js";
@@ -10,34 +10,31 @@ import { loadJson, saveJson } from "./saved.js";
 import { useBeforePaint } from "./scrolling.js";
 
 const MAX_MESSAGES = 200;
+const MAX_AGE_MS = 86_400_000; // a browser can restore a tab weeks later
 
 /** The latest messages of a case, as one user has received them. */
 export interface Transcript {
   user: string;
   room: string;
   messages: Message[];
-  /** The authors who have had a name. */
-  named?: string[] | undefined;
+  isCustomer: boolean;
+  /** When the client last received the messages. */
+  at: number;
 }
 
 /**
- * Removes the messages of the authors who have lost their profile. Once the room is gone, that is the only sign of an
- * erasure. It returns the same object if nothing changes.
+ * Removes the IDs of the authors whose names the server does not return, as an erasure does. Once the room is gone, an
+ * erased profile looks like a cleared or hidden one. It returns the same object if nothing changes.
  */
-function withoutErased(
-  muster: Muster,
-  transcript: Transcript,
-  profiles: readonly (wire.Profile | undefined)[],
-): Transcript {
-  const named = new Set(transcript.named);
-  let { messages } = transcript;
-  for (const profile of profiles) {
-    if (profile?.name) named.add(profile.user);
-    const isErased = profile && muster.isEmptyProfile(profile) && named.delete(profile.user);
-    if (isErased) messages = messages.filter(({ from }) => from !== profile.user);
-  }
-  const isSame = messages === transcript.messages && named.size === (transcript.named?.length ?? 0);
-  return isSame ? transcript : { ...transcript, messages, named: [...named] };
+function anonymize(transcript: Transcript, profiles: readonly (wire.Profile | undefined)[]): Transcript {
+  const nameless = profiles.flatMap((profile) => (profile && !profile.name ? profile.user : []));
+  if (!nameless.length) return transcript;
+  const messages = transcript.messages.map((message) => ({
+    ...message,
+    ...(nameless.includes(message.from ?? "") && { from: undefined, from_erased: true }),
+    mentions: message.mentions?.filter((user) => !nameless.includes(user)),
+  }));
+  return { ...transcript, messages };
 }
 
 /**
@@ -54,7 +51,8 @@ export function useTranscript(kind: string, only?: string): Transcript | undefin
     if (only || !(me || signedOut)) return;
     const saved = loadJson<Transcript>("sessionStorage", key);
     const isOwn = !signedOut && saved?.user === me && Array.isArray(saved.messages);
-    if (isOwn) setTranscript((current) => (current?.user === me ? current : saved));
+    const isUsable = isOwn && Date.now() - saved.at < MAX_AGE_MS;
+    if (isUsable) setTranscript((current) => (current?.user === me ? current : saved));
     else saveJson("sessionStorage", key, undefined);
   }, [key, only, me, signedOut]);
   useEvent(muster, "messages", ({ room, messages: entries }) => {
@@ -62,13 +60,14 @@ export function useTranscript(kind: string, only?: string): Transcript | undefin
     const sent = entries.filter(({ state }) => state === "sent");
     if (!sent.length) return; // the client has discarded the room
     const messages = sent.filter(({ body, deleted }) => body !== undefined && !deleted).slice(-MAX_MESSAGES);
-    const named = transcript?.named?.filter((user) => messages.some(({ from }) => from === user));
-    setTranscript({ user: muster.user, room, messages, named });
+    const seat = muster.lobbies.get(room)?.me;
+    const isCustomer = seat ? seat.type === "customer" : !!transcript?.isCustomer;
+    setTranscript({ user: muster.user, room, messages, isCustomer, at: Date.now() });
   });
   const isWanted = only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`);
   const own = isWanted && !signedOut && transcript?.user === me ? transcript : undefined;
-  const profiles = useProfiles([...new Set(own?.messages.flatMap(({ from }) => from ?? []))]);
-  const current = own && withoutErased(muster, own, profiles);
+  const profiles = useProfiles([...new Set(own?.messages.flatMap(({ from }) => (from && from !== me ? from : [])))]);
+  const current = own && anonymize(own, profiles);
   if (current !== own) setTranscript(current);
   useBeforePaint(() => {
     if (current && !only) saveJson("sessionStorage", key, current);
@@ -76,9 +75,10 @@ export function useTranscript(kind: string, only?: string): Transcript | undefin
   return current;
 }
 
-function PastMessage({ message }: { message: Message }) {
+function PastMessage({ message, standIn }: { message: Message; standIn: string }) {
   const { strings, format } = useKit();
   const author = useAuthor(message);
+  const isNameless = !useProfile(message.from)?.name && (message.from || message.from_erased);
   const mine = message.from === useMe();
   const { files = [], ...content } = message; // the files were deleted with the case
   return (
@@ -87,7 +87,7 @@ function PastMessage({ message }: { message: Message }) {
         <div className="mu-column">
           <div className="mu-bubble">
             <b className={mine ? "mu-hidden" : "mu-author"} style={hueOf(message.from)}>
-              {mine ? strings.you : author}
+              {mine ? strings.you : isNameless ? standIn : author}
             </b>
             {files.length > 0 && <i className="mu-faint">{format.list(files.map(({ name }) => displayText(name)))}</i>}
             {(!files.length || readBody(message).text) && <MessageContent message={content} />}
@@ -100,14 +100,18 @@ function PastMessage({ message }: { message: Message }) {
 }
 
 /** The messages of a case that has ended. */
-export function PastMessages({ messages }: { messages: readonly Message[] }): ReactNode {
+export function PastMessages({ messages, isCustomer }: Transcript): ReactNode {
   const { strings } = useKit();
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it
     <section className="mu-transcript" aria-label={strings.messages} tabIndex={0}>
       <div>
         {messages.map((message) => (
-          <PastMessage key={message.offset} message={message} />
+          <PastMessage
+            key={message.offset}
+            message={message}
+            standIn={isCustomer ? strings.support : strings.someone}
+          />
         ))}
       </div>
     </section>

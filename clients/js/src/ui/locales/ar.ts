@@ -204,8 +204,9 @@ export const strings: Strings = {
   pinnedMessage: (position, count) => (count > 1 ? `الرسالة المثبتة ${position} من ${count}` : "رسالة مثبتة"),
   delete: "حذف",
   confirmDelete: "هل تريد حذف هذه الرسالة لدى الجميع؟",
-  joined: (names, by) => (by ? `تمت إضافة ${names} بواسطة ${by}` : `انضمام ${names}`),
-  left: (names, by) => (by ? `تمت إزالة ${names} بواسطة ${by}` : `مغادرة ${names}`),
+  // The names follow a colon, because "you" and "two others" would need another form within a sentence.
+  joined: (names, by) => (by ? `أُضيف إلى المحادثة: ${names} (بواسطة: ${by})` : `انضم إلى المحادثة: ${names}`),
+  left: (names, by) => (by ? `أُزيل من المحادثة: ${names} (بواسطة: ${by})` : `غادر المحادثة: ${names}`),
   others: plural({ one: "شخص آخر", two: "شخصان آخران", few: "# أشخاص آخرين", many: "# شخصًا آخر", other: "# شخص آخر" }),
   renamed: (title: string) => `أصبح اسم المجموعة «${title}»`,
   answering: (names, count) => (count === 1 ? `${names} يجيب` : count === 2 ? `${names} يجيبان` : `${names} يجيبون`),

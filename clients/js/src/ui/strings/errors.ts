@@ -1,11 +1,14 @@
 const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
-/** Matches text for developers: a socket's URL, a duration, a UUID, a field's path or a term of the protocol. */
-const INTERNALS =
-  /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-|^[a-z_]+(\.[a-z_]+)+:|\b(the token|the backend|(a|this) session)\b/;
-/** Matches the server's own refusals, which have the same name as those of a moderation hook. */
-const REFUSALS = [
-  /^(only (members|moderators|players|the .+) can|the (room|user) (is|does)|(users|players) cannot) /,
-  /^[a-z].* (moderation hook|owner instead|direct room|not invited)$/,
+/** Matches text for developers: a socket's URL, a duration or a UUID. */
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
+/**
+ * Matches those of the server's refusals that have internals. A moderation hook's reason has the same error name and
+ * must be shown, so each pattern is narrow.
+ */
+const TECHNICAL_REFUSALS = [
+  /^(room|lobby|send|settings)\.\S+: |\bonly the backend can |^rejected by the moderation hook$/,
+  /(^|: )the token (does not allow|is restricted to) /,
+  /^\S+ is not invited$|^users cannot be added to a lobby |^no member owns this lobby/,
 ];
 /** The names of the errors of the server, the client and the runtime. An app's own `Error` is meant for its user. */
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
@@ -46,9 +49,8 @@ export function describeError(texts: ErrorTexts, name: string, message = ""): st
   if (known) return known;
   const muted = MUTED.exec(message);
   if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
-  const reason = INTERNALS.test(message) ? "" : message;
   if (name === "LIMIT_EXCEEDED") return texts.limitReached;
-  const isFromHook = reason && !REFUSALS.some((pattern) => pattern.test(reason));
-  if (name === "PERMISSION_DENIED") return isFromHook ? `${texts.notAllowed}: ${reason}` : texts.notAllowed;
-  return (!TECHNICAL.test(name) && reason) || texts.unknown;
+  const hasReason = message && !TECHNICAL_REFUSALS.some((pattern) => pattern.test(message));
+  if (name === "PERMISSION_DENIED") return hasReason ? `${texts.notAllowed}: ${message}` : texts.notAllowed;
+  return (!TECHNICAL.test(name) && !INTERNALS.test(message) && message) || texts.unknown;
 }
