@@ -154,16 +154,15 @@ func backoff(failures int) time.Duration {
 }
 
 var (
-	pushPrefix       = []byte(`{"push":`)
-	messagesKey      = []byte(`"messages":[`)
-	conversationsKey = []byte(`"conversations":[`)
-	missedKey        = []byte(`"missed":[`)
+	pushPrefix = []byte(`{"push":`)
+	// answeredKeys mark the pushes that make a user send something.
+	answeredKeys = [][]byte{[]byte(`"messages":[`), []byte(`"conversations":[`), []byte(`"missed":[`)}
 )
 
 // Receive handles one line from the server, other than a ping.
 func (u *User) Receive(line []byte) {
 	needsNoAnswer := bytes.HasPrefix(line, pushPrefix) &&
-		!bytes.Contains(line, messagesKey) && !bytes.Contains(line, conversationsKey) && !bytes.Contains(line, missedKey)
+		!slices.ContainsFunc(answeredKeys, func(key []byte) bool { return bytes.Contains(line, key) })
 	if needsNoAnswer && u.world.Audit == nil || u.left {
 		return
 	}
