@@ -151,3 +151,16 @@ func TestRoomOfTwoKeepsItsMembers(t *testing.T) {
 		t.Errorf("quit must only remove the conversation: %v", r)
 	}
 }
+
+func TestJoinsAreMarkedBeyondOnePageOfMembers(t *testing.T) {
+	const lastEntry = `"history":{"limit":1}`
+	w := roomWith(t, "")
+	for i := range limits.MemberPage - 2 {
+		w.add("ann", "", fmt.Sprint("u", i))
+	}
+	w.do("ann", lastEntry, "!joined")
+	w.add("ann", "moderator", "bob", "zoe")
+	w.do("ann", lastEntry, `{"user":"bob","role":"moderator"},{"user":"zoe","role":"moderator","joined":true}`)
+	w.add("ann", "member", "zoe")
+	w.do("ann", lastEntry, `{"user":"zoe","role":"member"}`)
+}

@@ -233,6 +233,11 @@ func (s *Step) LogMembers(changes []*wire.MemberChange) {
 	if len(changes) == 0 && status == nil {
 		return
 	}
+	if h := s.head; h.Offset > 0 && h.Members > limits.MemberPage {
+		for _, c := range changes {
+			c.Joined = c.Role != "" && s.Member(c.User).Since > h.Offset
+		}
+	}
 	m := &wire.RoomMessage{Members: changes, Lobby: status}
 	if IndexOfUser(changes, s.In.User) >= 0 { // an erasure finds the entry through the caller's change
 		s.appendEntry(m, &schema.Member{})

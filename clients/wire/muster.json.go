@@ -2206,6 +2206,7 @@ func (x *Watch) AppendJSON(b []byte) []byte {
 	b = putStrings(b, start, `"visible":`, x.Visible)
 	b = putBool(b, start, `"visible_set":`, x.VisibleSet)
 	b = putChoice(b, start, `"contacts":`, x.Contacts)
+	b = putStrings(b, start, `"profiles":`, x.Profiles)
 	return append(b, '}')
 }
 
@@ -2225,6 +2226,8 @@ func (x *Watch) decodeJSON(d *decoder) error {
 			f.boolean(4, "visible_set", &x.VisibleSet)
 		case "contacts":
 			f.choice(5, "contacts", &x.Contacts)
+		case "profiles":
+			f.strings(6, "profiles", &x.Profiles)
 		default:
 			f.unknown()
 		}
@@ -9497,6 +9500,7 @@ func (x *MemberChange) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"seat":`, x.Seat)
 	b = putString(b, start, `"reason":`, x.Reason)
 	b = putString(b, start, `"erased":`, x.Erased)
+	b = putBool(b, start, `"joined":`, x.Joined)
 	return append(b, '}')
 }
 
@@ -9519,6 +9523,8 @@ func (x *MemberChange) decodeJSON(d *decoder) error {
 			f.str(4, "reason", &x.Reason)
 		case "erased":
 			f.str(5, "erased", &x.Erased)
+		case "joined":
+			f.boolean(6, "joined", &x.Joined)
 		default:
 			f.unknown()
 		}

@@ -5103,7 +5103,7 @@ type ConnectReply struct {
 	// with `NOT_READY`.
 	MadeRooms bool `protobuf:"varint,15,opt,name=made_rooms,json=madeRooms,proto3" json:"made_rooms,omitempty"`
 	// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and
-	// `reload` to log entries. Absent on earlier servers.
+	// `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers.
 	Revision uint32 `protobuf:"varint,140,opt,name=revision,proto3" json:"revision,omitempty"`
 	// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
 	Limits        *SessionLimits `protobuf:"bytes,141,opt,name=limits,proto3" json:"limits,omitempty"`
@@ -5662,7 +5662,10 @@ type Watch struct {
 	// including offline users, and each new contact arrives as a push. A user who is no longer watched by ID or as a
 	// contact is pushed once with the state `unknown`. Contacts do not count toward the limit of 5,000, and `replace`
 	// does not affect them.
-	Contacts      *bool `protobuf:"varint,6,opt,name=contacts,proto3,oneof" json:"contacts,omitempty"`
+	Contacts *bool `protobuf:"varint,6,opt,name=contacts,proto3,oneof" json:"contacts,omitempty"`
+	// Up to 200 users whose profiles to watch too, which saves a `profiles` command. Their current profiles arrive as a
+	// push. The token must allow `profiles`, and the rate limit counts two commands. Requires revision 2.
+	Profiles      []string `protobuf:"bytes,7,rep,name=profiles,proto3" json:"profiles,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5737,6 +5740,13 @@ func (x *Watch) GetContacts() bool {
 		return *x.Contacts
 	}
 	return false
+}
+
+func (x *Watch) GetProfiles() []string {
+	if x != nil {
+		return x.Profiles
+	}
+	return nil
 }
 
 // WatchReply holds the current presence of the users that `watch` added. A user who is in neither `presences` nor
@@ -22328,7 +22338,10 @@ type MemberChange struct {
 	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Set if the user has left because they were erased: `user` if their messages remain without an author, and
 	// `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it.
-	Erased        string `protobuf:"bytes,75,opt,name=erased,proto3" json:"erased,omitempty"`
+	Erased string `protobuf:"bytes,75,opt,name=erased,proto3" json:"erased,omitempty"`
+	// True if this entry made the user a member. Set only in existing rooms with more than 100 members, where a client
+	// cannot tell from one page of `room.members`. Absent on servers before 0.5.
+	Joined        bool `protobuf:"varint,76,opt,name=joined,proto3" json:"joined,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -22403,6 +22416,13 @@ func (x *MemberChange) GetErased() string {
 		return x.Erased
 	}
 	return ""
+}
+
+func (x *MemberChange) GetJoined() bool {
+	if x != nil {
+		return x.Joined
+	}
+	return false
 }
 
 // Contact sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the
@@ -25635,7 +25655,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x03Bye\"\x06\n" +
 	"\x04Ping\".\n" +
 	"\tPingReply\x12!\n" +
-	"\tserver_at\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\bserverAt\"\xb4\x01\n" +
+	"\tserver_at\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\bserverAt\"\xda\x01\n" +
 	"\x05Watch\x12\x10\n" +
 	"\x03add\x18\x01 \x03(\tR\x03add\x12\x16\n" +
 	"\x06remove\x18\x02 \x03(\tR\x06remove\x12\x18\n" +
@@ -25643,7 +25663,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\avisible\x18\x04 \x03(\tR\avisible\x12\x1f\n" +
 	"\vvisible_set\x18\x05 \x01(\bR\n" +
 	"visibleSet\x12\x1f\n" +
-	"\bcontacts\x18\x06 \x01(\bH\x00R\bcontacts\x88\x01\x01B\v\n" +
+	"\bcontacts\x18\x06 \x01(\bH\x00R\bcontacts\x88\x01\x01\x12$\n" +
+	"\bprofiles\x18\a \x03(\tB\b\xf0\xb6\x18\x04\xc0\xb7\x18\x01R\bprofilesB\v\n" +
 	"\t_contacts\"m\n" +
 	"\n" +
 	"WatchReply\x121\n" +
@@ -27043,7 +27064,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
-	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xe1\x01\n" +
+	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xf9\x01\n" +
 	"\fMemberChange\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12.\n" +
 	"\x04role\x18\x02 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x12\x1f\n" +
@@ -27051,7 +27072,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"mutedUntil\x12#\n" +
 	"\x04seat\x18\x04 \x01(\v2\x0f.muster.v1.SeatR\x04seat\x12\x16\n" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x12)\n" +
-	"\x06erased\x18K \x01(\tB\x11\xb2\xb5\x18\ruser messagesR\x06erased\"\x8b\x01\n" +
+	"\x06erased\x18K \x01(\tB\x11\xb2\xb5\x18\ruser messagesR\x06erased\x12\x16\n" +
+	"\x06joined\x18L \x01(\bR\x06joined\"\x8b\x01\n" +
 	"\aContact\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12I\n" +
 	"\x06action\x18\x02 \x01(\tB1\xa8\xb5\x18\x01\xb2\xb5\x18)subscribe approve deny unsubscribe removeR\x06action\x12\x1b\n" +

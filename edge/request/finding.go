@@ -84,6 +84,9 @@ func Implied(c *wire.Command) (names []string) {
 	if c.GetSend().GetForward() != nil {
 		names = append(names, "download", "upload")
 	}
+	if len(c.GetWatch().GetProfiles()) > 0 {
+		names = append(names, "profiles")
+	}
 	return names
 }
 

@@ -57,8 +57,12 @@ func checkWatch(from Caller, m *wire.Watch) *Fault {
 	if len(m.Add)+len(m.Remove) > wire.MaxWatch || len(m.Visible) > from.Watches {
 		return Over("watch: at most 1000 IDs per request")
 	}
+	if len(m.Profiles) > wire.MaxProfiles {
+		return Over("watch.profiles: at most %d IDs", wire.MaxProfiles)
+	}
 	return cmp.Or(
 		from.users("watch.add", m.Add), from.users("watch.remove", m.Remove), from.users("watch.visible", m.Visible),
+		from.users("watch.profiles", m.Profiles),
 	)
 }
 

@@ -14,7 +14,7 @@ func Work(c *wire.Command) int {
 	case *wire.Command_Connect:
 		return 2*link.WorkPerCommand + link.WorkPerLookup*len(m.Connect.Watch) + link.WorkPerRoom*len(m.Connect.Rooms)
 	case *wire.Command_Watch:
-		return link.WorkPerLookup * (len(m.Watch.Add) + len(m.Watch.Remove))
+		return link.WorkPerLookup * (len(m.Watch.Add) + len(m.Watch.Remove) + len(m.Watch.Profiles))
 	case *wire.Command_Query:
 		return link.WorkPerLookup * len(m.Query.Users)
 	case *wire.Command_Send:

@@ -193,8 +193,14 @@ func (sv *Service) runHeldDeviceCommands(s *conn.Socket) {
 
 // watchCommand postpones a watch that may exceed the limit until the earlier ones have finished and the count is known.
 func (sv *Service) watchCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	profiles := c.GetWatch().Profiles
+	if bad := sv.profiles.CheckLimit(s, profiles, nil); bad != nil {
+		return bad
+	}
 	bad := sv.watch.Watch(s, c)
-	if bad != nil && sv.watch.Changing(s) {
+	if bad == nil {
+		sv.profiles.WatchAndPush(s, profiles)
+	} else if sv.watch.Changing(s) {
 		holdBehind(s, c)
 		return nil
 	}

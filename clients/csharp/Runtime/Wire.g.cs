@@ -861,7 +861,7 @@ namespace Muster {
 		public ConversationsReply Conversations;
 		/// <summary>True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`.</summary>
 		public bool MadeRooms;
-		/// <summary>The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Absent on earlier servers.</summary>
+		/// <summary>The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers.</summary>
 		public uint Revision;
 		/// <summary>The limits of this connection. Absent on servers before 0.4, which count casts as commands.</summary>
 		public SessionLimits Limits;
@@ -1060,6 +1060,8 @@ namespace Muster {
 		public bool VisibleSet;
 		/// <summary>If true, also watch every contact that the user may see (subscription `to` or `both`, and not blocked), including contacts added later. False turns this off. While it is on, replies list every watched user who is not pending, including offline users, and each new contact arrives as a push. A user who is no longer watched by ID or as a contact is pushed once with the state `unknown`. Contacts do not count toward the limit of 5,000, and `replace` does not affect them.</summary>
 		public bool? Contacts;
+		/// <summary>Up to 200 users whose profiles to watch too, which saves a `profiles` command. Their current profiles arrive as a push. The token must allow `profiles`, and the rate limit counts two commands. Requires revision 2.</summary>
+		public List<string> Profiles = new List<string>();
 
 		internal override string Method => "watch";
 		internal override Repeat Repeat => Repeat.Never;
@@ -1071,6 +1073,7 @@ namespace Muster {
 			Visible = Codec.List(json["visible"], v => Codec.String(v)),
 			VisibleSet = Codec.Bool(json["visible_set"]),
 			Contacts = json["contacts"].IsNull ? (bool?)null : Codec.Bool(json["contacts"]),
+			Profiles = Codec.List(json["profiles"], v => Codec.String(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1080,6 +1083,7 @@ namespace Muster {
 			Codec.Put(json, "visible", Visible);
 			Codec.Put(json, "visible_set", VisibleSet);
 			Codec.Put(json, "contacts", Contacts);
+			Codec.Put(json, "profiles", Profiles);
 			return json;
 		}
 	}
@@ -7530,6 +7534,8 @@ namespace Muster {
 		public string Reason = "";
 		/// <summary>Set if the user has left because they were erased: `user` if their messages remain without an author, and `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it.</summary>
 		public string Erased = "";
+		/// <summary>True if this entry made the user a member. Set only in existing rooms with more than 100 members, where a client cannot tell from one page of `room.members`. Absent on servers before 0.5.</summary>
+		public bool Joined;
 
 		public static MemberChange FromJson(JsonValue json) => !Codec.Has(json) ? null : new MemberChange {
 			User = Codec.String(json["user"]),
@@ -7538,6 +7544,7 @@ namespace Muster {
 			Seat = Muster.Seat.FromJson(json["seat"]),
 			Reason = Codec.String(json["reason"]),
 			Erased = Codec.String(json["erased"]),
+			Joined = Codec.Bool(json["joined"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -7547,6 +7554,7 @@ namespace Muster {
 			Codec.Put(json, "seat", Seat);
 			Codec.Put(json, "reason", Reason);
 			Codec.Put(json, "erased", Erased);
+			Codec.Put(json, "joined", Joined);
 			return json;
 		}
 	}

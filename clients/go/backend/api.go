@@ -3277,6 +3277,9 @@ type MemberChange struct {
 	// `messages` if those are deleted too. Only connected clients receive this change, because the log does not
 	// store it. One of user, messages.
 	Erased string `json:"erased,omitzero"`
+	// True if this entry made the user a member. Set only in existing rooms with more than 100 members, where a
+	// client cannot tell from one page of `room.members`. Absent on servers before 0.5.
+	Joined bool `json:"joined,omitzero"`
 	// When the user may write again, in Unix milliseconds, if they are muted.
 	MutedUntil int64 `json:"muted_until,omitzero"`
 	// In a lobby, why the user lost their seat: `left`, `kicked`, `banned`, `timeout`, `revoked`, `replaced`,

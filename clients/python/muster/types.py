@@ -2171,6 +2171,11 @@ class MemberChange(TypedDict):
     `messages` if those are deleted too. Only connected clients receive this change, because the log does not
     store it.
     """
+    joined: NotRequired[bool]
+    """
+    True if this entry made the user a member. Set only in existing rooms with more than 100 members, where a
+    client cannot tell from one page of `room.members`. Absent on servers before 0.5.
+    """
     muted_until: NotRequired[int]
     """
     When the user may write again, in Unix milliseconds, if they are muted.

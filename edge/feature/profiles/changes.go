@@ -58,13 +58,34 @@ func (sv *Service) show(s *conn.Socket, p *wire.Profile) {
 	}
 	before := target.sockets[s]
 	target.sockets[s] = target.latest
-	if before != nil && !proto.Equal(before, p) { // the first one goes out in the reply
+	if w.owed[p.User] || before != nil && !proto.Equal(before, p) { // the command that fetches the first one sends it
+		delete(w.owed, p.User)
 		w.changed[p.User] = true
 		sv.schedulePush(s)
 	}
 }
 
-// scheduleRecheck makes a socket fetch a private profile again soon.
+// pushFetched pushes the profiles of some watched users at once. Those whose shards have not answered follow later.
+func (sv *Service) pushFetched(s *conn.Socket, w *watcher, users []string) {
+	push := &wire.Push{}
+	for _, user := range users {
+		switch target := w.users[user]; {
+		case target == nil: // the watch has ended
+		case target.sockets[s] == nil:
+			w.owed[user] = true
+			sv.scheduleRecheck(s, user)
+		default:
+			push.Profiles = append(push.Profiles, target.sockets[s])
+		}
+	}
+	if len(push.Profiles) > 0 {
+		frame := conn.PushFrame(push)
+		s.ChargeReply(len(frame))
+		sv.hub.Out.Post(s, frame)
+	}
+}
+
+// scheduleRecheck makes a socket fetch a profile again soon.
 func (sv *Service) scheduleRecheck(s *conn.Socket, user string) {
 	w := sv.watchers[s]
 	if w == nil || w.users[user] == nil {

@@ -36,7 +36,8 @@ type watched struct {
 type watcher struct {
 	users   map[string]*watched
 	changed map[string]bool // the users whose profiles it has yet to receive
-	unsure  map[string]bool // the private profiles that it must fetch again; nil unless that is scheduled
+	unsure  map[string]bool // the profiles that it must fetch again; nil unless that is scheduled
+	owed    map[string]bool // the users whose first profile must be pushed, because fetching it has failed
 	pushing bool            // a push is scheduled or being prepared
 }
 
@@ -87,20 +88,8 @@ func (sv *Service) changeWatches(s *conn.Socket, m *wire.Profiles, users []strin
 	case !m.Watch:
 		users = nil
 	}
-	var current map[string]*watched
-	if w := sv.watchers[s]; w != nil {
-		current = w.users
-	}
-	count := len(current)
-	for _, user := range distinct(slices.Concat(m.Unwatch, users)) {
-		if added := slices.Contains(users, user); added && current[user] == nil {
-			count++
-		} else if !added && current[user] != nil {
-			count--
-		}
-	}
-	if count > wire.MaxProfileWatches {
-		return request.Over("profiles: a session can watch at most %d profiles", wire.MaxProfileWatches).Wire()
+	if bad := sv.CheckLimit(s, users, m.Unwatch); bad != nil {
+		return bad.Wire()
 	}
 	for _, user := range m.Unwatch {
 		sv.unwatch(s, user)
@@ -109,6 +98,39 @@ func (sv *Service) changeWatches(s *conn.Socket, m *wire.Profiles, users []strin
 		sv.watch(s, user)
 	}
 	return nil
+}
+
+// CheckLimit returns a fault if a socket would watch too many profiles after adding users and removing unwatch.
+func (sv *Service) CheckLimit(s *conn.Socket, users, unwatch []string) *request.Fault {
+	var current map[string]*watched
+	if w := sv.watchers[s]; w != nil {
+		current = w.users
+	}
+	count := len(current)
+	for _, user := range distinct(slices.Concat(unwatch, users)) {
+		if added := slices.Contains(users, user); added && current[user] == nil {
+			count++
+		} else if !added && current[user] != nil {
+			count--
+		}
+	}
+	if count > wire.MaxProfileWatches {
+		return request.Over("profiles: a session can watch at most %d profiles", wire.MaxProfileWatches)
+	}
+	return nil
+}
+
+// WatchAndPush makes a socket watch profiles and pushes their current values, for the command watch. Call CheckLimit
+// first. No user needs filtering, because a restricted token cannot send that command.
+func (sv *Service) WatchAndPush(s *conn.Socket, users []string) {
+	if len(users) == 0 || s.Closing() || s.Is(Denied) {
+		return
+	}
+	for _, user := range users {
+		sv.watch(s, user)
+	}
+	w := sv.watchers[s]
+	sv.fetch(s, users, func(_ []*wire.Profile, _ *wire.Error) { sv.pushFetched(s, w, distinct(users)) })
 }
 
 func distinct(ids []string) []string { return slices.Compact(slices.Sorted(slices.Values(ids))) }
@@ -126,7 +148,7 @@ func (sv *Service) watch(s *conn.Socket, user string) {
 		sv.watched[shard][key] = target
 	}
 	if sv.watchers[s] == nil {
-		sv.watchers[s] = &watcher{users: map[string]*watched{}, changed: map[string]bool{}}
+		sv.watchers[s] = &watcher{users: map[string]*watched{}, changed: map[string]bool{}, owed: map[string]bool{}}
 	}
 	if w := sv.watchers[s]; w.users[user] == nil {
 		w.users[user] = target
@@ -146,6 +168,7 @@ func (sv *Service) unwatch(s *conn.Socket, user string) {
 	}
 	delete(w.users, user)
 	delete(w.changed, user)
+	delete(w.owed, user)
 }
 
 // EndWatches ends all watches of a socket.

@@ -113,7 +113,20 @@ func (s *Socket) chargeCommand(c *wire.Command) (wait time.Duration, ok, abusive
 	if wait, ok = s.limit.soft.take(now, rate, burst); ok && s.User != nil {
 		wait, ok = s.server.chargeUser(s.User, now)
 	}
+	if ok && len(c.GetWatch().GetProfiles()) > 0 {
+		s.chargeExtraCommand(now)
+	}
 	return wait, ok, false
+}
+
+// chargeExtraCommand charges for a command that does the work of two. It overdraws the buckets, because they may be
+// too small to ever hold two tokens.
+func (s *Socket) chargeExtraCommand(now time.Duration) {
+	cfg := &s.server.cfg
+	s.limit.soft += gcra(1e6 / cfg.ConnRate)
+	if s.User != nil {
+		s.User.limit.add(now, time.Duration(float64(time.Second)/cfg.UserRate))
+	}
 }
 
 func (srv *Server) chargeUser(u *User, now time.Duration) (wait time.Duration, ok bool) {

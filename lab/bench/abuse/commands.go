@@ -193,9 +193,11 @@ var commands = map[string]func(*Account) object{
 	"activity":     func(a *Account) object { return object{"away": a.turn%2 == 0} },
 	"client_state": func(a *Account) object { return object{"inactive": a.turn%2 == 0} },
 	"refresh":      func(a *Account) object { return object{"token": a.cfg.Token} },
-	"watch":        func(a *Account) object { return object{"add": a.targets(wire.MaxWatch), "replace": true} },
 	"query":        func(a *Account) object { return object{"users": a.targets(wire.MaxWatch)} },
 	"status":       func(a *Account) object { return object{"state": "dnd", "text": a.text(wire.MaxText)} },
+	"watch": func(a *Account) object {
+		return object{"add": a.targets(wire.MaxWatch), "replace": true, "profiles": a.targets(wire.MaxProfiles)}
+	},
 	"status.update": func(a *Account) object {
 		return object{"state": "dnd", "text": a.text(wire.MaxText), "ttl_ms": 86_400_000}
 	},

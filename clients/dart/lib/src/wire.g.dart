@@ -600,7 +600,7 @@ final class ConnectReply extends Message {
   /// True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`.
   final bool madeRooms;
 
-  /// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Absent on earlier servers.
+  /// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers.
   final int revision;
 
   /// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
@@ -899,6 +899,7 @@ final class Watch extends Request<WatchReply> {
     this.visible = const [],
     this.visibleSet = false,
     this.contacts,
+    this.profiles = const [],
   });
 
   factory Watch.fromJson(Json json) => Watch(
@@ -908,6 +909,7 @@ final class Watch extends Request<WatchReply> {
     visible: readList(json['visible'], (v) => readString(v)),
     visibleSet: readBool(json['visible_set']),
     contacts: json['contacts'] == null ? null : readBool(json['contacts']),
+    profiles: readList(json['profiles'], (v) => readString(v)),
   );
 
   /// The users to start watching.
@@ -928,6 +930,9 @@ final class Watch extends Request<WatchReply> {
   /// If true, also watch every contact that the user may see (subscription `to` or `both`, and not blocked), including contacts added later. False turns this off. While it is on, replies list every watched user who is not pending, including offline users, and each new contact arrives as a push. A user who is no longer watched by ID or as a contact is pushed once with the state `unknown`. Contacts do not count toward the limit of 5,000, and `replace` does not affect them.
   final bool? contacts;
 
+  /// Up to 200 users whose profiles to watch too, which saves a `profiles` command. Their current profiles arrive as a push. The token must allow `profiles`, and the rate limit counts two commands. Requires revision 2.
+  final List<String> profiles;
+
   @override
   RequestSpec<WatchReply> get spec => const RequestSpec('watch', WatchReply.fromJson, Retry.never, callable: false, lastWins: true);
 
@@ -939,6 +944,7 @@ final class Watch extends Request<WatchReply> {
     List<String>? visible,
     bool? visibleSet,
     bool? contacts,
+    List<String>? profiles,
   }) => Watch(
     add: add ?? this.add,
     remove: remove ?? this.remove,
@@ -946,6 +952,7 @@ final class Watch extends Request<WatchReply> {
     visible: visible ?? this.visible,
     visibleSet: visibleSet ?? this.visibleSet,
     contacts: contacts ?? this.contacts,
+    profiles: profiles ?? this.profiles,
   );
 
   @override
@@ -956,6 +963,7 @@ final class Watch extends Request<WatchReply> {
     if (visible.isNotEmpty) 'visible': [for (final v in visible) v],
     if (visibleSet != false) 'visible_set': visibleSet,
     'contacts': ?contacts,
+    if (profiles.isNotEmpty) 'profiles': [for (final v in profiles) v],
   };
 }
 
@@ -12825,6 +12833,7 @@ final class MemberChange extends Message {
     this.seat,
     this.reason = '',
     this.erased = '',
+    this.joined = false,
   });
 
   factory MemberChange.fromJson(Json json) => MemberChange(
@@ -12834,6 +12843,7 @@ final class MemberChange extends Message {
     seat: json['seat'] == null ? null : Seat.fromJson(readObject(json['seat'])),
     reason: readString(json['reason']),
     erased: readString(json['erased']),
+    joined: readBool(json['joined']),
   );
 
   /// The user ID.
@@ -12854,6 +12864,9 @@ final class MemberChange extends Message {
   /// Set if the user has left because they were erased: `user` if their messages remain without an author, and `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it.
   final String erased;
 
+  /// True if this entry made the user a member. Set only in existing rooms with more than 100 members, where a client cannot tell from one page of `room.members`. Absent on servers before 0.5.
+  final bool joined;
+
   /// Returns a copy in which the given fields are replaced.
   MemberChange copyWith({
     String? user,
@@ -12862,6 +12875,7 @@ final class MemberChange extends Message {
     Seat? seat,
     String? reason,
     String? erased,
+    bool? joined,
   }) => MemberChange(
     user: user ?? this.user,
     role: role ?? this.role,
@@ -12869,6 +12883,7 @@ final class MemberChange extends Message {
     seat: seat ?? this.seat,
     reason: reason ?? this.reason,
     erased: erased ?? this.erased,
+    joined: joined ?? this.joined,
   );
 
   @override
@@ -12879,6 +12894,7 @@ final class MemberChange extends Message {
     'seat': ?seat?.toJson(),
     if (reason != '') 'reason': reason,
     if (erased != '') 'erased': erased,
+    if (joined != false) 'joined': joined,
   };
 }
 
