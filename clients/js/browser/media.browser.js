@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
+import { WebSocket } from "ws";
+import { Muster } from "../dist/muster.js";
 import { assertAccessible, Site, until } from "./harness.js";
 import { button, gone, PHONE, see } from "./steps.js";
 
@@ -9,7 +11,25 @@ const site = new Site({ fixtures: "media.jsx" });
 before(() => site.start());
 after(() => site.stop());
 
-const open = (t, user, room = "", options) => site.open(t, `/fixtures.html?as=${user}&room=${room}`, options);
+/** Runs in a page, and records the names of its commands in window.sent. */
+function recordCommands() {
+  window.sent = [];
+  window.WebSocket = class extends window.WebSocket {
+    send(frame) {
+      const commands = frame.trim().split("\n").map(JSON.parse);
+      window.sent.push(...commands.flatMap(Object.keys).filter((key) => !["id", "epoch"].includes(key)));
+      super.send(frame);
+    }
+  };
+}
+
+async function open(t, user, room = "", options = {}) {
+  const page = await site.open(t, "/token", options);
+  await page.addInitScript(recordCommands);
+  await page.goto(`${site.origin}/fixtures.html?as=${user}&room=${room}`);
+  return page;
+}
+
 const newUsers = (count) => Array.from({ length: count }, () => randomUUID());
 
 async function newRoom(members) {
@@ -27,12 +47,13 @@ async function takeCommands(t, page) {
 }
 
 /** Opens a room with a clock that `settle` advances, so that it also returns the commands that a timer delays. */
-async function openWithClock(t, user, room) {
+async function openWithClock(t, user, room, path = `/fixtures.html?as=${user}&room=${room}`) {
   await site.post(room, "", "loaded");
   await site.api(`rooms/${room}/read?user=${user}`, { offset: (await site.api(`rooms/${room}`)).head });
   const page = await site.open(t, "/token");
   await page.clock.install();
-  await page.goto(`${site.origin}/fixtures.html?as=${user}&room=${room}`);
+  await page.addInitScript(recordCommands);
+  await page.goto(site.origin + path);
   await see(page.locator("article").getByText("loaded"));
   const settle = async () => {
     await page.clock.runFor(2_100);
@@ -43,10 +64,15 @@ async function openWithClock(t, user, room) {
   return { page, settle, untilQuiet };
 }
 
-/** Adds a member whose ID sorts last, so that the first page of a large room's members lacks them. */
-async function addMember(room, name) {
+/** Returns a user whose ID sorts last, so that the first page of a large room's members lacks them. */
+async function newNamedUser(name) {
   const user = `z${randomUUID()}`;
   await site.api(`users/${user}/profile`, { name }, "PUT");
+  return user;
+}
+
+async function addMember(room, name) {
+  const user = await newNamedUser(name);
   await site.api(`rooms/${room}/members`, { users: [user] });
   return user;
 }
@@ -61,10 +87,20 @@ async function costOf(settle, step) {
   });
 }
 
-for (const [kind, size, messages, request] of [
-  ["a small room", 3, 0, "profiles"],
-  ["a large new room", 150, 0, "profiles"],
-  ["a large room with a history", 150, 150, "room.get"],
+/** Returns the connected client of a new user. */
+async function connectNewcomer(t, name) {
+  const user = await newNamedUser(name);
+  const token = await (await fetch(`${site.origin}/token?as=${user}`)).text();
+  const client = new Muster({ url: `ws://${site.address}/v1/ws`, token, WebSocket });
+  t.after(() => client.close());
+  await client.connect();
+  return client;
+}
+
+for (const [kind, size, messages] of [
+  ["a small room", 3, 0],
+  ["a large new room", 150, 0],
+  ["a large room with a history", 150, 150],
 ]) {
   test(`a join costs one request in ${kind}`, async (t) => {
     const members = newUsers(size);
@@ -72,28 +108,93 @@ for (const [kind, size, messages, request] of [
     for (let i = 0; i < messages; i += 10) await Promise.all(newUsers(10).map((text) => site.post(room, "", text)));
     const { page, settle } = await openWithClock(t, members[0], room);
     const sent = await costOf(settle, async (round) => {
-      await addMember(room, `Nina ${round}`);
+      const nina = await connectNewcomer(t, `Nina ${round}`);
+      await site.api(`rooms/${room}/members`, { users: [nina.user] });
+      nina.enter(room);
       await see(page.getByText(`${size + round} members`));
-      if (request === "profiles") await see(page.locator(".mu-notice", { hasText: `Nina ${round}` }));
+      await see(page.getByRole("img", { name: `Nina ${round}` }));
+      if (!messages) await see(page.locator(".mu-notice", { hasText: `Nina ${round}` }));
+      nina.leave(room);
+    });
+    assert.deepEqual(sent, { profiles: 1 });
+  });
+}
+
+test("a join by invitation costs one request in a lobby, attached or not", async (t) => {
+  const [me, room] = [randomUUID(), `game:${randomUUID()}`];
+  // Each join also changes the lobby's number of missing players.
+  const lobby = { types: [{ type: "player", capacity: 16, min: 16 }], conversation: true, grace_ms: 600_000 };
+  await site.api("rooms", { room, settings: { lobby } });
+  await site.api(`rooms/${room}/join?user=${me}`, {});
+  const { page, settle, untilQuiet } = await openWithClock(t, me, room);
+  let members = 1;
+  const join = async () => {
+    const name = `Nina ${++members}`;
+    const nina = await connectNewcomer(t, name);
+    await site.api(`rooms/${room}/invites`, { users: [nina.user] });
+    await nina.lobbies.join({ room });
+    await see(page.getByText(`${members} members`));
+    await see(page.locator(".mu-notice", { hasText: name }));
+  };
+  assert.deepEqual(await costOf(settle, join), { profiles: 1 });
+
+  await page.evaluate((room) => window.muster.lobbies.attach(room).then(() => {}), room);
+  await button(page, "Members").click();
+  const allOnline = () => until(() => page.locator(".mu-panel li").getByText("online").count(), members);
+  await allOnline();
+  await untilQuiet();
+  assert.deepEqual(await costOf(settle, () => join().then(allOnline)), { watch: 1 });
+});
+
+test("a request to join costs one request, and so does its approval", async (t) => {
+  const [me, room] = [randomUUID(), `team:${randomUUID()}`];
+  await site.api("rooms", { room, members: [me], settings: { join: "ask" } });
+  const { page, settle } = await openWithClock(t, me, room);
+  const sent = await costOf(settle, async (round) => {
+    const nina = await connectNewcomer(t, `Nina ${round}`);
+    await nina.commands.roomJoin({ room });
+    await until(() => page.evaluate(() => window.sent.includes("room.members")));
+    await page.evaluate((room) => window.muster.commands.pins({ room }), room); // answered after the members
+    await site.api(`rooms/${room}/members`, { users: [nina.user] });
+    await see(page.locator(".mu-notice", { hasText: `Nina ${round}` }));
+  });
+  assert.deepEqual(sent, { "room.members": 1, pins: 1, profiles: 1 });
+});
+
+for (const [token, claims, request] of [
+  ["an ordinary", "", "watch"],
+  ["a restricted", "&only=case:*", "profiles"],
+]) {
+  test(`an agent's join costs the support widget one request with ${token} token`, async (t) => {
+    const sent = await until(async () => {
+      const [me, room] = [randomUUID(), `case:${randomUUID()}`];
+      await site.api("rooms", { room, settings: { join: "everyone", lobby: { conversation: true } } });
+      await site.api(`rooms/${room}/join?user=${me}`, { type: "customer" });
+      const body = `<script type="module" src="http://${site.address}/v1/ui/chat.js"></script>
+        <muster-chat token-url="/token?as=${me}${claims}" support="case" style="height: 600px"></muster-chat>`;
+      site.pages.set(`/${me}`, { body });
+      const { page, settle } = await openWithClock(t, me, room, `/${me}`);
+      const agent = await connectNewcomer(t, "Maria");
+      await agent.lobbies.join({ room, type: "agent" });
+      await see(page.getByRole("heading", { name: "Maria" }));
+      if (request === "watch") await see(page.getByText("online"));
+      const sent = await settle();
+      return !sent.ping && sent;
     });
     assert.deepEqual(sent, { [request]: 1 });
   });
 }
 
-test("a join costs one request in a lobby", async (t) => {
-  const [me, room] = [randomUUID(), `game:${randomUUID()}`];
-  const lobby = { types: [{ type: "player", capacity: 16 }], conversation: true, grace_ms: 600_000 };
-  await site.api("rooms", { room, settings: { lobby } });
-  await site.api(`rooms/${room}/join?user=${me}`, {});
-  const { page, settle, untilQuiet } = await openWithClock(t, me, room);
-  await page.evaluate((room) => window.muster.lobbies.attach(room).then(() => {}), room);
-  await untilQuiet();
+test("a new direct chat costs one request for the other user's name and presence", async (t) => {
+  const me = randomUUID();
+  const { page, settle } = await openWithClock(t, me, await newRoom([me]));
   const sent = await costOf(settle, async (round) => {
-    await site.api(`rooms/${room}/join?user=${randomUUID()}`, {});
-    await see(page.getByText(`${1 + round} members`));
-    await until(() => page.evaluate(() => window.sent.includes("profiles")));
+    const nina = await connectNewcomer(t, `Nina ${round}`);
+    await nina.send({ user: me }, { text: "Hi" }, { preview: "Hi" });
+    await see(page.locator(".mu-item", { hasText: `Nina ${round}` }).getByRole("img", { name: "online" }));
   });
-  assert.deepEqual(sent, { profiles: 1 });
+  delete sent.ack; // the receipt for the message
+  assert.deepEqual(sent, { watch: 1 });
 });
 
 test("the open list of members also watches a new one, and follows roles and departures", async (t) => {
@@ -116,7 +217,7 @@ test("the open list of members also watches a new one, and follows roles and dep
     await until(() => rows.count(), 2);
     await until(() => page.evaluate(() => window.sent.filter((name) => name === "watch").length >= 2));
   });
-  assert.deepEqual(sent, { profiles: 1, watch: 2 }); // the second ends the watch
+  assert.deepEqual(sent, { watch: 2 }); // the second ends the watch
 });
 
 test("conversations without previews load in one request, and then follow the pushes", async (t) => {

@@ -1,17 +1,8 @@
-// The messenger of media.browser.js. It records its commands in window.sent.
+// The messenger of media.browser.js.
 import { Muster } from "muster-client";
 import { Chat, ChatProvider } from "muster-client/ui";
 import "muster-client/ui.css";
 import { createRoot } from "react-dom/client";
-
-window.sent = [];
-window.WebSocket = class extends WebSocket {
-  send(frame) {
-    const commands = frame.trim().split("\n").map(JSON.parse);
-    window.sent.push(...commands.flatMap(Object.keys).filter((key) => !["id", "epoch"].includes(key)));
-    super.send(frame);
-  }
-};
 
 const token = async () => (await fetch(`/token${location.search}`)).text();
 window.muster = new Muster({ url: MUSTER_URL, token, conversations: true, hideBlocked: true });

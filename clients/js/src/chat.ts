@@ -205,10 +205,10 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     if (own.some((m) => m.role && !m.seat)) for (const log of this.logs.of(room)) log.recheck(offset);
     if (!isPlaceholder(entry)) this.#client.emit("message", entry);
   }
-  /** Returns whether an entry's `members` are all that it changes in the room's members and state. */
-  #describesMembers({ members, changed, asks, lobby, game }: wire.RoomMessage): boolean {
+  /** Returns whether an entry's `members` and `lobby` are all that it changes in the room's members and state. */
+  #describesMembers({ members, changed, asks, game }: wire.RoomMessage): boolean {
     const isPlain = (m: wire.MemberChange) => m.user !== this.writes.user && !m.muted_until;
-    return !!members?.every(isPlain) && !changed && !asks && !lobby && !game;
+    return !!members?.every(isPlain) && !changed && !asks && !game;
   }
   pageArrived(page: wire.HistoryReply): void {
     this.receipts.update(page);

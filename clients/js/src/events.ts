@@ -21,7 +21,7 @@ export interface Stale {
   offset?: number;
   /**
    * For `members` and `state`, true if other users have only joined, left or changed their role or seat. You can apply
-   * the `members` of the preceding `message` events instead of fetching.
+   * the `members` and `lobby` of the preceding `message` events instead of fetching.
    */
   described?: true;
 }

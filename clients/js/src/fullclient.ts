@@ -37,8 +37,8 @@ const NOT_FAILURES = [111, 128]; // RATE_LIMITED and BUSY end by themselves
 const ON_SCREEN = 3; // the most recently entered rooms, which load first
 const REGISTER_AGAIN_MS = 60_000; // the retry delay if the server had no disk space to register the device
 
-const notAllowed = (command: string) =>
-  new MusterError({ code: 103, name: "PERMISSION_DENIED", message: `the token does not allow ${command}` });
+const denial = (message: string) => new MusterError({ code: 103, name: "PERMISSION_DENIED", message });
+const notAllowed = (command: string) => denial(`the token does not allow ${command}`);
 
 /** @internal Adds chat, lobbies, the outbox, Web Push, server-sent events and a persistent queue to the client. */
 export class FullClient extends Client implements DurableHost, ChatObserver, ProfileHost, Host, CacheHost, StatusHost {
@@ -223,6 +223,11 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   }
   profileChanged(profile: wire.Profile): void {
     this.emit("profile", profile);
+  }
+  sendWatch(send: (profiles?: string[]) => Promise<unknown>): Promise<unknown> {
+    if (!this.session.restricted) return this.profiles.shareRequest(send);
+    // This is the server's answer until the connection ends, because a refresh cannot change `only`.
+    return Promise.reject(denial("watch: the token is restricted to specific rooms and their users"));
   }
 
   // The statuses of views.

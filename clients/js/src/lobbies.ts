@@ -6,6 +6,7 @@ import type { CreateOptions, JoinOptions } from "./options.js";
 import { type ListView, PagedList } from "./pages.js";
 import { request } from "./requests.js";
 import { abortable } from "./retry.js";
+import { applied } from "./seats.js";
 import { type Progress, type ViewState, stateOf } from "./statuses.js";
 import { Tickets } from "./tickets.js";
 import type * as wire from "./wire.js";
@@ -216,6 +217,10 @@ export class Lobbies<Body = unknown> {
   /** Returns a lobby that this client is in, or undefined. */
   get(id = ""): Lobby<Body> | undefined {
     return this.#lobbies.get(id);
+  }
+  /** @internal Returns a lobby's state after an entry, for the stores, which also show unattached lobbies. */
+  stateAfter(state: wire.RoomState, entry: wire.RoomMessage): wire.RoomState {
+    return entry.offset > (state.head ?? 0) ? applied(state, entry, this.#muster.user) : state;
   }
 
   /** @internal */

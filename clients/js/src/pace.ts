@@ -83,6 +83,10 @@ export class Pace {
     this.#fullAt += this.#intervalMs;
     return true;
   }
+  /** Uses up a second token for a command that counts twice. */
+  takeExtra(): void {
+    if (FULL) this.#fullAt = Math.max(this.#fullAt, Date.now()) + this.#intervalMs;
+  }
   /** Returns the time until the next command may be sent. */
   #waitMs(): number {
     const now = Date.now();

@@ -9,6 +9,9 @@ const PERMISSION_DENIED = 103;
 const BAD_REQUEST = 107;
 const MAX_WATCHED = 5_000; // the server's limit for a session
 const BATCH = { ids: 200, bytes: 30_000 }; // for each of the command's two lists
+const SHARING_REVISION = 2; // from which `watch` can request profiles
+
+const firstBatch = (users: string[]) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
 
 /** Receives a user's profile, or undefined when the client has discarded it. */
 export type ProfileListener = (profile: wire.Profile | undefined) => void;
@@ -28,6 +31,8 @@ interface Watches {
   /** The users to request. */
   due: Set<string>;
   busy: boolean;
+  /** Whether a `watch` command may request the users who are due. */
+  shares: boolean;
 }
 
 /**
@@ -93,7 +98,8 @@ export class ProfileCache {
 
   /** Requests all cached users on a new connection. */
   connected(conn: Conn): void {
-    this.#watches = { conn, watched: new Set(), due: new Set(this.#cache.keys()), busy: false };
+    const shares = conn.revision >= SHARING_REVISION;
+    this.#watches = { conn, watched: new Set(), due: new Set(this.#cache.keys()), busy: false, shares };
     this.#schedule();
   }
   refreshed(conn: Conn, allowed: boolean): void {
@@ -118,6 +124,29 @@ export class ProfileCache {
     });
   }
 
+  /**
+   * Lets a `watch` command request the profiles that are due, which then arrive as a push. If it fails, the cache
+   * requests them itself. After a final rejection, which may concern either part, `send` runs again without them.
+   */
+  shareRequest(send: (profiles?: string[]) => Promise<unknown>): Promise<unknown> {
+    const watches = this.#watches;
+    const isFull = this.#cache.size >= MAX_WATCHED; // only `profiles` can end the watches of evicted users
+    if (!watches?.shares || !watches.due.size || isFull || !this.#isCurrent(watches)) return send();
+    const users = firstBatch([...watches.due]);
+    for (const user of users) {
+      watches.due.delete(user);
+      watches.watched.add(user);
+    }
+    this.#host.session.pace.takeExtra();
+    return send(users).catch((error: MusterError) => {
+      for (const user of users) if (this.#cache.has(user)) watches.due.add(user);
+      this.#schedule();
+      if (error.retryable || watches.conn !== this.#host.session.conn) throw error;
+      watches.shares = false;
+      return send();
+    });
+  }
+
   #schedule(): void {
     const watches = this.#watches;
     if (!watches || watches.busy) return;
@@ -129,7 +158,7 @@ export class ProfileCache {
   }
   async #requestDue(watches: Watches): Promise<void> {
     const { due, watched } = watches;
-    const firstBatch = (users: string[]) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
+    if (watches.shares) await Promise.resolve(); // so that a `watch` of the same turn goes first
     while (due.size && this.#isCurrent(watches)) {
       const unwatch = firstBatch([...watched].filter((user) => !this.#cache.has(user)));
       const users = firstBatch([...due]);

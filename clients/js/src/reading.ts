@@ -4,9 +4,12 @@ import { isMessage } from "./entries.js";
 import type { Log } from "./log.js";
 import type { Thread } from "./thread.js";
 import type { Place } from "./unsent.js";
+import type * as wire from "./wire.js";
 
 const IDLE_MS = 60_000;
 const POLL_MS = 500; // for the application's own condition
+
+const isNews = ({ members, asks, lobby }: wire.RoomMessage) => !members && !asks && !lobby;
 
 /** Options for {@link Muster#readWhileVisible}. */
 export interface ReadOptions {
@@ -53,7 +56,7 @@ export class AutoReader {
       const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
       const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
       const hasNewsAfter = (marked: number) =>
-        !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && !m.members);
+        !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && isNews(m));
       return { log: `${room} ${log.epoch}`, offset, hasNewsAfter, mark };
     });
   }

@@ -44,6 +44,8 @@ export interface SubscriptionHost {
   admitted?(room: Room): void;
   /** The client no longer wants a room. */
   left?(id: string): void;
+  /** Runs `send`, which adds watches, with the profiles to request in the same command. */
+  sendWatch?(send: (profiles?: string[]) => Promise<unknown>): Promise<unknown>;
   retry(conn: Conn, error: MusterError, again: () => void): void;
   error(error: unknown): void;
 }
@@ -160,7 +162,9 @@ export class Subscriptions {
   }
   #addWatches(conn: Conn, add: string[]): void {
     for (const user of add) conn.asked.add(user);
-    this.requestWatch(conn, { add }).catch((error) => {
+    const send = (profiles?: string[]) =>
+      this.requestWatch(conn, FULL ? { add: add.filter((user) => conn.asked.has(user)), profiles } : { add });
+    ((FULL && this.#host.sendWatch?.(send)) || send()).catch((error) => {
       const [user = "", second] = add;
       if (![BAD_REQUEST, TOO_LARGE].includes(error.code) || conn !== this.#host.session.conn) {
         this.#retry(conn, error, () => add.forEach((user) => conn.asked.delete(user)));

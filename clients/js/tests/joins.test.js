@@ -18,8 +18,8 @@ async function openLargeRoom() {
   return {
     socket,
     shown: () => [state.get().members, members.get().items.map(({ user }) => user)],
-    change(offset, user, role) {
-      emit("message", { offset, members: [{ user, role }] });
+    change(offset, user, role, details) {
+      emit("message", { offset, members: [{ user, role, ...details }] });
       for (const what of ["members", "state"]) emit("stale", { what, described: true });
     },
   };
@@ -43,4 +43,13 @@ test("changes that may or may not be joins share one request", async () => {
   assert.deepEqual(shown(), [500, ["b", "m"]]);
   await pass(5_000);
   assert.deepEqual([socket.of("room.get").length, socket.of("room.members").length], [2, 1]);
+});
+
+test("a marked join is counted, and a reserved seat is not", async () => {
+  const { socket, shown, change } = await openLargeRoom();
+  change(6, "y", "member", { joined: true });
+  change(7, "z", undefined, { seat: { number: 1, state: "reserved" } });
+  assert.deepEqual(shown(), [501, ["b", "m"]]);
+  await pass(5_000);
+  assert.equal(socket.of("room.get").length, 1);
 });

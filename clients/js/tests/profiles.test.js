@@ -146,3 +146,63 @@ test("two changes of a profile or of the notification settings stay in order", a
   for (const level of ["all", "none"]) m.setNotificationSettings({ level }).catch(() => {});
   assert.deepEqual([socket.of("profile.set").length, socket.of("notifications.set").length], [1, 1]);
 });
+
+/** Shows a user's name and presence, and returns the commands that this causes. */
+async function showUser(m, socket, user) {
+  const before = socket.sent.length;
+  m.profile(user);
+  m.watch(user);
+  await turn();
+  return commandsFrom(socket, before);
+}
+const commandsFrom = (socket, index) => socket.sent.slice(index).map(({ id, ...command }) => command);
+const separately = (user) => [{ profiles: { users: [user], watch: true } }, { watch: { add: [user] } }];
+
+test("a watch also requests the profiles of its turn", async () => {
+  const m = client();
+  const socket = await up(m, { revision: 2 });
+  assert.deepEqual(await showUser(m, socket, "ann"), [{ watch: { add: ["ann"], profiles: ["ann"] } }]);
+  const push = { profiles: [{ user: "ann", name: "Ann" }] };
+  socket.say({ id: socket.sent.at(-1).id, watch: { done: true } }, { push });
+  await turn();
+  assert.deepEqual([m.profile("ann").name, m.presence("ann").state], ["Ann", "offline"]);
+});
+
+test("a watch with profiles counts twice toward the rate limit", async () => {
+  const m = client();
+  const socket = await up(m, { revision: 2 });
+  for (const user of users(30)) await showUser(m, socket, user);
+  assert.equal(socket.of("watch").length, 20);
+});
+
+test("an older server gets separate commands for profiles and presence", async () => {
+  const m = client();
+  assert.deepEqual(await showUser(m, await up(m, REVISION), "ann"), separately("ann"));
+});
+
+for (const error of [
+  { code: 103, name: "PERMISSION_DENIED" },
+  { code: 106, name: "LIMIT_EXCEEDED" },
+  { code: 107, name: "BAD_REQUEST" },
+  { code: 128, name: "BUSY", retryable: true },
+])
+  test(`after ${error.name}, profiles and presence are requested separately`, async () => {
+    const m = client();
+    const socket = await up(m, { revision: 2 });
+    await showUser(m, socket, "ann");
+    const before = socket.sent.length;
+    socket.say({ id: socket.sent.at(-1).id, error });
+    await turn();
+    const server = new Server(socket);
+    for (let i = 0; i < 100 && (socket.of("watch").length < 2 || !m.profile("ann")); i++) await server.answer();
+    assert.deepEqual(new Set(commandsFrom(socket, before)), new Set(separately("ann")));
+    assert.deepEqual(m.events("error"), []);
+    if (!error.retryable) assert.deepEqual(await showUser(m, socket, "bob"), separately("bob"));
+  });
+
+test("a restricted token's watch fails without a request", async () => {
+  const m = client({ token: `x.${btoa('{"only":["page"]}')}.x` });
+  const socket = await up(m, { revision: 2 });
+  assert.deepEqual(await showUser(m, socket, "ann"), [{ profiles: { users: ["ann"], watch: true } }]);
+  assert.equal(m.events("error")[0].name, "PERMISSION_DENIED");
+});

@@ -32,8 +32,8 @@ function membersIn(log: readonly Message[], before: number): Set<string> {
 
 /**
  * Returns a room's state after an entry that changes other users' memberships, or undefined if it must be fetched.
- * An entry gives only the new role, so a join looks like a demotion. `page` tells them apart, from before or after it.
- * So does `log`, if its entries name all members.
+ * Without `joined`, a join looks like a demotion. `page` tells them apart, from before or after it. So does `log`, if
+ * its entries name all members.
  */
 export function stateAfter(
   state: wire.RoomState,
@@ -45,9 +45,12 @@ export function stateAfter(
   if (offset <= (state.head ?? 0)) return state;
   const logged = membersIn(log, offset);
   let members = state.members ?? 0;
-  for (const { user, role } of entry.members ?? []) {
-    if (!role) {
-      members--;
+  for (const { user, role, joined, seat, reason } of entry.members ?? []) {
+    if (reason) return undefined; // the seat may have been only reserved
+    if (joined) {
+      members++;
+    } else if (!role) {
+      if (!seat) members--;
     } else if (page && covers(page, user)) {
       const { since = offset } = page.items.find((member) => member.user === user) ?? {};
       if (since > offset) return undefined;
@@ -59,11 +62,4 @@ export function stateAfter(
     }
   }
   return { ...state, members, head: offset, count };
-}
-
-/** Like {@link stateAfter}, for a lobby. `tracked` is the client's own copy of its state, if it has one. */
-export function lobbyAfter(state: wire.RoomState, entry: Entry, tracked?: wire.RoomState): wire.RoomState | undefined {
-  if (entry.offset <= (state.head ?? 0)) return state;
-  const { lobby, members, count, head = 0 } = tracked ?? {};
-  return head >= entry.offset ? { ...state, lobby, members, count, head } : undefined;
 }

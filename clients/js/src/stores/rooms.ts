@@ -3,7 +3,7 @@ import type { MusterError, ViewState, wire } from "../index.js";
 import { PagedList } from "../pages.js";
 import { followUser } from "./fetched.js";
 import { type Hub, type Source, listen } from "./hub.js";
-import { type MemberPage, lobbyAfter, membersAfter, stateAfter } from "./members.js";
+import { type MemberPage, membersAfter, stateAfter } from "./members.js";
 import * as sources from "./sources.js";
 import type { ConversationView, ThreadView } from "./views.js";
 import { type Permissions, permissionsOf } from "./permissions.js";
@@ -69,7 +69,7 @@ type FetchPage<T, Cursor> = (
   signal: AbortSignal,
 ) => Promise<{ items: readonly T[]; next?: Cursor | undefined }>;
 
-/** Returns the items after an entry with `members`, or undefined if they must be fetched. */
+/** Returns the items after an entry with `members` or `lobby`, or undefined if they must be fetched. */
 type ApplyMembers<T, Cursor> = (
   page: { items: readonly T[]; next?: Cursor | undefined },
   entry: Entry,
@@ -96,9 +96,9 @@ function fetched<T, Cursor>(
       );
       let timer: ReturnType<typeof setTimeout> | undefined;
       const applyEntry = (entry: Entry) => {
-        if (!apply || entry.room !== room || !entry.members || timer) return;
+        if (!apply || entry.room !== room || !(entry.members || entry.lobby) || timer) return;
         if (list.apply((page) => apply(page, entry))) return;
-        if (entry.members.some(({ seat, reason }) => seat || reason)) return list.reload(); // seats must not lag
+        if (entry.members?.some(({ seat, reason }) => seat || reason)) return list.reload(); // seats must not lag
         timer = setTimeout(() => {
           timer = undefined;
           list.reload();
@@ -146,7 +146,7 @@ function roomState(hub: Hub, room: string | undefined): Source<ListState<wire.Ro
   return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
     const log = hub.muster.room(entry.room)?.newer ? NONE : hub.muster.messages(entry.room);
     const after = before?.lobby
-      ? lobbyAfter(before, entry, hub.muster.lobbies.get(entry.room)?.state)
+      ? hub.muster.lobbies.stateAfter(before, entry)
       : before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
     return after && [after];
   });
