@@ -1598,6 +1598,9 @@ var Pace = class {
 		this.#fullAt += this.#intervalMs;
 		return true;
 	}
+	takeExtra() {
+		this.#fullAt = Math.max(this.#fullAt, Date.now()) + this.#intervalMs;
+	}
 	#waitMs() {
 		const now = Date.now();
 		const most = this.#burst * this.#intervalMs;
@@ -4007,9 +4010,9 @@ var Chat = class {
 		if (own.some((m) => m.role && !m.seat)) for (const log of this.logs.of(room)) log.recheck(offset);
 		if (!isPlaceholder(entry)) this.#client.emit("message", entry);
 	}
-	#describesMembers({ members, changed, asks, lobby, game }) {
+	#describesMembers({ members, changed, asks, game }) {
 		const isPlain = (m) => m.user !== this.writes.user && !m.muted_until;
-		return !!members?.every(isPlain) && !changed && !asks && !lobby && !game;
+		return !!members?.every(isPlain) && !changed && !asks && !game;
 	}
 	pageArrived(page) {
 		this.receipts.update(page);
@@ -5606,7 +5609,11 @@ var Subscriptions = class {
 	}
 	#addWatches(conn, add) {
 		for (const user of add) conn.asked.add(user);
-		this.requestWatch(conn, { add }).catch((error) => {
+		const send = (profiles) => this.requestWatch(conn, {
+			add: add.filter((user) => conn.asked.has(user)),
+			profiles
+		});
+		(this.#host.sendWatch?.(send) || send()).catch((error) => {
 			const [user = "", second] = add;
 			if (![BAD_REQUEST$1, TOO_LARGE].includes(error.code) || conn !== this.#host.session.conn) this.#retry(conn, error, () => add.forEach((user) => conn.asked.delete(user)));
 			else if (second === void 0) {
@@ -6808,6 +6815,9 @@ var Lobbies = class {
 	get(id = "") {
 		return this.#lobbies.get(id);
 	}
+	stateAfter(state, entry) {
+		return entry.offset > (state.head ?? 0) ? applied(state, entry, this.#muster.user) : state;
+	}
 	ids() {
 		return [...this.#lobbies.keys()];
 	}
@@ -7098,6 +7108,8 @@ const BATCH = {
 	ids: 200,
 	bytes: 3e4
 };
+const SHARING_REVISION = 2;
+const firstBatch = (users) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
 var ProfileCache = class {
 	#host;
 	#cache = /* @__PURE__ */ new Map();
@@ -7147,11 +7159,13 @@ var ProfileCache = class {
 		if (profile) this.#host.profileChanged(profile);
 	}
 	connected(conn) {
+		const shares = conn.revision >= SHARING_REVISION;
 		this.#watches = {
 			conn,
 			watched: /* @__PURE__ */ new Set(),
 			due: new Set(this.#cache.keys()),
-			busy: false
+			busy: false,
+			shares
 		};
 		this.#schedule();
 	}
@@ -7173,6 +7187,24 @@ var ProfileCache = class {
 			if (watches === this.#watches) for (const profile of profiles) this.#set(profile.user, profile);
 		});
 	}
+	shareRequest(send) {
+		const watches = this.#watches;
+		const isFull = this.#cache.size >= MAX_WATCHED;
+		if (!watches?.shares || !watches.due.size || isFull || !this.#isCurrent(watches)) return send();
+		const users = firstBatch([...watches.due]);
+		for (const user of users) {
+			watches.due.delete(user);
+			watches.watched.add(user);
+		}
+		this.#host.session.pace.takeExtra();
+		return send(users).catch((error) => {
+			for (const user of users) if (this.#cache.has(user)) watches.due.add(user);
+			this.#schedule();
+			if (error.retryable || watches.conn !== this.#host.session.conn) throw error;
+			watches.shares = false;
+			return send();
+		});
+	}
 	#schedule() {
 		const watches = this.#watches;
 		if (!watches || watches.busy) return;
@@ -7184,7 +7216,7 @@ var ProfileCache = class {
 	}
 	async #requestDue(watches) {
 		const { due, watched } = watches;
-		const firstBatch = (users) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
+		if (watches.shares) await Promise.resolve();
 		while (due.size && this.#isCurrent(watches)) {
 			const unwatch = firstBatch([...watched].filter((user) => !this.#cache.has(user)));
 			const users = firstBatch([...due]);
@@ -7627,6 +7659,7 @@ var Queries = class {
 // src/reading.ts
 const IDLE_MS = 6e4;
 const POLL_MS$1 = 500;
+const isNews = ({ members, asks, lobby }) => !members && !asks && !lobby;
 var AutoReader = class {
 	#client;
 	#chat;
@@ -7643,7 +7676,7 @@ var AutoReader = class {
 			if (!log || last === void 0 || log.standIn) return void 0;
 			const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
 			const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
-			const hasNewsAfter = (marked) => !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && !m.members);
+			const hasNewsAfter = (marked) => !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && isNews(m));
 			return {
 				log: `${room} ${log.epoch}`,
 				offset,
@@ -8677,11 +8710,12 @@ const REPORT_AFTER = 5;
 const NOT_FAILURES = [111, 128];
 const ON_SCREEN = 3;
 const REGISTER_AGAIN_MS = 6e4;
-const notAllowed = (command) => new MusterError({
+const denial = (message) => new MusterError({
 	code: 103,
 	name: "PERMISSION_DENIED",
-	message: `the token does not allow ${command}`
+	message
 });
+const notAllowed = (command) => denial(`the token does not allow ${command}`);
 var FullClient = class extends Client {
 	#facade;
 	#options;
@@ -8861,6 +8895,10 @@ var FullClient = class extends Client {
 	}
 	profileChanged(profile) {
 		this.emit("profile", profile);
+	}
+	sendWatch(send) {
+		if (!this.session.restricted) return this.profiles.shareRequest(send);
+		return Promise.reject(denial("watch: the token is restricted to specific rooms and their users"));
 	}
 	viewState(view, id = "") {
 		const progress = this.#progressOf(view, id);

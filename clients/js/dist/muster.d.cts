@@ -338,7 +338,7 @@ interface ConnectReply {
   conversations?: ConversationsReply;
   /** True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`. */
   made_rooms?: boolean;
-  /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Absent on earlier servers. */
+  /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers. */
   revision?: number;
   /** The limits of this connection. Absent on servers before 0.4, which count casts as commands. */
   limits?: SessionLimits;
@@ -402,6 +402,8 @@ interface Watch {
   visible_set?: boolean;
   /** If true, also watch every contact that the user may see (subscription `to` or `both`, and not blocked), including contacts added later. False turns this off. While it is on, replies list every watched user who is not pending, including offline users, and each new contact arrives as a push. A user who is no longer watched by ID or as a contact is pushed once with the state `unknown`. Contacts do not count toward the limit of 5,000, and `replace` does not affect them. */
   contacts?: boolean;
+  /** Up to 200 users whose profiles to watch too, which saves a `profiles` command. Their current profiles arrive as a push. The token must allow `profiles`, and the rate limit counts two commands. Requires revision 2. */
+  profiles?: string[];
 }
 /** WatchReply holds the current presence of the users that `watch` added. A user who is in neither `presences` nor `pending` is offline. */
 interface WatchReply {
@@ -3042,6 +3044,8 @@ interface MemberChange {
   reason?: string;
   /** Set if the user has left because they were erased: `user` if their messages remain without an author, and `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it. */
   erased?: "user" | "messages";
+  /** True if this entry made the user a member. Set only in existing rooms with more than 100 members, where a client cannot tell from one page of `room.members`. Absent on servers before 0.5. */
+  joined?: boolean;
 }
 /** Contact sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the presence fields that a privacy rule shows to `contacts`. */
 interface Contact$1 {
@@ -3799,7 +3803,7 @@ interface Stale {
   offset?: number;
   /**
    * For `members` and `state`, true if other users have only joined, left or changed their role or seat. You can apply
-   * the `members` of the preceding `message` events instead of fetching.
+   * the `members` and `lobby` of the preceding `message` events instead of fetching.
    */
   described?: true;
 }

@@ -1783,6 +1783,10 @@ var Pace = class {
 		this.#fullAt += this.#intervalMs;
 		return true;
 	}
+	/** Uses up a second token for a command that counts twice. */
+	takeExtra() {
+		this.#fullAt = Math.max(this.#fullAt, Date.now()) + this.#intervalMs;
+	}
 	/** Returns the time until the next command may be sent. */
 	#waitMs() {
 		const now = Date.now();
@@ -4405,10 +4409,10 @@ var Chat = class {
 		if (own.some((m) => m.role && !m.seat)) for (const log of this.logs.of(room)) log.recheck(offset);
 		if (!isPlaceholder(entry)) this.#client.emit("message", entry);
 	}
-	/** Returns whether an entry's `members` are all that it changes in the room's members and state. */
-	#describesMembers({ members, changed, asks, lobby, game }) {
+	/** Returns whether an entry's `members` and `lobby` are all that it changes in the room's members and state. */
+	#describesMembers({ members, changed, asks, game }) {
 		const isPlain = (m) => m.user !== this.writes.user && !m.muted_until;
-		return !!members?.every(isPlain) && !changed && !asks && !lobby && !game;
+		return !!members?.every(isPlain) && !changed && !asks && !game;
 	}
 	pageArrived(page) {
 		this.receipts.update(page);
@@ -6178,7 +6182,11 @@ var Subscriptions = class {
 	}
 	#addWatches(conn, add) {
 		for (const user of add) conn.asked.add(user);
-		this.requestWatch(conn, { add }).catch((error) => {
+		const send = (profiles) => this.requestWatch(conn, {
+			add: add.filter((user) => conn.asked.has(user)),
+			profiles
+		});
+		(this.#host.sendWatch?.(send) || send()).catch((error) => {
 			const [user = "", second] = add;
 			if (![BAD_REQUEST$1, TOO_LARGE].includes(error.code) || conn !== this.#host.session.conn) this.#retry(conn, error, () => add.forEach((user) => conn.asked.delete(user)));
 			else if (second === void 0) {
@@ -7482,6 +7490,10 @@ var Lobbies = class {
 	get(id = "") {
 		return this.#lobbies.get(id);
 	}
+	/** @internal Returns a lobby's state after an entry, for the stores, which also show unattached lobbies. */
+	stateAfter(state, entry) {
+		return entry.offset > (state.head ?? 0) ? applied(state, entry, this.#muster.user) : state;
+	}
 	/** @internal */
 	ids() {
 		return [...this.#lobbies.keys()];
@@ -7806,6 +7818,8 @@ const BATCH = {
 	ids: 200,
 	bytes: 3e4
 };
+const SHARING_REVISION = 2;
+const firstBatch = (users) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
 /**
 * @internal
 * The profiles that the application has asked for. The server watches all cached users, so the cache has the server's
@@ -7864,11 +7878,13 @@ var ProfileCache = class {
 	}
 	/** Requests all cached users on a new connection. */
 	connected(conn) {
+		const shares = conn.revision >= SHARING_REVISION;
 		this.#watches = {
 			conn,
 			watched: /* @__PURE__ */ new Set(),
 			due: new Set(this.#cache.keys()),
-			busy: false
+			busy: false,
+			shares
 		};
 		this.#schedule();
 	}
@@ -7892,6 +7908,28 @@ var ProfileCache = class {
 			if (watches === this.#watches) for (const profile of profiles) this.#set(profile.user, profile);
 		});
 	}
+	/**
+	* Lets a `watch` command request the profiles that are due, which then arrive as a push. If it fails, the cache
+	* requests them itself. After a final rejection, which may concern either part, `send` runs again without them.
+	*/
+	shareRequest(send) {
+		const watches = this.#watches;
+		const isFull = this.#cache.size >= MAX_WATCHED;
+		if (!watches?.shares || !watches.due.size || isFull || !this.#isCurrent(watches)) return send();
+		const users = firstBatch([...watches.due]);
+		for (const user of users) {
+			watches.due.delete(user);
+			watches.watched.add(user);
+		}
+		this.#host.session.pace.takeExtra();
+		return send(users).catch((error) => {
+			for (const user of users) if (this.#cache.has(user)) watches.due.add(user);
+			this.#schedule();
+			if (error.retryable || watches.conn !== this.#host.session.conn) throw error;
+			watches.shares = false;
+			return send();
+		});
+	}
 	#schedule() {
 		const watches = this.#watches;
 		if (!watches || watches.busy) return;
@@ -7903,7 +7941,7 @@ var ProfileCache = class {
 	}
 	async #requestDue(watches) {
 		const { due, watched } = watches;
-		const firstBatch = (users) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
+		if (watches.shares) await Promise.resolve();
 		while (due.size && this.#isCurrent(watches)) {
 			const unwatch = firstBatch([...watched].filter((user) => !this.#cache.has(user)));
 			const users = firstBatch([...due]);
@@ -8378,6 +8416,7 @@ var Queries = class {
 // src/reading.ts
 const IDLE_MS = 6e4;
 const POLL_MS$1 = 500;
+const isNews = ({ members, asks, lobby }) => !members && !asks && !lobby;
 /** @internal Marks the loaded messages of the rooms on screen as read while the user is looking at them. */
 var AutoReader = class {
 	#client;
@@ -8396,7 +8435,7 @@ var AutoReader = class {
 			if (!log || last === void 0 || log.standIn) return void 0;
 			const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last, this.#endOfSeen(log, seen));
 			const mark = () => this.#chat.conversations.read(room, offset, log.epoch);
-			const hasNewsAfter = (marked) => !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && !m.members);
+			const hasNewsAfter = (marked) => !!log.view?.window.messages.some((m) => m.offset > marked && m.offset <= offset && isNews(m));
 			return {
 				log: `${room} ${log.epoch}`,
 				offset,
@@ -9515,11 +9554,12 @@ const REPORT_AFTER = 5;
 const NOT_FAILURES = [111, 128];
 const ON_SCREEN = 3;
 const REGISTER_AGAIN_MS = 6e4;
-const notAllowed = (command) => new MusterError({
+const denial = (message) => new MusterError({
 	code: 103,
 	name: "PERMISSION_DENIED",
-	message: `the token does not allow ${command}`
+	message
 });
+const notAllowed = (command) => denial(`the token does not allow ${command}`);
 /** @internal Adds chat, lobbies, the outbox, Web Push, server-sent events and a persistent queue to the client. */
 var FullClient = class extends Client {
 	#facade;
@@ -9705,6 +9745,10 @@ var FullClient = class extends Client {
 	}
 	profileChanged(profile) {
 		this.emit("profile", profile);
+	}
+	sendWatch(send) {
+		if (!this.session.restricted) return this.profiles.shareRequest(send);
+		return Promise.reject(denial("watch: the token is restricted to specific rooms and their users"));
 	}
 	viewState(view, id = "") {
 		const progress = this.#progressOf(view, id);

@@ -2729,6 +2729,11 @@ interface MemberChange {
    * store it.
    */
   erased?: "user" | "messages";
+  /**
+   * True if this entry made the user a member. Set only in existing rooms with more than 100 members, where a
+   * client cannot tell from one page of `room.members`. Absent on servers before 0.5.
+   */
+  joined?: boolean;
   /** When the user may write again, in Unix milliseconds, if they are muted. */
   muted_until?: number;
   /**

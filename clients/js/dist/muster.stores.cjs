@@ -1559,31 +1559,25 @@ function stateAfter(state, entry, page, log) {
 	if (offset <= (state.head ?? 0)) return state;
 	const logged = membersIn(log, offset);
 	let members = state.members ?? 0;
-	for (const { user, role } of entry.members ?? []) if (!role) members--;
-	else if (page && covers(page, user)) {
-		const { since = offset } = page.items.find((member) => member.user === user) ?? {};
-		if (since > offset) return void 0;
-		if (since === offset) members++;
-	} else if (logged.size === state.members) {
-		if (!logged.has(user)) members++;
-	} else return;
+	for (const { user, role, joined, seat, reason } of entry.members ?? []) {
+		if (reason) return void 0;
+		if (joined) members++;
+		else if (!role) {
+			if (!seat) members--;
+		} else if (page && covers(page, user)) {
+			const { since = offset } = page.items.find((member) => member.user === user) ?? {};
+			if (since > offset) return void 0;
+			if (since === offset) members++;
+		} else if (logged.size === state.members) {
+			if (!logged.has(user)) members++;
+		} else return;
+	}
 	return {
 		...state,
 		members,
 		head: offset,
 		count
 	};
-}
-function lobbyAfter(state, entry, tracked) {
-	if (entry.offset <= (state.head ?? 0)) return state;
-	const { lobby, members, count, head = 0 } = tracked ?? {};
-	return head >= entry.offset ? {
-		...state,
-		lobby,
-		members,
-		count,
-		head
-	} : void 0;
 }
 // src/stores/rooms.ts
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -1648,9 +1642,9 @@ function fetched(what, room$1, fetchPage, apply) {
 			}));
 			let timer;
 			const applyEntry = (entry) => {
-				if (!apply || entry.room !== room$1 || !entry.members || timer) return;
+				if (!apply || entry.room !== room$1 || !(entry.members || entry.lobby) || timer) return;
 				if (list.apply((page) => apply(page, entry))) return;
-				if (entry.members.some(({ seat, reason }) => seat || reason)) return list.reload();
+				if (entry.members?.some(({ seat, reason }) => seat || reason)) return list.reload();
 				timer = setTimeout(() => {
 					timer = void 0;
 					list.reload();
@@ -1691,7 +1685,7 @@ function roomState(hub, room) {
 	const fetchPage = async (room, _, signal) => ({ items: [await hub.muster.commands.roomGet({ room }, { signal })] });
 	return fetched("state", room, fetchPage, ({ items: [before] }, entry) => {
 		const log = hub.muster.room(entry.room)?.newer ? NONE : hub.muster.messages(entry.room);
-		const after = before?.lobby ? lobbyAfter(before, entry, hub.muster.lobbies.get(entry.room)?.state) : before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
+		const after = before?.lobby ? hub.muster.lobbies.stateAfter(before, entry) : before && stateAfter(before, entry, loadedMembers(hub, entry.room), log);
 		return after && [after];
 	});
 }
