@@ -779,6 +779,12 @@ function draftsOf(muster) {
 function composerStore(muster, place, thread) {
 	return draftsOf(muster).composer(place, thread);
 }
+function composerOf(muster, message) {
+	return draftsOf(muster).composerOf(message);
+}
+function keepFailed(muster, error) {
+	return draftsOf(muster).keepFailed(error);
+}
 // src/entries.ts
 const MAX_PARTICIPANTS = 5;
 const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
@@ -1667,9 +1673,15 @@ const notificationSettings = {
 	}
 };
 // src/stores/lists.ts
-const searchStore = (muster, query, room) => storeOf(muster, search(query, { room }));
-const threadsStore = (muster, room) => storeOf(muster, threads(room));
-const notificationsStore = (muster) => storeOf(muster, notificationSettings);
+function searchStore(muster, query, room) {
+	return storeOf(muster, search(query, { room }));
+}
+function threadsStore(muster, room) {
+	return storeOf(muster, threads(room));
+}
+function notificationsStore(muster) {
+	return storeOf(muster, notificationSettings);
+}
 // src/stores/permissions.ts
 const BY_WILDCARD = [
 	"block",
@@ -1953,10 +1965,11 @@ function permissionsStore(muster, room) {
 }
 exports.ComposerStore = ComposerStore;
 exports.allows = allows;
+exports.composerOf = composerOf;
 exports.composerStore = composerStore;
 exports.conversationsStore = conversationsStore;
-exports.draftsOf = draftsOf;
 exports.isMarkdown = isMarkdown;
+exports.keepFailed = keepFailed;
 exports.lastMessageStore = lastMessageStore;
 exports.maskLiterals = maskLiterals;
 exports.membersStore = membersStore;

@@ -2,7 +2,7 @@
  * The state of a chat screen, for any framework. See docs/reference/ui.md. A store loads while it has subscribers.
  * Stores and React hooks of one client share their subscriptions.
  */
-import { Conversation, Entry, ListView as ListView$1, Message, Muster, MusterError, RoomOptions, Thread, ThreadState, Ticks, ViewState, ViewStatus, wire } from "./muster.cjs";
+import { Conversation, Entry, ListView, ListView as ListView$1, Message, Muster, MusterError, RoomOptions, SearchPage, Thread, ThreadState, Ticks, ViewState, ViewStatus, wire } from "./muster.cjs";
 /** The standard message body. A body can have other fields beside these. */
 interface MessageBody {
   /** The message, as Markdown. Marks that a person meant literally stay: see {@link isMarkdown}. */
@@ -176,11 +176,58 @@ export declare class ComposerStore implements Store<Draft> {
 export declare function resend(muster: Muster, message: Message): Promise<wire.SendReply>;
 /** Returns the composer of a room, or of the thread at an offset. The same arguments return the same composer. */
 export declare function composerStore(muster: Muster, place: Place, thread?: number): ComposerStore;
+/** Returns the composer below the list that shows an unsent message. */
+export declare function composerOf(muster: Muster, message: Message): ComposerStore;
+/**
+ * Returns the message that has failed with an error, and saves its text so that a reload returns it to the draft.
+ * Composers do this themselves. For messages that an earlier page has queued, call it on the client's `error` event.
+ */
+export declare function keepFailed(muster: Muster, error: Error): Message | undefined;
 /**
  * Returns the message to show for a conversation whose `last` is not enough, because it has no preview or its author is
  * blocked. It is fetched once, and then follows the pushed entries.
  */
 export declare function lastMessageStore(muster: Muster, room: string): Store<Entry | undefined>;
+/** The messages of a persistent room. */
+interface ConversationView<Body = unknown> {
+  /** The room ID. A direct room has none until its first message. */
+  readonly room: string | undefined;
+  /** The messages in order, followed by this user's unsent messages. */
+  readonly messages: readonly Message<Body>[];
+  /** Whether older messages exist. Load them with `muster.older(room)`. */
+  readonly more: boolean;
+  /** Whether newer messages exist. Load them with `muster.newer(room)`. */
+  readonly newer: boolean;
+  /** With the option `at`, the offset of the message to scroll to, once the room has opened there. */
+  readonly anchor: number | undefined;
+  readonly ticks: Ticks | undefined;
+  readonly status: ViewStatus;
+  /** Why the messages cannot be loaded. It clears when the user gets access. */
+  readonly error: MusterError | undefined;
+}
+/** The results of a search. */
+interface SearchView<Body = unknown> extends ListView {
+  /** The matching messages, newest first. They don't follow later changes. */
+  readonly messages: Readonly<SearchPage<Body>["messages"]>;
+}
+/** A message and its replies. */
+interface ThreadView<Body = unknown> extends ThreadState<Body> {
+  /** The thread object, for replying and paging. It is undefined in the first render. */
+  readonly thread: Thread<Body> | undefined;
+}
+/** The threads of a room. */
+interface ThreadsView extends ListView {
+  /** The threads, most recent reply first. */
+  readonly threads: readonly wire.RoomThread[];
+}
+/** The messages that match a query, in one room or in all conversations. */
+export declare function searchStore(muster: Muster, query: string, room?: string): Store<SearchView>;
+/** The threads of a room. */
+export declare function threadsStore(muster: Muster, room: string): Store<ThreadsView>;
+/** The user's default notification level and quiet hours. */
+export declare function notificationsStore(muster: Muster): Store<ViewState & {
+  settings?: wire.NotificationSettings | undefined;
+}>;
 /** What the user may do in a room. It decides what to offer; the server still checks every command. */
 interface Permissions {
   readonly send: boolean;
@@ -205,28 +252,6 @@ interface Permissions {
 }
 /** Returns whether the `caps` of a token allow a command. Without `caps` it depends on the server, so assume yes. */
 export declare function allows(caps: readonly string[] | undefined, command: string): boolean;
-/** The messages of a persistent room. */
-interface ConversationView<Body = unknown> {
-  /** The room ID. A direct room has none until its first message. */
-  readonly room: string | undefined;
-  /** The messages in order, followed by this user's unsent messages. */
-  readonly messages: readonly Message<Body>[];
-  /** Whether older messages exist. Load them with `muster.older(room)`. */
-  readonly more: boolean;
-  /** Whether newer messages exist. Load them with `muster.newer(room)`. */
-  readonly newer: boolean;
-  /** With the option `at`, the offset of the message to scroll to, once the room has opened there. */
-  readonly anchor: number | undefined;
-  readonly ticks: Ticks | undefined;
-  readonly status: ViewStatus;
-  /** Why the messages cannot be loaded. It clears when the user gets access. */
-  readonly error: MusterError | undefined;
-}
-/** A message and its replies. */
-interface ThreadView<Body = unknown> extends ThreadState<Body> {
-  /** The thread object, for replying and paging. It is undefined in the first render. */
-  readonly thread: Thread<Body> | undefined;
-}
 /** A list that loads page by page and stays up to date. */
 interface ListState<T> extends ListView$1 {
   readonly items: readonly T[];

@@ -778,6 +778,12 @@ function draftsOf(muster) {
 function composerStore(muster, place, thread) {
 	return draftsOf(muster).composer(place, thread);
 }
+function composerOf(muster, message) {
+	return draftsOf(muster).composerOf(message);
+}
+function keepFailed(muster, error) {
+	return draftsOf(muster).keepFailed(error);
+}
 // src/entries.ts
 const MAX_PARTICIPANTS = 5;
 const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
@@ -1666,9 +1672,15 @@ const notificationSettings = {
 	}
 };
 // src/stores/lists.ts
-const searchStore = (muster, query, room) => storeOf(muster, search(query, { room }));
-const threadsStore = (muster, room) => storeOf(muster, threads(room));
-const notificationsStore = (muster) => storeOf(muster, notificationSettings);
+function searchStore(muster, query, room) {
+	return storeOf(muster, search(query, { room }));
+}
+function threadsStore(muster, room) {
+	return storeOf(muster, threads(room));
+}
+function notificationsStore(muster) {
+	return storeOf(muster, notificationSettings);
+}
 // src/stores/permissions.ts
 const BY_WILDCARD = [
 	"block",
@@ -1950,4 +1962,4 @@ function roomStore(muster, room) {
 function permissionsStore(muster, room) {
 	return storeOf(muster, fromState("permissions", room, (state, error) => permissionsOf(state, error, muster.caps)));
 }
-export { ComposerStore, allows, composerStore, conversationsStore, draftsOf, isMarkdown, lastMessageStore, maskLiterals, membersStore, mentionsIn, messageStore, notificationsStore, permissionsStore, pinsStore, prepareFile, previewOf, previewOfMessage, readBody, resend, roomStore, searchStore, splitMentions, threadStore, threadsStore, timelineStore, typingStore };
+export { ComposerStore, allows, composerOf, composerStore, conversationsStore, isMarkdown, keepFailed, lastMessageStore, maskLiterals, membersStore, mentionsIn, messageStore, notificationsStore, permissionsStore, pinsStore, prepareFile, previewOf, previewOfMessage, readBody, resend, roomStore, searchStore, splitMentions, threadStore, threadsStore, timelineStore, typingStore };

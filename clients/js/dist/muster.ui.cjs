@@ -4372,9 +4372,8 @@ function useFailureNotice(place) {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { notify } = useKit();
 	return (error) => {
-		const drafts = (0, __muster_stores_cjs.draftsOf)(muster);
-		const message = drafts.keepFailed(error);
-		if (message && onScreen.has(drafts.composerOf(message))) return;
+		const message = (0, __muster_stores_cjs.keepFailed)(muster, error);
+		if (message && onScreen.has((0, __muster_stores_cjs.composerOf)(muster, message))) return;
 		const room = message?.user ? { user: message.user } : message?.room ?? place;
 		if (room) notify(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(NotSent, {
 			room,
@@ -4933,7 +4932,7 @@ function Failure({ message }) {
 	const { strings } = useKit();
 	const { error, only } = message;
 	const isFileLost = error?.name === "FILE_LOST";
-	const edit = () => (0, __muster_stores_cjs.draftsOf)(muster).composerOf(message).takeBack(message);
+	const edit = () => (0, __muster_stores_cjs.composerOf)(muster, message).takeBack(message);
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-failure",
 		role: "alert",

@@ -1,7 +1,7 @@
 "use client";
 import { Component, Fragment, createContext, createElement, isValidElement, memo, useCallback, useContext, useEffect, useId, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
 import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom } from "./muster.react.js";
-import { allows, composerStore, conversationsStore, draftsOf, isMarkdown, lastMessageStore, maskLiterals, membersStore, messageStore, notificationsStore, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, searchStore, splitMentions, threadStore, threadsStore, timelineStore, typingStore } from "./muster.stores.js";
+import { allows, composerOf, composerStore, conversationsStore, isMarkdown, keepFailed, lastMessageStore, maskLiterals, membersStore, messageStore, notificationsStore, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, searchStore, splitMentions, threadStore, threadsStore, timelineStore, typingStore } from "./muster.stores.js";
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
 import { Lexer, Tokenizer } from "marked";
 import { Virtualizer } from "virtua";
@@ -1951,9 +1951,8 @@ function useFailureNotice(place) {
 	const muster = useMuster();
 	const { notify } = useKit();
 	return (error) => {
-		const drafts = draftsOf(muster);
-		const message = drafts.keepFailed(error);
-		if (message && onScreen.has(drafts.composerOf(message))) return;
+		const message = keepFailed(muster, error);
+		if (message && onScreen.has(composerOf(muster, message))) return;
 		const room = message?.user ? { user: message.user } : message?.room ?? place;
 		if (room) notify(/* @__PURE__ */ jsx(NotSent, {
 			room,
@@ -2512,7 +2511,7 @@ function Failure({ message }) {
 	const { strings } = useKit();
 	const { error, only } = message;
 	const isFileLost = error?.name === "FILE_LOST";
-	const edit = () => draftsOf(muster).composerOf(message).takeBack(message);
+	const edit = () => composerOf(muster, message).takeBack(message);
 	return /* @__PURE__ */ jsxs("div", {
 		className: "mu-failure",
 		role: "alert",

@@ -186,7 +186,8 @@ for (const error of [
   { code: 107, name: "BAD_REQUEST" },
   { code: 128, name: "BUSY", retryable: true },
 ])
-  test(`after ${error.name}, profiles and presence are requested separately`, async () => {
+  test(`after ${error.name}, profiles and presence are requested separately`, async (t) => {
+    t.mock.method(performance, "now", () => Date.now()); // the clock of the backoff
     const m = client();
     const socket = await up(m, { revision: 2 });
     await showUser(m, socket, "ann");

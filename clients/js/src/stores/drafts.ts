@@ -8,7 +8,6 @@ interface SavedDraft extends Partial<Draft> {
 }
 
 /**
- * @internal
  * The composers of one client. Their texts are kept in `sessionStorage`, like the client's unsent messages by default.
  * They belong to one user, and are deleted when that user signs out or is replaced.
  */
@@ -36,12 +35,10 @@ class Drafts {
     if (this.#saved[key]) composer.reset(this.#saved[key]);
     return composer;
   }
-  /** Returns the composer below the list that shows an unsent message. */
   composerOf({ room, user, reply_to, in_room }: Message): ComposerStore {
     const place = user ? { user } : room;
     return reply_to && !in_room ? this.composer(place, reply_to) : this.#roomComposer(place);
   }
-  /** Returns the message that has failed with an error. If a composer could send it again, its text is saved. */
   keepFailed(error: Error): Message | undefined {
     const message = this.#muster.failedMessages.find((one) => one.error === error);
     if (message && Object(message.body).text && !message.only && !message.forward)
@@ -99,8 +96,7 @@ class Drafts {
 
 const draftsByClient = new WeakMap<Muster, Drafts>();
 
-/** @internal */
-export function draftsOf(muster: Muster): Drafts {
+function draftsOf(muster: Muster): Drafts {
   const drafts = draftsByClient.get(muster) ?? new Drafts(muster);
   draftsByClient.set(muster, drafts);
   return drafts;
@@ -109,4 +105,17 @@ export function draftsOf(muster: Muster): Drafts {
 /** Returns the composer of a room, or of the thread at an offset. The same arguments return the same composer. */
 export function composerStore(muster: Muster, place: Place, thread?: number): ComposerStore {
   return draftsOf(muster).composer(place, thread);
+}
+
+/** Returns the composer below the list that shows an unsent message. */
+export function composerOf(muster: Muster, message: Message): ComposerStore {
+  return draftsOf(muster).composerOf(message);
+}
+
+/**
+ * Returns the message that has failed with an error, and saves its text so that a reload returns it to the draft.
+ * Composers do this themselves. For messages that an earlier page has queued, call it on the client's `error` event.
+ */
+export function keepFailed(muster: Muster, error: Error): Message | undefined {
+  return draftsOf(muster).keepFailed(error);
 }

@@ -4,11 +4,8 @@
  */
 export { isMarkdown, mentionsIn, previewOf, previewOfMessage, readBody, splitMentions } from "./body.js";
 export { ComposerStore, resend } from "./composer.js";
-export { composerStore } from "./drafts.js";
-/** @internal */
-export { draftsOf } from "./drafts.js";
+export { composerOf, composerStore, keepFailed } from "./drafts.js";
 export { lastMessageStore } from "./lastmessage.js";
-/** @internal */
 export { notificationsStore, searchStore, threadsStore } from "./lists.js";
 export { allows } from "./permissions.js";
 export { prepareFile } from "./photos.js";

@@ -1,14 +1,23 @@
 // The components use these instead of the hooks for the same data. The hooks are a separate bundle with their own copy
 // of the paging code, which a page would otherwise load twice.
-import type { Muster } from "../index.js";
+import type { Muster, ViewState, wire } from "../index.js";
 import { notificationSettings, search, threads } from "./fetched.js";
-import { storeOf } from "./store.js";
+import { type Store, storeOf } from "./store.js";
+import type { SearchView, ThreadsView } from "./views.js";
 
-/** @internal */
-export const searchStore = (muster: Muster, query: string, room?: string) => storeOf(muster, search(query, { room }));
+/** The messages that match a query, in one room or in all conversations. */
+export function searchStore(muster: Muster, query: string, room?: string): Store<SearchView> {
+  return storeOf(muster, search(query, { room }));
+}
 
-/** @internal */
-export const threadsStore = (muster: Muster, room: string) => storeOf(muster, threads(room));
+/** The threads of a room. */
+export function threadsStore(muster: Muster, room: string): Store<ThreadsView> {
+  return storeOf(muster, threads(room));
+}
 
-/** @internal */
-export const notificationsStore = (muster: Muster) => storeOf(muster, notificationSettings);
+/** The user's default notification level and quiet hours. */
+export function notificationsStore(
+  muster: Muster,
+): Store<ViewState & { settings?: wire.NotificationSettings | undefined }> {
+  return storeOf(muster, notificationSettings);
+}

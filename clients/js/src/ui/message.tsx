@@ -1,7 +1,7 @@
 import { createContext, useContext } from "react";
 import type { Message as MessageData } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { allows, draftsOf, isMarkdown, permissionsStore, pinsStore, readBody, resend } from "../stores/index.js";
+import { allows, composerOf, isMarkdown, permissionsStore, pinsStore, readBody, resend } from "../stores/index.js";
 import { Attachments } from "./attachments.js";
 import { replaceable, useAuthor, useKit, useMe, useNames, useStoreOf } from "./context.js";
 import { Badges, Button, Dots, Icon, IconButton } from "./controls.js";
@@ -145,7 +145,7 @@ function Failure({ message }: { message: MessageData }) {
   const { strings } = useKit();
   const { error, only } = message;
   const isFileLost = error?.name === "FILE_LOST";
-  const edit = () => draftsOf(muster).composerOf(message).takeBack(message);
+  const edit = () => composerOf(muster, message).takeBack(message);
   return (
     <div className="mu-failure" role="alert">
       <span>{strings.notSent} {error && strings.error(error.name, error.message)}</span>

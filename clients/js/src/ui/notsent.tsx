@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { useEvent, useMuster } from "../react/index.js";
-import { type ComposerStore, type Place, draftsOf } from "../stores/index.js";
+import { type ComposerStore, type Place, composerOf, keepFailed } from "../stores/index.js";
 import { useKit } from "./context.js";
 import { useTitle } from "./conversations.js";
 import { conversationAt } from "./places.js";
@@ -23,9 +23,8 @@ export function useFailureNotice(place?: Place): (error: Error) => void {
   const muster = useMuster();
   const { notify } = useKit();
   return (error) => {
-    const drafts = draftsOf(muster);
-    const message = drafts.keepFailed(error);
-    if (message && onScreen.has(drafts.composerOf(message))) return;
+    const message = keepFailed(muster, error);
+    if (message && onScreen.has(composerOf(muster, message))) return;
     const room = message?.user ? { user: message.user } : (message?.room ?? place);
     if (room) notify(<NotSent room={room} error={error} />);
   };
