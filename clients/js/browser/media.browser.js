@@ -193,8 +193,8 @@ test("a new direct chat costs one request for the other user's name and presence
     await nina.send({ user: me }, { text: "Hi" }, { preview: "Hi" });
     await see(page.locator(".mu-item", { hasText: `Nina ${round}` }).getByRole("img", { name: "online" }));
   });
-  delete sent.ack; // the receipt for the message
-  assert.deepEqual(sent, { watch: 1 });
+  // The message has its own cost: a receipt, and a fetch if it was stored before the client followed the room.
+  assert.deepEqual([sent.watch, sent.profiles], [1, undefined]);
 });
 
 test("the open list of members also watches a new one, and follows roles and departures", async (t) => {
