@@ -2545,6 +2545,7 @@ var Files = class {
 			...params,
 			client_id
 		}, signal);
+		if (resumed && !reply.url) return this.#reserve(params, signal);
 		this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
 		return {
 			...reply,
@@ -4969,7 +4970,7 @@ function userOf(token) {
 	const { sub } = claimsOf(token);
 	return typeof sub === "string" ? sub : "";
 }
-const isRestricted = (token) => "only" in claimsOf(token);
+const isRestricted = (token) => Array.isArray(claimsOf(token).only);
 function capsOf(token) {
 	const { caps } = claimsOf(token);
 	return Array.isArray(caps) ? caps : void 0;

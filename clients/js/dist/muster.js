@@ -2807,6 +2807,7 @@ var Files = class {
 			...params,
 			client_id
 		}, signal);
+		if (resumed && !reply.url) return this.#reserve(params, signal);
 		this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
 		return {
 			...reply,
@@ -5477,7 +5478,7 @@ function userOf(token) {
 	return typeof sub === "string" ? sub : "";
 }
 /** @internal Returns whether a token is restricted to some rooms. */
-const isRestricted = (token) => "only" in claimsOf(token);
+const isRestricted = (token) => Array.isArray(claimsOf(token).only);
 /** @internal Returns the `caps` claim of a token, if it has one. */
 function capsOf(token) {
 	const { caps } = claimsOf(token);

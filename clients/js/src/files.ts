@@ -143,6 +143,7 @@ export class Files {
     const client_id = resumed ? earlier : messageId(this.#session.serverTime());
     this.#reservations.set(signal, client_id);
     const reply = await request(this.#session, "upload", { ...params, client_id }, signal);
+    if (resumed && !reply.url) return this.#reserve(params, signal); // as after a mute; a new request gets the reason
     this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
     return { ...reply, note, resumed };
   }

@@ -24,7 +24,7 @@ export function userOf(token: string): string {
 }
 
 /** @internal Returns whether a token is restricted to some rooms. */
-export const isRestricted = (token: string): boolean => "only" in claimsOf(token);
+export const isRestricted = (token: string): boolean => Array.isArray(claimsOf(token).only);
 
 /** @internal Returns the `caps` claim of a token, if it has one. */
 export function capsOf(token: string): string[] | undefined {

@@ -104,13 +104,13 @@ test("a message that waits for its hook is not sent for the next user", async ()
 });
 
 /** Opens a page and starts an upload, whose PUT gets a status or else hangs. */
-async function startUpload(t, storage, { status, deviceId = "tab" } = {}) {
+async function startUpload(t, storage, { status, deviceId = "tab", url = "/f1" } = {}) {
   t.mock.method(globalThis, "fetch", () => new Promise((resolve) => status && resolve({ status })));
   const muster = client({ storage, deviceId });
   const socket = await up(muster);
   muster.upload(ROOM, newFile()).catch(() => {});
   await turn();
-  socket.say({ id: socket.of("upload")[0].id, upload: { file: FILE, url: "/f1", expires_at: Date.now() + 300_000 } });
+  socket.say({ id: socket.of("upload")[0].id, upload: { file: FILE, url, expires_at: Date.now() + 300_000 } });
   await turn();
   return { muster, ids: () => socket.of("upload").map(({ upload }) => upload.client_id) };
 }
@@ -126,6 +126,13 @@ test("a reservation that an earlier upload has filled is replaced", async (t) =>
   const storage = new Store();
   await startUpload(t, storage);
   const { ids } = await startUpload(t, storage, { status: 412 });
+  assert.equal(new Set(ids()).size, 2);
+});
+
+test("a reservation that the server no longer gives a URL for is replaced", async (t) => {
+  const storage = new Store();
+  await startUpload(t, storage);
+  const { ids } = await startUpload(t, storage, { url: "" });
   assert.equal(new Set(ids()).size, 2);
 });
 
