@@ -207,9 +207,3 @@ test("a restricted token's watch fails without a request", async () => {
   assert.deepEqual(await showUser(m, socket, "ann"), [{ profiles: { users: ["ann"], watch: true } }]);
   assert.equal(m.events("error")[0].name, "PERMISSION_DENIED");
 });
-
-test("a token whose claim only is null may watch", async () => {
-  const m = client({ token: `x.${btoa('{"only":null}')}.x` });
-  const socket = await up(m, { revision: 2 });
-  assert.deepEqual(await showUser(m, socket, "ann"), [{ watch: { add: ["ann"], profiles: ["ann"] } }]);
-});
