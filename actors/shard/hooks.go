@@ -21,6 +21,8 @@ func (h *Hook[F]) Add(f F) { *h = append(*h, f) }
 type Hooks struct {
 	// Start builds a feature's state from the stored rows and discards what it had. No actor is active yet.
 	Start Hook[func(start Start, now time.Time)]
+	// Serving follows Start once Node.Serves is true, so it can wake goroutines that check that.
+	Serving Hook[func()]
 	// Stop releases a feature's state when the term ends or the node stops. It may be called repeatedly.
 	Stop Hook[func()]
 

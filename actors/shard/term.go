@@ -101,6 +101,9 @@ func (s *Shard) start(out *outlet, start Start) {
 		delete(s.edges.lostAt, e)
 	}
 	n.terms[s.ID].Store(out.term)
+	for _, f := range s.On.Serving {
+		f()
+	}
 	for _, e := range n.linkedEdges() { // an edge node that links later gets the term with its first beat
 		if down := n.downlink(e); down != nil {
 			down.Beat(n.beat())

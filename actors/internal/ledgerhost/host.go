@@ -17,7 +17,7 @@ import (
 type Ledger interface {
 	// Recording reports whether erasures and revocations need entries now.
 	Recording() bool
-	// Notify reports that a shard may have committed entries.
+	// Notify reports that a shard may have committed entries. It may be ignored unless the node serves the shard.
 	Notify(shard uint32)
 }
 
@@ -30,7 +30,7 @@ type host struct {
 // Register adds the ledger to a shard. node returns the shard's node once that has started.
 func Register(s *shard.Shard, node func() *shard.Node, l Ledger, users *presencehost.Host) {
 	h := &host{shard: s, node: node, ledger: l}
-	s.On.Start.Add(func(shard.Start, time.Time) { l.Notify(s.ID) })
+	s.On.Serving.Add(func() { l.Notify(s.ID) })
 	users.On.Record.Add(h.addRevocation)
 	users.Erasures().On.Recorded.Add(h.addErasure)
 }
