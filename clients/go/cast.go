@@ -68,7 +68,26 @@ const (
 	reportDropsEvery = time.Second
 	maxCastsInFlight = 32
 	maxWaitingCasts  = 1024 // beyond this, the oldest is dropped
+	streamSeconds    = 5    // a line that has grown in this many seconds holds a stream, which would never catch up
 )
+
+// lineGrowth counts the seconds in which the line of casts has reached a new peak since it was last empty.
+type lineGrowth struct {
+	peak, seconds int
+	at            time.Time
+}
+
+// record takes the length of the line with a new cast.
+func (g *lineGrowth) record(length int, now time.Time) {
+	if length == 1 {
+		*g = lineGrowth{}
+	}
+	if length >= min(g.peak, maxWaitingCasts) && now.Sub(g.at) >= time.Second {
+		g.seconds++
+		g.at = now
+	}
+	g.peak = max(g.peak, length)
+}
 
 // castLine holds the casts that wait for a connection, their room or their budget. Commands never wait for it.
 type castLine struct {
@@ -78,6 +97,7 @@ type castLine struct {
 	mu         sync.Mutex
 	waiting    []waitingCast // by order
 	added      uint64
+	growth     lineGrowth
 	sending    bool // the goroutine of send is running
 	inFlight   int
 	heldUntil  time.Time // after a rejection
@@ -117,7 +137,11 @@ func (l *castLine) add(ctx context.Context, cmd *wire.Command) *Call {
 		l.waiting[i].end(nil)
 		w.order = l.waiting[i].order
 		l.waiting[i] = w
-	} else if l.waiting = append(l.waiting, w); len(l.waiting) > maxWaitingCasts {
+	} else {
+		l.waiting = append(l.waiting, w)
+		l.growth.record(len(l.waiting), w.at)
+	}
+	if len(l.waiting) > maxWaitingCasts {
 		l.drop(l.waiting[0], "too many are waiting")
 		l.waiting = l.waiting[1:]
 	}
@@ -143,11 +167,14 @@ func (l *castLine) drop(w waitingCast, reason string) {
 	w.end(nil)
 }
 
-// expiry returns when to drop a cast, and why. Waiting behind casts that the server accepts does not count. l.mu is
-// held.
+// expiry returns when to drop a cast, and why. In a burst, waiting behind casts that the server accepts does not count.
+// l.mu is held.
 func (l *castLine) expiry(w waitingCast, connected, entering bool) (at time.Time, reason string) {
 	if !connected {
 		return w.at.Add(maxCastAge), "there is no connection"
+	}
+	if l.growth.seconds >= streamSeconds {
+		return w.at.Add(maxCastAge), "it could not be sent in time"
 	}
 	since, limit := w.at, maxCastStall
 	if !entering && l.acceptedAt.After(since) {

@@ -42,6 +42,40 @@ func TestCastsStayFreshWithoutAnnouncedLimits(t *testing.T) {
 	})
 }
 
+func TestFastStreamOfCastsStaysFreshAndLaterBurstArrives(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		o := srv.options()
+		o.OnError = func(error) {}
+		c, p, _ := srv.dial(o, currentServer)
+		defer c.Close()
+		shown, received := 0, map[string]int{}
+		stream := func(room string, frames, perFrame int) {
+			for frame := range frames {
+				for range perFrame {
+					c.PostCast(t.Context(), Cast{Room: room, Body: fmt.Append(nil, frame)})
+				}
+				time.Sleep(100 * time.Millisecond)
+				for synctest.Wait(); len(p.in) > 0; {
+					cmd := p.read()
+					shown, _ = strconv.Atoi(cmd.GetCast().GetBody())
+					received[cmd.GetCast().GetRoom()]++
+					p.reply(cmd, "")
+				}
+			}
+		}
+		stream("fast", 60, 6)
+		if shown < 49 {
+			t.Errorf("others see frame %d of 60", shown)
+		}
+		stream("pause", 20, 0)
+		stream("burst", 1, 150)
+		stream("slow", 100, 1)
+		if n := received["burst"]; n != 150 {
+			t.Errorf("%d of 150 casts arrived", n)
+		}
+	})
+}
+
 func TestRateLimitedCastHoldsOnlyCasts(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		c, p, _ := srv.dial(srv.options(), `,"limits":{"casts":{"interval_us":1,"burst":9}}`+currentServer)

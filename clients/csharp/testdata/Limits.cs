@@ -52,6 +52,24 @@ static class Limits {
 		Want.All(sim.Errors, "E103");
 	}
 
+	public static void AFastStreamStaysFreshAndALaterBurstArrives() {
+		var sim = new Sim().Connected();
+		var answered = 0;
+		System.Action<string, int, int> stream = (room, frames, perFrame) => {
+			for (var frame = 0; frame < frames; frame++) {
+				for (var i = 0; i < perFrame; i++) sim.Client.Cast(new Cast { Room = room, Body = frame });
+				sim.Pass(100);
+				for (; answered < sim.All("cast").Count; answered++) sim.Answer("cast");
+			}
+		};
+		stream("fast", 60, 6);
+		Want.Between(sim.All("cast").Last()["body"].AsLong, 49, 59);
+		stream("pause", 20, 0);
+		stream("burst", 1, 150);
+		stream("slow", 100, 1);
+		Want.Equal(sim.All("cast").Count(cast => cast["room"].AsString == "burst"), 150);
+	}
+
 	public static void TooManyWaitingCastsAreReportedOnce() {
 		var sim = new Sim().Connected(more: Announced);
 		sim.Client.Enter("hall");

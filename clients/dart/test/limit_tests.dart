@@ -60,6 +60,28 @@ void _casts() {
     });
   }
 
+  simTest('a stream above the limit stays fresh, and a later burst arrives beside a slow stream', (sim) async {
+    sim
+      ..limits = null
+      ..answer = (command) => command.method == 'room.enter' ? const RoomEnterReply(room: 'hall') : const Empty();
+    final room = (await sim.connected()).chat.enter('hall');
+    Future<void> stream(int frames, int perFrame, [String? body]) async {
+      for (var frame = 0; frame < frames; frame++) {
+        for (var i = 0; i < perFrame; i++) {
+          room.cast(body ?? frame);
+        }
+        await sim.elapse(100);
+      }
+    }
+
+    await stream(60, 6);
+    expect((sim.sent('cast').last.body['body'] as int) >= 49, true);
+    await stream(20, 0);
+    await stream(1, 150, 'burst');
+    await stream(100, 1);
+    expect(sim.sent('cast').where((cast) => cast.body['body'] == 'burst').length, 150);
+  });
+
   simTest('beyond 1,000 waiting casts the oldest are dropped with one error, and closing reports none', (sim) async {
     sim
       ..limits = _limits

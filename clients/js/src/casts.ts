@@ -9,6 +9,7 @@ const BUSY = 128;
 const FRESH_MS = 1_000; // how long a cast waits for a connection, and a replaceable one for anything
 const STALLED_MS = 10_000; // how long any other cast waits while the server accepts none
 const MAX_WAITING = 1_000;
+const STREAM_SECONDS = 5; // a line that has grown in this many seconds holds a stream, which would never catch up
 const MAX_UNANSWERED = 32; // more would queue up in the socket, ahead of commands
 const REPORT_EVERY_MS = 1_000;
 const POLL_MS = 10;
@@ -40,6 +41,7 @@ export class Casts {
   #report: (error: MusterError) => void;
   #line: Waiting[] = []; // by `order`
   #order = 0;
+  #growth = { peak: 0, seconds: 0, at: 0 }; // since the line was last empty
   #acceptedAt = 0; // when the server last accepted a cast
   #reportedAt = -Infinity;
   #budget: Budget | undefined;
@@ -63,7 +65,7 @@ export class Casts {
       const earlier = replaceable ? this.#line.find((other) => other.subject === subject) : undefined;
       earlier?.resolve({});
       if (earlier) Object.assign(earlier, cast);
-      else this.#line.push({ ...cast, order: this.#order++ });
+      else this.#append({ ...cast, order: this.#order++ });
       const excess = this.#line.length - MAX_WAITING;
       for (const oldest of this.#line.splice(0, excess)) this.#drop(oldest, "too many are waiting");
       this.#pump();
@@ -75,6 +77,17 @@ export class Casts {
     for (const { resolve } of this.#line.splice(0)) resolve({});
   }
 
+  /** Adds a cast, and counts the seconds in which the line reaches a new peak. */
+  #append(cast: Waiting): void {
+    const length = this.#line.push(cast);
+    if (length === 1) this.#growth = { peak: 1, seconds: 1, at: cast.at };
+    const growth = this.#growth;
+    if (length < growth.peak) return;
+    growth.peak = Math.min(length, MAX_WAITING);
+    if (Math.abs(cast.at - growth.at) < 1_000) return;
+    growth.seconds++;
+    growth.at = cast.at;
+  }
   #pump(): void {
     clearTimeout(this.#timer);
     const now = Date.now();
@@ -93,11 +106,11 @@ export class Casts {
     }
     if (this.#line.length) this.#timer = setTimeout(() => this.#pump(), POLL_MS);
   }
-  /** Waiting behind casts that the server accepts does not count. */
+  /** In a burst, waiting behind casts that the server accepts does not count. */
   #hasExpired({ at, subject }: Waiting, entering: boolean, now: number): boolean {
-    const connected = !!this.#session.conn;
-    const since = connected && !entering ? Math.max(at, this.#acceptedAt) : at;
-    return Math.abs(now - since) >= (connected && !subject ? STALLED_MS : FRESH_MS);
+    const mayWait = !!this.#session.conn && this.#growth.seconds < STREAM_SECONDS;
+    const since = mayWait && !entering ? Math.max(at, this.#acceptedAt) : at;
+    return Math.abs(now - since) >= (mayWait && !subject ? STALLED_MS : FRESH_MS);
   }
   /** Gives up on a cast, and reports that unless the next one replaces it. */
   #drop({ subject, resolve }: Waiting, reason: string): void {

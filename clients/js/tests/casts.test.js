@@ -75,6 +75,25 @@ for (const [server, reply] of [["this release", { limits }], ["release 0.3", {}]
     assert.deepEqual([bodies(s), errorNames(m)], [[...sent, "done"], []]);
   });
 
+test("a stream above the limit stays fresh, and a later burst arrives beside a slow stream", async () => {
+  const m = client();
+  const s = await up(m);
+  const stream = async (frames, perFrame) => {
+    for (let frame = 0; frame < frames; frame++) {
+      for (let i = 0; i < perFrame; i++) m.cast(ROOM, frame);
+      await pass(100);
+      await answerCasts(s);
+    }
+  };
+  await stream(60, 6);
+  assert.ok(bodies(s).at(-1) >= 49, `others see frame ${bodies(s).at(-1)} of 60`);
+  assert.equal(errorNames(m)[0], "CAST_DROPPED");
+  await stream(20, 0);
+  for (let i = 0; i < 150; i++) m.cast(ROOM, "burst");
+  await stream(100, 1);
+  assert.equal(bodies(s).filter((body) => body === "burst").length, 150);
+});
+
 test("beyond 1,000 waiting casts the oldest are dropped with one error, and closing reports none", async () => {
   const m = client();
   const s = await up(m, { limits });

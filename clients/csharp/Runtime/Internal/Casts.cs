@@ -9,6 +9,7 @@ namespace Muster.Internal {
 	sealed class Casts {
 		const int FreshMs = 1000; // how long a cast waits for a connection, and a replaceable one for anything
 		const int StalledMs = 10000; // how long any other cast waits while the server accepts none
+		const int StreamSeconds = 5; // a line that has grown in this many seconds would never catch up
 		const int MaxWaiting = 1000, MaxUnanswered = 32, ReportEveryMs = 1000;
 
 		sealed class Waiting {
@@ -24,6 +25,7 @@ namespace Muster.Internal {
 		readonly Dictionary<string, Waiting> keyed = new Dictionary<string, Waiting>();
 		int unanswered;
 		long order;
+		long peak, growthSeconds, grownAt; // since the line was last empty
 		long acceptedAt; // when the server last accepted a cast
 		long nextReportAt = long.MinValue;
 
@@ -43,6 +45,7 @@ namespace Muster.Internal {
 			if (waiting == null) {
 				waiting = new Waiting { Room = body["room"].AsString, Subject = subject, Order = order++ };
 				line.AddLast(waiting);
+				RecordGrowth();
 				if (latestWins) keyed[subject] = waiting;
 			}
 			waiting.Done?.Invoke(null);
@@ -52,6 +55,16 @@ namespace Muster.Internal {
 			if (line.Count > MaxWaiting) Drop(Remove(line.First), "too many are waiting");
 			if (client.Session.Begun) Poll();
 			else Clear();
+		}
+
+		/// <summary>Counts the seconds in which the line reaches a new peak, to tell a stream from a burst.</summary>
+		void RecordGrowth() {
+			if (line.Count == 1) peak = growthSeconds = 0;
+			if (line.Count < peak) return;
+			peak = Math.Min(line.Count, MaxWaiting);
+			if (growthSeconds > 0 && client.Loop.Now - grownAt < 1000) return;
+			growthSeconds++;
+			grownAt = client.Loop.Now;
 		}
 
 		/// <summary>Sends the casts that are due, and drops those that are too old.</summary>
@@ -72,9 +85,9 @@ namespace Muster.Internal {
 			}
 		}
 
-		/// <summary>Waiting behind casts that the server accepts does not count.</summary>
+		/// <summary>In a burst, waiting behind casts that the server accepts does not count.</summary>
 		long ExpiryOf(Waiting cast, bool entering) {
-			if (client.Session.Link == null) return cast.At + FreshMs;
+			if (client.Session.Link == null || growthSeconds >= StreamSeconds) return cast.At + FreshMs;
 			var since = entering ? cast.At : Math.Max(cast.At, acceptedAt);
 			return since + (cast.Subject == null ? StalledMs : FreshMs);
 		}

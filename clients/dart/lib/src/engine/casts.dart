@@ -18,6 +18,7 @@ final class Casts {
 
   static const _freshMs = 1000; // how long a cast waits for a connection, and a replaceable one for anything
   static const _stalledMs = 10000; // how long any other cast waits while the server accepts none
+  static const _streamSeconds = 5; // a line that has grown in this many seconds would never catch up
   static const _maxInFlight = 32, _maxWaiting = 1000, _reportEveryMs = 1000;
 
   final Engine _engine;
@@ -25,6 +26,7 @@ final class Casts {
   late final _pass = Batched(_sendReady);
   int _inFlight = 0, _order = 0;
   int _acceptedAt = 0; // when the server last accepted a cast
+  int _peak = 0, _growthSeconds = 0, _grownAt = 0; // since the line was last empty
   int? _reportedAt;
   Alarm? _alarm;
 
@@ -39,12 +41,23 @@ final class Casts {
     final index = _isReplaceable(request) ? _waiting.indexWhere((cast) => isReplaced(cast.request)) : -1;
     if (index < 0) {
       _waiting.add(inPlace(_order++));
+      _recordGrowth();
     } else {
       _finish(_waiting[index], false);
       _waiting[index] = inPlace(_waiting[index].order);
     }
     if (_waiting.length > _maxWaiting) _drop(_waiting.removeAt(0), 'too many are waiting');
     schedule();
+  }
+
+  /// Counts the seconds in which the line reaches a new peak, to tell a stream from a burst.
+  void _recordGrowth() {
+    if (_waiting.length == 1) _peak = _growthSeconds = 0;
+    if (_waiting.length < _peak) return;
+    _peak = min(_waiting.length, _maxWaiting);
+    if (_growthSeconds > 0 && _engine.scheduler.now - _grownAt < 1000) return;
+    _growthSeconds++;
+    _grownAt = _engine.scheduler.now;
   }
 
   /// Sends the casts for which there is room, in a microtask.
@@ -82,9 +95,9 @@ final class Casts {
     if (_waiting.isNotEmpty) _alarm = _engine.scheduler.after(wait, _sendReady);
   }
 
-  /// Waiting behind casts that the server accepts does not count.
+  /// In a burst, waiting behind casts that the server accepts does not count.
   int _expiryOf(_Waiting cast, bool isEntering) {
-    if (_engine.session.link == null) return cast.at + _freshMs;
+    if (_engine.session.link == null || _growthSeconds >= _streamSeconds) return cast.at + _freshMs;
     final since = isEntering ? cast.at : max(cast.at, _acceptedAt);
     return since + (_isReplaceable(cast.request) ? _freshMs : _stalledMs);
   }
