@@ -138,7 +138,6 @@ export class Session {
       if (this.#next !== placeholder) return;
       this.#token.current = token;
       if (FULL) this.caps = capsOf(token);
-      if (FULL) this.restricted = isRestricted(token);
       if (FULL) this.#owner.dialing?.(token);
       const transport = (FULL && this.#transports?.next) || "websocket";
       const Socket = FULL && transport === "sse" ? undefined : (this.#socket ?? (await nodeSocket()));
@@ -206,6 +205,7 @@ export class Session {
     const [wants, take] = this.#owner.declare(conn, this.#plain);
     try {
       const onPart = (part: wire.ConnectReply) => {
+        if (FULL && !conn.openedAt) this.restricted = isRestricted(token);
         if (!conn.openedAt) this.#welcome(conn, part, transport);
         if (conn === this.conn) take(part);
       };

@@ -207,3 +207,16 @@ test("a restricted token's watch fails without a request", async () => {
   assert.deepEqual(await showUser(m, socket, "ann"), [{ profiles: { users: ["ann"], watch: true } }]);
   assert.equal(m.events("error")[0].name, "PERMISSION_DENIED");
 });
+
+test("a connection may watch while the next one opens with a restricted token", async () => {
+  const tokens = ["t", `x.${btoa('{"only":["page"]}')}.x`];
+  const m = client({ token: () => tokens.shift() });
+  const socket = await up(m, { exp_at: Date.now() + 2_000 });
+  await pass(1_000);
+  assert.equal(socket.of("refresh").length, 1);
+  socket.say({ push: { reconnect: {} } });
+  await pass(1);
+  m.watch("ann");
+  await pass(100);
+  assert.deepEqual([socket.of("watch").length, m.events("error")], [1, []]);
+});
