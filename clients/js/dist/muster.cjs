@@ -1626,6 +1626,7 @@ const BUSY = 128;
 const FRESH_MS = 1e3;
 const STALLED_MS = 1e4;
 const MAX_WAITING = 1e3;
+const STREAM_SECONDS = 5;
 const MAX_UNANSWERED = 32;
 const REPORT_EVERY_MS = 1e3;
 const POLL_MS$2 = 10;
@@ -1635,6 +1636,11 @@ var Casts = class {
 	#report;
 	#line = [];
 	#order = 0;
+	#growth = {
+		peak: 0,
+		seconds: 0,
+		at: 0
+	};
 	#acceptedAt = 0;
 	#reportedAt = -1e400;
 	#budget;
@@ -1664,7 +1670,7 @@ var Casts = class {
 			const earlier = replaceable ? this.#line.find((other) => other.subject === subject) : void 0;
 			earlier?.resolve({});
 			if (earlier) Object.assign(earlier, cast);
-			else this.#line.push({
+			else this.#append({
 				...cast,
 				order: this.#order++
 			});
@@ -1676,6 +1682,20 @@ var Casts = class {
 	clear() {
 		clearTimeout(this.#timer);
 		for (const { resolve } of this.#line.splice(0)) resolve({});
+	}
+	#append(cast) {
+		const length = this.#line.push(cast);
+		if (length === 1) this.#growth = {
+			peak: 1,
+			seconds: 1,
+			at: cast.at
+		};
+		const growth = this.#growth;
+		if (length < growth.peak) return;
+		growth.peak = Math.min(length, MAX_WAITING);
+		if (Math.abs(cast.at - growth.at) < 1e3) return;
+		growth.seconds++;
+		growth.at = cast.at;
 	}
 	#pump() {
 		clearTimeout(this.#timer);
@@ -1696,9 +1716,9 @@ var Casts = class {
 		if (this.#line.length) this.#timer = setTimeout(() => this.#pump(), POLL_MS$2);
 	}
 	#hasExpired({ at, subject }, entering, now) {
-		const connected = !!this.#session.conn;
-		const since = connected && !entering ? Math.max(at, this.#acceptedAt) : at;
-		return Math.abs(now - since) >= (connected && !subject ? STALLED_MS : FRESH_MS);
+		const mayWait = !!this.#session.conn && this.#growth.seconds < STREAM_SECONDS;
+		const since = mayWait && !entering ? Math.max(at, this.#acceptedAt) : at;
+		return Math.abs(now - since) >= (mayWait && !subject ? STALLED_MS : FRESH_MS);
 	}
 	#drop({ subject, resolve }, reason) {
 		resolve({});
@@ -5113,7 +5133,6 @@ var Session = class {
 			if (this.#next !== placeholder) return;
 			this.#token.current = token;
 			this.caps = capsOf(token);
-			this.restricted = isRestricted(token);
 			this.#owner.dialing?.(token);
 			const transport = this.#transports?.next || "websocket";
 			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
@@ -5174,6 +5193,7 @@ var Session = class {
 		const [wants, take] = this.#owner.declare(conn, this.#plain);
 		try {
 			const onPart = (part) => {
+				if (!conn.openedAt) this.restricted = isRestricted(token);
 				if (!conn.openedAt) this.#welcome(conn, part, transport);
 				if (conn === this.conn) take(part);
 			};
