@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"maps"
 	"os"
 	"slices"
 )
@@ -32,15 +33,20 @@ func (r *release) manifestWith(dir string, changes map[string]any) (file, error)
 	return file{name: "package.json", text: text.Bytes()}, err
 }
 
-// npm returns the tarball for "npm publish". Its bundles have the licenses of their libraries in their first lines.
+// npm returns the tarball for "npm publish". It contains its dependencies, so it installs without a registry.
 func (r *release) npm() ([]byte, error) {
 	const dir = "clients/js"
 	var listed struct{ Files []string }
 	if err := readJSON(r.path(dir, "package.json"), &listed); err != nil {
 		return nil, err
 	}
+	dependencies, err := r.npmDependencies()
+	if err != nil {
+		return nil, err
+	}
 	changes := map[string]any{
 		"scripts": "", "devDependencies": "", "homepage": r.project.Homepage, "author": r.project.Maintainer,
+		"bundleDependencies": dependencies,
 	}
 	if url := r.project.Repository; url != "" {
 		changes["repository"] = map[string]string{"type": "git", "url": "git+" + url + ".git", "directory": dir}
@@ -48,10 +54,35 @@ func (r *release) npm() ([]byte, error) {
 	manifest, err1 := r.manifestWith(dir, changes)
 	documents, err2 := r.documents(dir, "LICENSE")
 	code, err3 := r.sources(dir, listed.Files...)
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	libraries, err4 := r.npmLibraries(dependencies)
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
 		return nil, err
 	}
-	return r.tarGzip(under("package/", slices.Concat([]file{manifest}, documents, code)))
+	return r.tarGzip(under("package/", slices.Concat([]file{manifest}, documents, code, libraries)))
+}
+
+// npmDependencies returns the names of the libraries that the JavaScript SDK imports.
+func (r *release) npmDependencies() ([]string, error) {
+	var manifest struct{ Dependencies map[string]string }
+	err := readJSON(r.path("clients/js/package.json"), &manifest)
+	return slices.Sorted(maps.Keys(manifest.Dependencies)), err
+}
+
+// npmLibraries returns the installed files of the SDK's libraries. Their manifests lose their peers, which npm would
+// require of every app, such as React of a backend. The SDK declares the peers that it needs as optional.
+func (r *release) npmLibraries(names []string) (all []file, err error) {
+	withoutPeers := map[string]any{"peerDependencies": "", "peerDependenciesMeta": ""}
+	for _, name := range names {
+		dir := "clients/js/node_modules/" + name
+		files, err1 := filesOf(r.path(dir))
+		manifest, err2 := r.manifestWith(dir, withoutPeers)
+		if err := cmp.Or(err1, err2); err != nil {
+			return nil, err
+		}
+		files = slices.DeleteFunc(files, func(f file) bool { return f.name == manifest.name })
+		all = append(all, under("node_modules/"+name+"/", append(files, manifest))...)
+	}
+	return all, nil
 }
 
 // dart returns the package in pub's own format, which has no directory at the top. Only this copy can be published,

@@ -140,12 +140,14 @@ func identifyLicenses(notices []file) (string, error) {
 // banner names a bundled package before its license, in one of the two forms that the build scripts write.
 var banner = regexp.MustCompile(`(?m)^/\*! ((?:@[\w.-]+/)?[\w.-]+)|^([@\w./-]+):$`)
 
-// npmPackages returns the packages that the banners of the SDK's bundles, the console, the demo and the site name.
+// npmPackages returns the SDK's dependencies, and the packages that the banners of its bundles, the console, the demo
+// and the site name.
 func (r *release) npmPackages() (all []component, err error) {
 	sdk, err1 := filesOf(r.path("clients/js/dist"))
 	console, err2 := filesOf(r.path("edge/console/dist"))
 	chess, err3 := os.ReadFile(r.path("edge/demo/assets/chess/chess.js")) // "make chess" fetches it
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	dependencies, err4 := r.npmDependencies()
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
 		return nil, err
 	}
 	site := slices.DeleteFunc(slices.Clone(r.site), func(f file) bool { return f.name != noticesFile })
@@ -159,7 +161,11 @@ func (r *release) npmPackages() (all []component, err error) {
 		if err := readJSON(r.path(dir, "package-lock.json"), &lock); err != nil {
 			return nil, err
 		}
-		for _, name := range namesInBanners(projects[dir]) {
+		names := namesInBanners(projects[dir])
+		if dir == "clients/js" {
+			names = append(names, dependencies...)
+		}
+		for _, name := range names {
 			key := "node_modules/" + name
 			p, ok := lock.Packages[key]
 			if !ok { // another kind of comment or label

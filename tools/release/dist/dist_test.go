@@ -136,6 +136,8 @@ func TestReleaseIsComplete(t *testing.T) {
 	} {
 		contains(t, name, readText(dir, name), want)
 	}
+	site := dir + "/muster-V-site.tar.gz.d/muster-" + version + "-site"
+	contains(t, "the path of 0.4", readText(site, "docs/deploy/alerts.yml"), "MusterCoreMissing")
 	run(t, root+"/bin/helm/bin/helm", "lint", "--strict", dir+"/muster-"+version+".tgz")
 	run(t, root+"/clients/js/node_modules/.bin/publint", "run", "--strict", dir+"/muster-client-"+version+".tgz")
 }
@@ -183,7 +185,7 @@ func TestBillOfMaterialsAndNotices(t *testing.T) {
 		"stdlib": "BSD-3-Clause", "github.com/hashicorp/memberlist": "MPL-2.0", "go.etcd.io/raft/v3": "Apache-2.0",
 		"github.com/inconshreveable/mousetrap": "Apache-2.0", // only for Windows
 		"preact":                               "MIT", "uplot": "MIT", "jose": "MIT", "marked": "MIT",
-		"chess.js": "BSD-2-Clause", "unihan": "Unicode-DFS-2016",
+		"chess.js": "BSD-2-Clause", "unihan": "Unicode-DFS-2016", "standardwebhooks": "MIT",
 		"minisearch": "MIT", "github.com/emirpasic/gods": "BSD-2-Clause AND ISC",
 		"typescript": "", "github.com/chromedp/chromedp": "", // only for development
 	} {

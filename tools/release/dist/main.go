@@ -73,8 +73,13 @@ func (r *release) products() products {
 	return all
 }
 
+// manual returns the site. It repeats the deployment files in docs/deploy, where scripts for 0.4 expect them.
 func (r *release) manual() ([]byte, error) {
-	return r.tarGzip(under("muster-"+r.version+"-site/", r.site))
+	deployment, err := r.sources(".", "deploy")
+	if err != nil {
+		return nil, err
+	}
+	return r.tarGzip(under("muster-"+r.version+"-site/", slices.Concat(r.site, under("docs/", deployment))))
 }
 
 // save writes products into a directory, and returns their checksums in the format of sha256sum.
