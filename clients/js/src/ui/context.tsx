@@ -1,6 +1,6 @@
 import { type ComponentType, type ReactNode, createContext, useContext, useEffect, useMemo } from "react";
 import { useCallback, useState, useSyncExternalStore } from "react";
-import type { Entry, Message, Muster, wire } from "../index.js";
+import type { Conversation, Entry, Message, Muster, wire } from "../index.js";
 import { useConnection, useMuster, useProfile, useProfiles } from "../react/index.js";
 import { type BeforeSend, type Store, conversationsStore, messageStore, readBody } from "../stores/index.js";
 import { Boundary } from "./boundary.js";
@@ -102,6 +102,10 @@ export const useMe = (): string => useClientValue(USER_EVENTS, (muster) => muste
 
 export const useIsBlocked = (user = ""): boolean =>
   useClientValue(BLOCK_EVENTS, (muster) => muster.isBlocked(user), false);
+
+/** Returns a room's entry in the user's conversation list. */
+export const useListed = (room: string | undefined): Conversation | undefined =>
+  useStoreOf(conversationsStore).items.find((one) => one.room === room);
 
 /** Returns whether a room is the direct room with a user who has been erased. */
 export const useIsOrphaned = (room = ""): boolean =>

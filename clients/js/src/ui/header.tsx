@@ -1,9 +1,9 @@
 import { type ReactNode, useState } from "react";
 import type { Entry } from "../index.js";
 import { useConnection, useMuster } from "../react/index.js";
-import { type Place, allows, conversationsStore, permissionsStore, pinsStore, roomStore } from "../stores/index.js";
+import { type Place, allows, permissionsStore, pinsStore, roomStore } from "../stores/index.js";
 import { useRoomId } from "./composer.js";
-import { replaceable, useConnectionProblem, useEnding, useKit, useStoreOf } from "./context.js";
+import { replaceable, useConnectionProblem, useEnding, useKit, useListed, useStoreOf } from "./context.js";
 import { Icon, IconButton } from "./controls.js";
 import { useTitle } from "./conversations.js";
 import { Menu, type MenuItem } from "./dialogs.js";
@@ -32,7 +32,7 @@ export const Header = replaceable<HeaderProps>("Header", (props) => {
   const muster = useMuster();
   const { strings, showDialog } = useKit();
   const room = useRoomId(place);
-  const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+  const listed = useListed(room);
   const state = useStoreOf(roomStore, room);
   const can = useStoreOf(permissionsStore, room);
   const user = typeof place === "string" ? listed?.user : place.user;

@@ -1,9 +1,9 @@
 import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import type { Message } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { type Place, composerStore, conversationsStore, roomStore, threadStore, timelineStore } from "../stores/index.js";
+import { type Place, composerStore, roomStore, threadStore, timelineStore } from "../stores/index.js";
 import { Composer } from "./composer.js";
-import { replaceable, useKit, useStoreOf } from "./context.js";
+import { replaceable, useKit, useListed, useStoreOf } from "./context.js";
 import { Button } from "./controls.js";
 import { Panel } from "./dialogs.js";
 import { type ListActions, ListActionsContext } from "./message.js";
@@ -44,7 +44,7 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }: MessageList
   const view = useStoreOf(timelineStore, place, { at: opening?.offset ?? "unread" });
   const { room = "", anchor, more, newer } = view;
   const { threads, lobby } = useStoreOf(roomStore, view.room)?.settings ?? {};
-  const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+  const listed = useListed(room);
   const unreadThreads = useUnreadThreadsIn(view.room);
   const [paused, pause] = useReadingPause(view.messages); // reading would clear a "mark as unread"
   const [jumps, setJumps] = useState(0); // in flight; their messages appear before the list knows where to go

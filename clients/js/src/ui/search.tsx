@@ -1,7 +1,7 @@
 import { type ReactNode, useState } from "react";
 import type { Entry } from "../index.js";
-import { conversationsStore, searchStore } from "../stores/index.js";
-import { replaceable, useAuthor, useKit, useStoreOf } from "./context.js";
+import { searchStore } from "../stores/index.js";
+import { replaceable, useAuthor, useKit, useListed, useStoreOf } from "./context.js";
 import { Placeholder, ShowMore } from "./controls.js";
 import { useTitle } from "./conversations.js";
 import { excerptOf } from "./excerpt.js";
@@ -19,7 +19,7 @@ export const SearchResult = replaceable<SearchResultProps>("SearchResult", ({ me
   const { strings, format } = useKit();
   const author = useAuthor(message);
   const { room, from, at } = message;
-  const title = useTitle(useStoreOf(conversationsStore).items.find((one) => one.room === room) ?? { room });
+  const title = useTitle(useListed(room) ?? { room });
   return (
     <button type="button" className="mu-item" onClick={onSelect}>
       <Avatar user={from} />

@@ -1,8 +1,8 @@
 import { type ReactNode, useState } from "react";
 import type { Conversation, wire } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { allows, conversationsStore, notificationsStore, roomStore } from "../stores/index.js";
-import { replaceable, useKit, useStoreOf } from "./context.js";
+import { allows, notificationsStore, roomStore } from "../stores/index.js";
+import { replaceable, useKit, useListed, useStoreOf } from "./context.js";
 import { Placeholder } from "./controls.js";
 import { FormDialog } from "./dialogs.js";
 
@@ -35,7 +35,7 @@ export const ChatSettingsDialog = replaceable<ChatSettingsDialogProps>("ChatSett
   const muster = useMuster();
   const { strings } = useKit();
   const state = useStoreOf(roomStore, room);
-  const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+  const listed = useListed(room);
   // Only what the user changes is saved, so that the form does not undo another's change while it is open.
   const [{ title = "", level = "default" }] = useState<Partial<Conversation>>(listed ?? {});
   const [open, setOpen] = useState<boolean>();

@@ -1,8 +1,8 @@
 import { createContext, useEffect, useState } from "react";
 import type { wire } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { conversationsStore, threadsStore } from "../stores/index.js";
-import { replaceable, useIsBlocked, useKit, useStoreOf } from "./context.js";
+import { threadsStore } from "../stores/index.js";
+import { replaceable, useIsBlocked, useKit, useListed, useStoreOf } from "./context.js";
 import { Badges, Icon, Placeholder, ShowMore } from "./controls.js";
 import { Panel } from "./dialogs.js";
 import { excerptOf } from "./excerpt.js";
@@ -24,7 +24,7 @@ export const refOf = ({ offset, read = 0, unread }: wire.RoomThread): ThreadRef 
   unread ? { offset, at: Math.max(read, offset) + 1 } : { offset };
 
 function useReplyCounts(room: string | undefined) {
-  const listed = useStoreOf(conversationsStore).items.find((one) => one.room === room);
+  const listed = useListed(room);
   return { unread: listed?.unread_replies ?? 0, mentions: listed?.reply_mentions ?? 0 };
 }
 

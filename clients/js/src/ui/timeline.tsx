@@ -1,8 +1,9 @@
-import { Component, type KeyboardEvent, type ReactNode, memo, useEffect, useMemo, useRef, useState } from "react";
+import { type KeyboardEvent, type ReactNode, memo, useEffect, useMemo, useRef, useState } from "react";
 import { Virtualizer } from "virtua";
 import type { Message as MessageData, Thread, Ticks, ViewState } from "../index.js";
 import { useMuster, useReadWhileVisible } from "../react/index.js";
 import { type Place, membersStore } from "../stores/index.js";
+import { Boundary } from "./boundary.js";
 import { useAuthor, useKit, useMe, useStoreOf } from "./context.js";
 import { Badges, Button, Icon, IconButton, Placeholder, isVisible } from "./controls.js";
 import { daysBetween } from "./format.js";
@@ -37,20 +38,6 @@ interface RowProps extends MessageProps {
   mark: "unread" | "target" | undefined;
 }
 
-type BoundaryProps = { message: MessageData; fallback: ReactNode; children: ReactNode };
-
-/** Contains the failure of one row, because anyone can send a body that an app's own component does not expect. */
-class RowBoundary extends Component<BoundaryProps, { failed: boolean }> {
-  override state = { failed: false };
-  static getDerivedStateFromError = () => ({ failed: true });
-  override componentDidUpdate({ message }: BoundaryProps) {
-    if (this.state.failed && message !== this.props.message) this.setState({ failed: false });
-  }
-  override render() {
-    return this.state.failed ? this.props.fallback : this.props.children;
-  }
-}
-
 /** Its props change only with its own message, so that a new message renders no other row. */
 const Row = /* @__PURE__ */ memo(function Row({ startsDay, mark, ...props }: RowProps) {
   const { strings, format } = useKit();
@@ -60,9 +47,10 @@ const Row = /* @__PURE__ */ memo(function Row({ startsDay, mark, ...props }: Row
       {startsDay && <p className="mu-day"><span>{format.day(message.at)}</span></p>}
       {mark === "unread" && <p className="mu-unread">{strings.newMessages}</p>}
       <article className="mu-row" tabIndex={-1} data-key={message.key} data-mark={mark}>
-        <RowBoundary message={message} fallback={<p className="mu-notice">{strings.unsupported}</p>}>
+        {/* Anyone can send a body that an app's own component does not expect. */}
+        <Boundary fallback={<p className="mu-notice">{strings.unsupported}</p>}>
           {isMessage(message) ? <Message {...props} /> : <Notice message={message} />}
-        </RowBoundary>
+        </Boundary>
       </article>
     </>
   );
