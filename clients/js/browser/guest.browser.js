@@ -143,8 +143,8 @@ test("the support widget keeps its read state, stays open and keeps its transcri
   }
   await assertAccessible(page);
 
-  await site.api(`users/${agent}`, undefined, "DELETE");
-  await see(row(page, "It arrives today").getByText("Support"));
+  await site.api(`users/${agent}?messages=erase`, undefined, "DELETE");
+  await gone(row(page, "It arrives today"));
   await until(() => page.evaluate((id) => JSON.stringify(sessionStorage).includes(id), agent), false);
   await see(row(page, "My parcel"));
 
@@ -162,26 +162,29 @@ test("a guest's transcript outlasts their access to the agent's profile", async 
   await site.api(`rooms/${room}`, undefined, "DELETE");
   await see(page.getByText("This conversation has ended."));
   await page.reload();
-  await see(row(page, "Solved").getByText("Support"));
-  // A guest could not notice an erasure now, so nothing may name the agent.
-  const saved = () => page.evaluate(() => JSON.stringify(sessionStorage));
-  await until(async () => new RegExp(`${agent}|Maria`).test(await saved()), false);
+  await see(row(page, "Solved").getByText("Maria Silva"));
 
-  await page.clock.setSystemTime(Date.now() + 86_400_000);
+  // A guest could not notice an erasure now, so the agent's messages expire.
+  await page.clock.setSystemTime(Date.now() + 600_000);
   await page.reload();
-  await until(async () => (await saved()).includes("Solved"), false);
+  const saved = () => page.evaluate(() => JSON.stringify(sessionStorage));
+  await until(async () => new RegExp(`${agent}|Maria|Solved`).test(await saved()), false);
 });
 
-test("clearing an agent's profile keeps their messages in the transcript", async (t) => {
-  const { agent, room, path } = await createCase();
+test("erasing an agent removes their messages from a guest's transcript", async (t) => {
+  const { agent, room, path } = await createCase("", "&only=case:*");
   await site.post(room, agent, "Solved");
   const page = await site.open(t, path);
   await button(page, "Chats").click();
   await see(row(page, "Solved").getByText("Maria Silva"));
+  await say(page, "Thanks");
+  await see(row(page, "Thanks").getByRole("img", { name: "Sent" }));
+  // This follows the widget's own request, which must be answered while the case is open.
+  await page.locator("muster-chat").evaluate(({ client }, user) => client.commands.profiles({ users: [user] }), agent);
   await site.api(`rooms/${room}`, undefined, "DELETE");
   await see(page.getByText("This conversation has ended."));
-  await site.api(`users/${agent}/profile`, {}, "PUT");
-  await see(row(page, "Solved").getByText("Support"));
+  await site.api(`users/${agent}?messages=erase`, undefined, "DELETE");
+  await gone(row(page, "Solved"));
 });
 
 test("the widget has methods and a position, and typing fires no shortcut of the page", async (t) => {

@@ -135,6 +135,8 @@ interface Draft {
   readonly leaving?: readonly Draft[];
   /** Whether the text includes a message that failed before a reload. It ends when the user changes the text. */
   readonly failed?: boolean;
+  /** The names of the files that a reload has dropped. It ends when the user attaches a file or sends the draft. */
+  readonly lostFiles?: readonly string[] | undefined;
 }
 /** The draft of one room or thread, and the actions on it. Get one from {@link composerStore}. */
 export declare class ComposerStore implements Store<Draft> {
@@ -154,6 +156,8 @@ export declare class ComposerStore implements Store<Draft> {
   cancel(): void;
   /** Starts uploading files. Photos first go through {@link prepareFile}. It throws TOO_MANY_FILES beyond ten. */
   attach(files: Iterable<File>): void;
+  /** Clears {@link Draft#lostFiles}, and {@link Draft#failed} with it. */
+  dismissLostFiles(): void;
   /** Starts a failed upload again. */
   retryUpload(id: number): void;
   /** Chooses whether a photo is sent unchanged, at its full size and with its metadata, such as its location. */

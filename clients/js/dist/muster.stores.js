@@ -299,7 +299,9 @@ function draftOf(message) {
 	};
 }
 function join(drafts) {
+	const lostFiles = drafts.flatMap(({ lostFiles }) => lostFiles ?? []);
 	return {
+		...lostFiles.length > 0 && { lostFiles },
 		text: drafts.flatMap(({ text }) => text || []).join("\n"),
 		mentions: drafts.flatMap(({ mentions }) => mentions),
 		uploads: drafts.flatMap(({ uploads }) => uploads),
@@ -356,11 +358,14 @@ var ComposerStore = class {
 	get saved() {
 		const keys = this.#failedKeys;
 		const failed = keys.size ? this.#muster.failedMessages.filter(({ key }) => keys.has(key)) : [];
-		const { text, mentions } = join([...failed.map(draftOf), this.#unposted]);
+		const { text, mentions, uploads, lostFiles = [] } = join([...failed.map(draftOf), this.#unposted]);
+		const files = [...failed.flatMap(({ files }) => files ?? []), ...uploads.map(({ file }) => file)];
+		const names = [...lostFiles, ...files.map(({ name }) => name)];
 		return {
 			text,
 			mentions,
-			failed: failed.length > 0 || this.#draft.failed
+			failed: failed.length > 0 || this.#draft.failed,
+			lostFiles: names
 		};
 	}
 	get #unposted() {
@@ -393,9 +398,12 @@ var ComposerStore = class {
 		this.#lastSend = Promise.resolve();
 		this.#resets++;
 		this.#beforeEdit = EMPTY;
+		const { failed, lostFiles = [] } = saved ?? {};
+		const draft = draftOf({ body: saved });
 		this.#replace({
-			...draftOf({ body: saved }),
-			...saved?.failed && { failed: true }
+			...draft,
+			...failed && { failed },
+			...lostFiles.length > 0 && { lostFiles }
 		});
 	}
 	setText(text) {
@@ -460,8 +468,18 @@ var ComposerStore = class {
 		}));
 		const uploads = [...this.#draft.uploads, ...added];
 		if (uploads.length > MAX_FILES) throw failure("TOO_MANY_FILES", `a message can have at most ${MAX_FILES} files`);
-		this.#set({ uploads });
+		const { lostFiles: _, ...draft } = this.#draft;
+		this.#replace({
+			...draft,
+			uploads
+		});
 		for (const upload of added) this.#start(upload, upload.file);
+	}
+	dismissLostFiles() {
+		this.#set({
+			lostFiles: void 0,
+			failed: false
+		});
 	}
 	retryUpload(id) {
 		const task = this.#tasks.get(id);
@@ -723,7 +741,7 @@ var Drafts = class {
 	}
 	keepFailed(error) {
 		const message = this.#muster.failedMessages.find((one) => one.error === error);
-		if (message && Object(message.body).text && !message.only && !message.forward) this.composerOf(message).keepFailed(message.key);
+		if (message && (Object(message.body).text || message.files) && !message.only && !message.forward) this.composerOf(message).keepFailed(message.key);
 		return message;
 	}
 	#roomComposer(place) {
@@ -750,8 +768,8 @@ var Drafts = class {
 		else this.#save(key, composer);
 		this.#followEpochs();
 	}
-	#save(key, { saved, get }) {
-		const hasContent = saved.text || get().uploads.length;
+	#save(key, { saved }) {
+		const hasContent = saved.text || saved.lostFiles?.length;
 		if (!hasContent && !this.#saved[key]) return;
 		const [place, thread] = JSON.parse(key);
 		const epoch = thread ? this.#saved[key]?.epoch ?? this.#muster.epochOf(place) : void 0;

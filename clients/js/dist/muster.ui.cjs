@@ -124,6 +124,7 @@ function formatsOf(locale) {
 			return minutes < 1440 ? relative(Math.floor(minutes / 60), "hour") : relative(daysBetween(at, now), "day");
 		},
 		list: (names) => new Intl.ListFormat(locale).format(names),
+		compare: (a, b) => a.localeCompare(b, locale),
 		number: (n) => n.toLocaleString(locale),
 		bytes(size) {
 			const [unit, value] = size < 1e6 ? ["kilobyte", Math.ceil(size / 1e3)] : ["megabyte", size / 1e6];
@@ -538,6 +539,7 @@ function useClientValue(events, read, onServer) {
 }
 const useMe = () => useClientValue(USER_EVENTS, (muster) => muster.user, "");
 const useIsBlocked = (user = "") => useClientValue(BLOCK_EVENTS, (muster) => muster.isBlocked(user), false);
+const useListed = (room) => useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room);
 const useIsOrphaned = (room = "") => useStoreOf(__muster_stores_cjs.conversationsStore).items.some((one) => one.room === room && !one.user && room.startsWith("direct:"));
 function useCurrent(message, onDeleted) {
 	const current = useStoreOf(__muster_stores_cjs.messageStore, {
@@ -4651,7 +4653,7 @@ const refOf = ({ offset, read = 0, unread }) => unread ? {
 	at: Math.max(read, offset) + 1
 } : { offset };
 function useReplyCounts(room) {
-	const listed = useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room);
+	const listed = useListed(room);
 	return {
 		unread: listed?.unread_replies ?? 0,
 		mentions: listed?.reply_mentions ?? 0
@@ -5294,13 +5296,28 @@ function Leaving({ drafts }) {
 }
 function DraftDetails({ draft, store }) {
 	const subject = useCurrent(draft.editing ?? draft.replyTo, () => store.cancel());
-	const { strings } = useKit();
+	const { strings, format } = useKit();
 	const author = useAuthor(subject);
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(react_jsx_runtime.Fragment, { children: [
 		draft.failed && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("small", {
 			className: "mu-error",
 			role: "alert",
 			children: strings.notSent
+		}),
+		draft.lostFiles && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+			className: "mu-line",
+			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("span", {
+				className: "mu-quote mu-stack",
+				role: "alert",
+				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)("b", { children: format.list(draft.lostFiles.map(displayText)) }), /* @__PURE__ */ (0, react_jsx_runtime.jsx)("small", {
+					className: "mu-error",
+					children: strings.error("FILE_LOST", "")
+				})]
+			}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
+				icon: "close",
+				label: strings.close,
+				onClick: () => store.dismissLostFiles()
+			})]
 		}),
 		draft.leaving && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Leaving, { drafts: draft.leaving }),
 		subject && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
@@ -5569,7 +5586,7 @@ const ChatSettingsDialog = /* @__PURE__ */ replaceable("ChatSettingsDialog", ({ 
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { strings } = useKit();
 	const state = useStoreOf(__muster_stores_cjs.roomStore, room);
-	const listed = useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room);
+	const listed = useListed(room);
 	const [{ title = "", level = "default" }] = (0, react.useState)(listed ?? {});
 	const [open, setOpen] = (0, react.useState)();
 	const canSet = !room.startsWith("direct:") && (0, __muster_stores_cjs.allows)(muster.caps, "room.set");
@@ -5705,7 +5722,7 @@ const Header = /* @__PURE__ */ replaceable("Header", (props) => {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { strings, showDialog } = useKit();
 	const room = useRoomId(place);
-	const listed = useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room);
+	const listed = useListed(room);
 	const state = useStoreOf(__muster_stores_cjs.roomStore, room);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, room);
 	const user = typeof place === "string" ? listed?.user : place.user;
@@ -6121,16 +6138,6 @@ function useRenderWhenShown(scroller, progress) {
 // src/ui/timeline.tsx
 const RUN_MS = 3e5;
 const BUFFER_PX = 600;
-var RowBoundary = class extends react.Component {
-	state = { failed: false };
-	static getDerivedStateFromError = () => ({ failed: true });
-	componentDidUpdate({ message }) {
-		if (this.state.failed && message !== this.props.message) this.setState({ failed: false });
-	}
-	render() {
-		return this.state.failed ? this.props.fallback : this.props.children;
-	}
-};
 const Row = /* @__PURE__ */ (0, react.memo)(function Row({ startsDay, mark, ...props }) {
 	const { strings, format } = useKit();
 	const { message } = props;
@@ -6148,8 +6155,7 @@ const Row = /* @__PURE__ */ (0, react.memo)(function Row({ startsDay, mark, ...p
 			tabIndex: -1,
 			"data-key": message.key,
 			"data-mark": mark,
-			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(RowBoundary, {
-				message,
+			children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Boundary, {
 				fallback: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
 					className: "mu-notice",
 					children: strings.unsupported
@@ -6341,7 +6347,7 @@ function RoomMessages({ room: place, show, onThread, onMarkUnread }) {
 	const view = useStoreOf(__muster_stores_cjs.timelineStore, place, { at: opening?.offset ?? "unread" });
 	const { room = "", anchor, more, newer } = view;
 	const { threads, lobby } = useStoreOf(__muster_stores_cjs.roomStore, view.room)?.settings ?? {};
-	const listed = useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room);
+	const listed = useListed(room);
 	const unreadThreads = useUnreadThreadsIn(view.room);
 	const [paused, pause] = useReadingPause(view.messages);
 	const [jumps, setJumps] = (0, react.useState)(0);
@@ -6673,8 +6679,14 @@ const Member = /* @__PURE__ */ replaceable("Member", ({ room, user, role = "memb
 });
 const MembersPanel = /* @__PURE__ */ replaceable("MembersPanel", (props) => {
 	const { room, onMessage, onClose } = props;
-	const { strings, showDialog } = useKit();
+	const { strings, format, showDialog } = useKit();
 	const members = useStoreOf(__muster_stores_cjs.membersStore, room);
+	const names = useNames(members.items.map(({ user }) => user));
+	const rows = members.items.map((member, i) => ({
+		...member,
+		name: names[i] ?? ""
+	}));
+	rows.sort((a, b) => format.compare(a.name, b.name));
 	const add = useStoreOf(__muster_stores_cjs.permissionsStore, room).addMembers && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(IconButton, {
 		icon: "plus",
 		label: strings.addMembers,
@@ -6687,7 +6699,7 @@ const MembersPanel = /* @__PURE__ */ replaceable("MembersPanel", (props) => {
 		children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 			className: "mu-items",
 			children: [
-				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("ul", { children: members.items.map(({ user, role }) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)("li", { children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Member, {
+				/* @__PURE__ */ (0, react_jsx_runtime.jsx)("ul", { children: rows.map(({ user, role }) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)("li", { children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Member, {
 					room,
 					user,
 					role,
@@ -6707,7 +6719,7 @@ const SearchResult = /* @__PURE__ */ replaceable("SearchResult", ({ message, sho
 	const { strings, format } = useKit();
 	const author = useAuthor(message);
 	const { room, from, at } = message;
-	const title = useTitle(useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room) ?? { room });
+	const title = useTitle(useListed(room) ?? { room });
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("button", {
 		type: "button",
 		className: "mu-item",
@@ -7174,23 +7186,56 @@ function saveJson(area, key, value) {
 }
 // src/ui/transcript.tsx
 const MAX_AGE_MS = 864e5;
-function anonymize(transcript, profiles) {
-	const nameless = profiles.flatMap((profile) => profile && !profile.name ? profile.user : []);
-	if (!nameless.length) return transcript;
-	const messages = transcript.messages.map((message) => ({
-		...message,
-		...nameless.includes(message.from ?? "") && {
-			from: void 0,
-			from_erased: true
-		},
-		mentions: message.mentions?.filter((user) => !nameless.includes(user))
-	}));
-	return {
+const UNCHECKED_MS = 6e5;
+const TICK_MS = 3e4;
+function useWatchable(room, users) {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	const connected = (0, __muster_react_cjs.useConnection)().state === "connected";
+	const [watchable, setWatchable] = (0, react.useState)();
+	(0, react.useEffect)(() => {
+		if (!connected || !users.length) return;
+		let current = true;
+		muster.commands.profiles({ users }).then(({ profiles = [] }) => current && setWatchable(profiles.map(({ user }) => user)), (error) => current && error.code && setWatchable([]));
+		return () => {
+			current = false;
+			setWatchable(void 0);
+		};
+	}, [
+		muster,
+		connected,
+		room,
+		JSON.stringify(users)
+	]);
+	return watchable;
+}
+function useWithoutErased(transcript, isOpen) {
+	const { user, room, messages = [], at = 0 } = transcript ?? {};
+	const connected = (0, __muster_react_cjs.useConnection)().state === "connected";
+	const now = useNow(TICK_MS);
+	const authors = [...new Set(messages.flatMap(({ from }) => from && from !== user ? from : []))];
+	const watchable = useWatchable(room, authors);
+	const profiles = (0, __muster_react_cjs.useProfiles)(isOpen ? authors : watchable ?? []);
+	const kept = messages.flatMap((message) => {
+		const { from, name } = message;
+		const profile = profiles.find((profile) => profile?.user === from);
+		if (profile?.name) return profile.name === name ? message : {
+			...message,
+			name: profile.name
+		};
+		if (isOpen || !from || from === user) return message;
+		return !profile && (!watchable || watchable.includes(from)) || !(profile && name) && now - at < UNCHECKED_MS ? message : [];
+	});
+	if (!transcript) return void 0;
+	if (isOpen && connected && now - at >= TICK_MS) return {
 		...transcript,
-		messages
+		at: now
+	};
+	return messages.every((message, i) => message === kept[i]) ? transcript : {
+		...transcript,
+		messages: kept
 	};
 }
-function useTranscript(kind, only) {
+function useTranscript(kind, openRoom, only) {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const me = useMe();
 	const signedOut = (0, __muster_react_cjs.useConnection)().state === "closed" && !muster.me;
@@ -7223,8 +7268,7 @@ function useTranscript(kind, only) {
 		});
 	});
 	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
-	const profiles = (0, __muster_react_cjs.useProfiles)([...new Set(own?.messages.flatMap(({ from }) => from && from !== me ? from : []))]);
-	const current = own && anonymize(own, profiles);
+	const current = useWithoutErased(own, own?.room === openRoom);
 	if (current !== own) setTranscript(current);
 	useBeforePaint(() => {
 		if (current && !only) saveJson("sessionStorage", key, current);
@@ -7237,8 +7281,8 @@ function useTranscript(kind, only) {
 }
 function PastMessage({ message, standIn }) {
 	const { strings, format } = useKit();
-	const author = useAuthor(message);
-	const isNameless = !(0, __muster_react_cjs.useProfile)(message.from)?.name && (message.from || message.from_erased);
+	const bot = useAuthor({ body: message.body });
+	const author = message.from || message.from_erased ? displayText(message.name) || standIn : bot;
 	const mine = message.from === useMe();
 	const { files = [], ...content } = message;
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("article", {
@@ -7254,7 +7298,7 @@ function PastMessage({ message, standIn }) {
 						/* @__PURE__ */ (0, react_jsx_runtime.jsx)("b", {
 							className: mine ? "mu-hidden" : "mu-author",
 							style: hueOf(message.from),
-							children: mine ? strings.you : isNameless ? standIn : author
+							children: mine ? strings.you : author
 						}),
 						files.length > 0 && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("i", {
 							className: "mu-faint",
@@ -7368,7 +7412,7 @@ const SupportChat = /* @__PURE__ */ replaceable("SupportChat", ({ kind, lobby: g
 	const { lobby, seats, left } = (0, __muster_react_cjs.useLobby)(given ?? own);
 	const room = left ? void 0 : lobby?.id;
 	const hasNone = useOwnCase(kind, !given && !room, setOwn);
-	const transcript = useTranscript(kind, given?.id);
+	const transcript = useTranscript(kind, room, given?.id);
 	const ended = !room && (!!left || hasNone && !!transcript);
 	const other = room && seats.find(({ user, state }) => user !== me && state !== "pending")?.user;
 	const name = useName(other);

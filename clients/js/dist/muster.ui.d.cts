@@ -282,7 +282,7 @@ export declare const Member: (props: MemberProps) => ReactNode;
 interface MembersPanelProps extends Pick<MemberProps, "room" | "onMessage"> {
   onClose?: (() => void) | undefined;
 }
-/** The members of a room. Moderators can add and remove them. */
+/** The members of a room, sorted by name. Moderators can add and remove them. */
 export declare const MembersPanel: (props: MembersPanelProps) => ReactNode;
 interface AvatarProps {
   user?: string | undefined;
@@ -378,6 +378,8 @@ interface Formats {
   full(at: number): string;
   ago(at: number, now: number): string;
   list(names: readonly string[]): string;
+  /** Orders names alphabetically. */
+  compare(a: string, b: string): number;
   number(n: number): string;
   bytes(size: number): string;
 }

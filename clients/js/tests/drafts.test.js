@@ -1,4 +1,4 @@
-// What a restore from a backup does to the drafts of threads.
+// What a reload, or a restore from a backup, does to drafts.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, test } from "node:test";
 import { composerStore } from "../dist/muster.stores.js";
@@ -50,4 +50,25 @@ test("a reply to a lost message returns to the room's draft, and not to the thre
   socket.say({ id: socket.of("send")[0].id, error: { code: 102, name: "UNKNOWN_TARGET", message: "epoch: lost" } });
   await turn();
   assert.deepEqual((await openPage(AFTER)).texts(), ["Yes", ""]);
+});
+
+test("a draft names the files that a reload has dropped, until the user attaches one", async () => {
+  (await openPage(BEFORE)).room.attach([new File(["a"], "a.txt")]);
+  (await openPage(BEFORE)).room.setText("Here");
+  const { room } = await openPage(BEFORE);
+  assert.deepEqual(room.get().lostFiles, ["a.txt"]);
+  room.attach([new File(["b"], "b.txt")]);
+  assert.equal(room.get().lostFiles, undefined);
+  await room.send();
+  assert.equal((await openPage(BEFORE)).room.get().lostFiles, undefined);
+});
+
+test("a draft names the files of a failed message without text after a reload", async () => {
+  const { socket, room } = await openPage(BEFORE);
+  await room.send({ file: new File(["a"], "a.txt") });
+  await turn();
+  socket.say({ id: socket.of("upload")[0].id, error: { code: 103, name: "PERMISSION_DENIED" } });
+  await turn();
+  const { failed, lostFiles } = (await openPage(BEFORE)).room.get();
+  assert.deepEqual([failed, lostFiles], [true, ["a.txt"]]);
 });

@@ -76,6 +76,8 @@ export interface Draft {
   readonly leaving?: readonly Draft[];
   /** Whether the text includes a message that failed before a reload. It ends when the user changes the text. */
   readonly failed?: boolean;
+  /** The names of the files that a reload has dropped. It ends when the user attaches a file or sends the draft. */
+  readonly lostFiles?: readonly string[] | undefined;
 }
 
 /** @internal */
@@ -113,7 +115,9 @@ function draftOf(message: Pick<Message, "body">): Draft {
 
 /** Joins drafts into one, in which each starts a line. */
 function join(drafts: readonly Draft[]): Draft {
+  const lostFiles = drafts.flatMap(({ lostFiles }) => lostFiles ?? []);
   return {
+    ...(lostFiles.length > 0 && { lostFiles }),
     text: drafts.flatMap(({ text }) => text || []).join("\n"),
     mentions: drafts.flatMap(({ mentions }) => mentions),
     uploads: drafts.flatMap(({ uploads }) => uploads),
@@ -168,11 +172,13 @@ export class ComposerStore implements Store<Draft> {
     this.#set({});
   }
   /** @internal The part of the draft that survives a reload. It includes failed messages, which the client forgets. */
-  get saved(): Pick<Draft, "text" | "mentions" | "failed"> {
+  get saved(): Pick<Draft, "text" | "mentions" | "failed" | "lostFiles"> {
     const keys = this.#failedKeys;
     const failed = keys.size ? this.#muster.failedMessages.filter(({ key }) => keys.has(key)) : [];
-    const { text, mentions } = join([...failed.map(draftOf), this.#unposted]);
-    return { text, mentions, failed: failed.length > 0 || this.#draft.failed };
+    const { text, mentions, uploads, lostFiles = [] } = join([...failed.map(draftOf), this.#unposted]);
+    const files = [...failed.flatMap(({ files }) => files ?? []), ...uploads.map(({ file }) => file)];
+    const names = [...lostFiles, ...files.map(({ name }) => name)];
+    return { text, mentions, failed: failed.length > 0 || this.#draft.failed, lostFiles: names };
   }
   /** What the user has written, and the client does not have yet. */
   get #unposted(): Draft {
@@ -202,7 +208,9 @@ export class ComposerStore implements Store<Draft> {
     this.#lastSend = Promise.resolve();
     this.#resets++;
     this.#beforeEdit = EMPTY;
-    this.#replace({ ...draftOf({ body: saved }), ...(saved?.failed && { failed: true }) });
+    const { failed, lostFiles = [] } = saved ?? {};
+    const draft = draftOf({ body: saved });
+    this.#replace({ ...draft, ...(failed && { failed }), ...(lostFiles.length > 0 && { lostFiles }) });
   }
 
   /** Replaces the text, and shows the others that the user is typing. */
@@ -255,8 +263,13 @@ export class ComposerStore implements Store<Draft> {
     const added = [...files].map((file) => ({ id: ++this.#lastId, file, progress: 0 }));
     const uploads = [...this.#draft.uploads, ...added];
     if (uploads.length > MAX_FILES) throw failure("TOO_MANY_FILES", `a message can have at most ${MAX_FILES} files`);
-    this.#set({ uploads });
+    const { lostFiles: _, ...draft } = this.#draft;
+    this.#replace({ ...draft, uploads });
     for (const upload of added) this.#start(upload, upload.file);
+  }
+  /** Clears {@link Draft#lostFiles}, and {@link Draft#failed} with it. */
+  dismissLostFiles(): void {
+    this.#set({ lostFiles: undefined, failed: false });
   }
   /** Starts a failed upload again. */
   retryUpload(id: number): void {

@@ -41,7 +41,7 @@ class Drafts {
   }
   keepFailed(error: Error): Message | undefined {
     const message = this.#muster.failedMessages.find((one) => one.error === error);
-    if (message && Object(message.body).text && !message.only && !message.forward)
+    if (message && (Object(message.body).text || message.files) && !message.only && !message.forward)
       this.composerOf(message).keepFailed(message.key);
     return message;
   }
@@ -77,8 +77,8 @@ class Drafts {
     }
     this.#followEpochs();
   }
-  #save(key: string, { saved, get }: ComposerStore): void {
-    const hasContent = saved.text || get().uploads.length;
+  #save(key: string, { saved }: ComposerStore): void {
+    const hasContent = saved.text || saved.lostFiles?.length;
     if (!hasContent && !this.#saved[key]) return;
     const [place, thread] = JSON.parse(key);
     const epoch = thread ? (this.#saved[key]?.epoch ?? this.#muster.epochOf(place)) : undefined;

@@ -101,11 +101,20 @@ function Leaving({ drafts }: { drafts: readonly Draft[] }) {
 /** What a draft answers or edits, and its files. */
 function DraftDetails({ draft, store }: { draft: Draft; store: ComposerStore }) {
   const subject = useCurrent(draft.editing ?? draft.replyTo, () => store.cancel());
-  const { strings } = useKit();
+  const { strings, format } = useKit();
   const author = useAuthor(subject);
   return (
     <>
       {draft.failed && <small className="mu-error" role="alert">{strings.notSent}</small>}
+      {draft.lostFiles && (
+        <div className="mu-line">
+          <span className="mu-quote mu-stack" role="alert">
+            <b>{format.list(draft.lostFiles.map(displayText))}</b>
+            <small className="mu-error">{strings.error("FILE_LOST", "")}</small>
+          </span>
+          <IconButton icon="close" label={strings.close} onClick={() => store.dismissLostFiles()} />
+        </div>
+      )}
       {draft.leaving && <Leaving drafts={draft.leaving} />}
       {subject && (
         <div className="mu-line">

@@ -50,6 +50,8 @@ export interface Formats {
   full(at: number): string;
   ago(at: number, now: number): string;
   list(names: readonly string[]): string;
+  /** Orders names alphabetically. */
+  compare(a: string, b: string): number;
   number(n: number): string;
   bytes(size: number): string;
 }
@@ -81,6 +83,7 @@ export function formatsOf(locale: string | undefined): Formats {
       return minutes < 24 * 60 ? relative(Math.floor(minutes / 60), "hour") : relative(daysBetween(at, now), "day");
     },
     list: (names) => new Intl.ListFormat(locale).format(names),
+    compare: (a, b) => a.localeCompare(b, locale),
     number: (n) => n.toLocaleString(locale),
     bytes(size) {
       const [unit, value] = size < 1e6 ? ["kilobyte", Math.ceil(size / 1e3)] : ["megabyte", size / 1e6];

@@ -176,11 +176,14 @@ export interface MembersPanelProps extends Pick<MemberProps, "room" | "onMessage
   onClose?: (() => void) | undefined;
 }
 
-/** The members of a room. Moderators can add and remove them. */
+/** The members of a room, sorted by name. Moderators can add and remove them. */
 export const MembersPanel = replaceable<MembersPanelProps>("MembersPanel", (props): ReactNode => {
   const { room, onMessage, onClose } = props;
-  const { strings, showDialog } = useKit();
+  const { strings, format, showDialog } = useKit();
   const members = useStoreOf(membersStore, room);
+  const names = useNames(members.items.map(({ user }) => user));
+  const rows = members.items.map((member, i) => ({ ...member, name: names[i] ?? "" }));
+  rows.sort((a, b) => format.compare(a.name, b.name));
   const can = useStoreOf(permissionsStore, room);
   const add = can.addMembers &&
     <IconButton icon="plus" label={strings.addMembers} onClick={() => showDialog(<AddMembersDialog room={room} />)} />;
@@ -188,7 +191,7 @@ export const MembersPanel = replaceable<MembersPanelProps>("MembersPanel", (prop
     <Panel title={strings.members} onClose={onClose} actions={add}>
       <div className="mu-items">
         <ul>
-          {members.items.map(({ user, role }) => <li key={user}><Member {...{ room, user, role, onMessage }} /></li>)}
+          {rows.map(({ user, role }) => <li key={user}><Member {...{ room, user, role, onMessage }} /></li>)}
         </ul>
         {!members.items.length && <Placeholder view={members} empty={strings.memberCount(0)} />}
         <ShowMore list={members} />

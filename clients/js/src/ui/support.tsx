@@ -89,7 +89,7 @@ export const SupportChat = replaceable<SupportChatProps>("SupportChat", ({ kind,
   const { lobby, seats, left } = useLobby(given ?? own);
   const room = left ? undefined : lobby?.id;
   const hasNone = useOwnCase(kind, !given && !room, setOwn);
-  const transcript = useTranscript(kind, given?.id);
+  const transcript = useTranscript(kind, room, given?.id);
   const ended = !room && (!!left || (hasNone && !!transcript));
   const other = room && seats.find(({ user, state }) => user !== me && state !== "pending")?.user;
   const name = useName(other);

@@ -1,8 +1,8 @@
 import { type ReactNode, useEffect, useState } from "react";
-import type { Message, wire } from "../index.js";
-import { useConnection, useEvent, useMuster, useProfile, useProfiles } from "../react/index.js";
+import type { Message } from "../index.js";
+import { useConnection, useEvent, useMuster, useProfiles } from "../react/index.js";
 import { readBody } from "../stores/index.js";
-import { useAuthor, useKit, useMe } from "./context.js";
+import { useAuthor, useKit, useMe, useNow } from "./context.js";
 import { displayText } from "./format.js";
 import { MessageContent } from "./message.js";
 import { hueOf } from "./presence.js";
@@ -11,37 +11,78 @@ import { useBeforePaint } from "./scrolling.js";
 
 const MAX_MESSAGES = 200;
 const MAX_AGE_MS = 86_400_000; // a browser can restore a tab weeks later
+const UNCHECKED_MS = 600_000; // how long messages outlast their case if their author's erasure would go unnoticed
+const TICK_MS = 30_000;
+
+interface SavedMessage extends Message {
+  /** The author's last known name. */
+  name?: string | undefined;
+}
 
 /** The latest messages of a case, as one user has received them. */
 export interface Transcript {
   user: string;
   room: string;
-  messages: Message[];
+  messages: SavedMessage[];
   isCustomer: boolean;
-  /** When the client last received the messages. */
+  /** When the client last saw the case open. */
   at: number;
 }
 
 /**
- * Removes the IDs of the authors whose names the server does not return, as an erasure does. Once the room is gone, an
- * erased profile looks like a cleared or hidden one. It returns the same object if nothing changes.
+ * Returns those of a case's users whose profiles this connection can watch, or undefined until that is known. A guest
+ * cannot start watching after the case has ended. The client's cache would report such a profile as empty.
  */
-function anonymize(transcript: Transcript, profiles: readonly (wire.Profile | undefined)[]): Transcript {
-  const nameless = profiles.flatMap((profile) => (profile && !profile.name ? profile.user : []));
-  if (!nameless.length) return transcript;
-  const messages = transcript.messages.map((message) => ({
-    ...message,
-    ...(nameless.includes(message.from ?? "") && { from: undefined, from_erased: true }),
-    mentions: message.mentions?.filter((user) => !nameless.includes(user)),
-  }));
-  return { ...transcript, messages };
+function useWatchable(room: string | undefined, users: string[]): string[] | undefined {
+  const muster = useMuster();
+  const connected = useConnection().state === "connected";
+  const [watchable, setWatchable] = useState<string[]>();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `users` is compared by value, and a new case gives access
+  useEffect(() => {
+    if (!connected || !users.length) return;
+    let current = true;
+    muster.commands.profiles({ users }).then(
+      ({ profiles = [] }) => current && setWatchable(profiles.map(({ user }) => user)),
+      (error) => current && error.code && setWatchable([]),
+    );
+    return () => {
+      current = false;
+      setWatchable(undefined);
+    };
+  }, [muster, connected, room, JSON.stringify(users)]);
+  return watchable;
+}
+
+/**
+ * Records the authors' names, and removes the messages of those who may have been erased. Once the room is gone, the
+ * only sign of an erasure is that a profile loses its name. It returns the same object if nothing changes.
+ */
+function useWithoutErased(transcript: Transcript | undefined, isOpen: boolean): Transcript | undefined {
+  const { user, room, messages = [], at = 0 } = transcript ?? {};
+  const connected = useConnection().state === "connected";
+  const now = useNow(TICK_MS);
+  const authors = [...new Set(messages.flatMap(({ from }) => (from && from !== user ? from : [])))];
+  const watchable = useWatchable(room, authors);
+  const profiles = useProfiles(isOpen ? authors : (watchable ?? []));
+  const kept = messages.flatMap((message) => {
+    const { from, name } = message;
+    const profile = profiles.find((profile) => profile?.user === from);
+    if (profile?.name) return profile.name === name ? message : { ...message, name: profile.name };
+    if (isOpen || !from || from === user) return message;
+    const isLoading = !profile && (!watchable || watchable.includes(from));
+    const hasLostName = profile && name;
+    return isLoading || (!hasLostName && now - at < UNCHECKED_MS) ? message : [];
+  });
+  if (!transcript) return undefined;
+  if (isOpen && connected && now - at >= TICK_MS) return { ...transcript, at: now };
+  return messages.every((message, i) => message === kept[i]) ? transcript : { ...transcript, messages: kept };
 }
 
 /**
  * Returns the transcript of a case, by default the user's latest one of a kind. Closing a case deletes its messages, so
  * this is a copy. That of the user's own case lasts until they close the tab or sign out.
  */
-export function useTranscript(kind: string, only?: string): Transcript | undefined {
+export function useTranscript(kind: string, openRoom?: string, only?: string): Transcript | undefined {
   const muster = useMuster();
   const me = useMe();
   const signedOut = useConnection().state === "closed" && !muster.me;
@@ -66,8 +107,7 @@ export function useTranscript(kind: string, only?: string): Transcript | undefin
   });
   const isWanted = only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`);
   const own = isWanted && !signedOut && transcript?.user === me ? transcript : undefined;
-  const profiles = useProfiles([...new Set(own?.messages.flatMap(({ from }) => (from && from !== me ? from : [])))]);
-  const current = own && anonymize(own, profiles);
+  const current = useWithoutErased(own, own?.room === openRoom);
   if (current !== own) setTranscript(current);
   useBeforePaint(() => {
     if (current && !only) saveJson("sessionStorage", key, current);
@@ -75,10 +115,10 @@ export function useTranscript(kind: string, only?: string): Transcript | undefin
   return current;
 }
 
-function PastMessage({ message, standIn }: { message: Message; standIn: string }) {
+function PastMessage({ message, standIn }: { message: SavedMessage; standIn: string }) {
   const { strings, format } = useKit();
-  const author = useAuthor(message);
-  const isNameless = !useProfile(message.from)?.name && (message.from || message.from_erased);
+  const bot = useAuthor({ body: message.body });
+  const author = message.from || message.from_erased ? displayText(message.name) || standIn : bot;
   const mine = message.from === useMe();
   const { files = [], ...content } = message; // the files were deleted with the case
   return (
@@ -87,7 +127,7 @@ function PastMessage({ message, standIn }: { message: Message; standIn: string }
         <div className="mu-column">
           <div className="mu-bubble">
             <b className={mine ? "mu-hidden" : "mu-author"} style={hueOf(message.from)}>
-              {mine ? strings.you : isNameless ? standIn : author}
+              {mine ? strings.you : author}
             </b>
             {files.length > 0 && <i className="mu-faint">{format.list(files.map(({ name }) => displayText(name)))}</i>}
             {(!files.length || readBody(message).text) && <MessageContent message={content} />}

@@ -1,0 +1,165 @@
+// The kit's components in virtual time, without a browser. browser/ tests them against a server.
+import assert from "node:assert/strict";
+import { setMaxListeners } from "node:events";
+import { afterEach, beforeEach, test } from "node:test";
+import { Window } from "happy-dom";
+import { act, createElement as h } from "react";
+import { Muster } from "../dist/muster.js";
+import { composerStore } from "../dist/muster.stores.js";
+import { entered, Hall, pass, ROOM, Socket, Store, up, welcome } from "./harness.js";
+
+const window = new Window();
+Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVIRONMENT: true });
+globalThis.navigator ??= window.navigator;
+const { createRoot } = await import("react-dom/client"); // needs the window
+const { ChatProvider, Composer, MembersPanel, SupportChat } = await import("../dist/muster.ui.js");
+
+const WELCOME = { revision: 1, self: {} };
+const AGENT = { user: "bob", name: "Maria Silva" };
+const components = { MessageList: () => null }; // it needs a layout
+
+let closePage;
+beforeEach(() => {
+  globalThis.sessionStorage = new Store();
+});
+afterEach(() => closePage());
+
+/** Replaces the page with one that shows an element. `replies` has the server's current reply to each method. */
+async function openPage(element, replies, locale) {
+  closePage?.();
+  const muster = new Muster({ url: "ws://test/v1/ws", token: "t", WebSocket: Socket, storage: new Store() });
+  setMaxListeners(100, muster);
+  const container = window.document.createElement("div");
+  const root = createRoot(container);
+  closePage = () => {
+    act(() => root.unmount());
+    muster.close();
+  };
+  /** Runs an action, and answers commands until the page sends no more. */
+  const step = async (action) => {
+    // biome-ignore lint/nursery/useAwaitThenable: with an async function, `act` returns a thenable
+    await act(async () => action(Socket.all.at(-1)));
+    const command = Socket.all.at(-1).sent.shift();
+    if (!command) return;
+    const method = Object.keys(replies).find((name) => name in command);
+    await step((socket) => method && socket.say({ id: command.id, [method]: replies[method] }));
+  };
+  await up(muster, WELCOME);
+  await step(() => root.render(h(ChatProvider, { client: muster, components, locale }, element)));
+  return {
+    muster,
+    container,
+    step,
+    push: (push) => step((socket) => socket.say({ push })),
+    texts: (selector) => [...container.querySelectorAll(selector)].map((node) => node.textContent),
+    async passMinutes(minutes) {
+      for (let i = 0; i < minutes * 3; i++) {
+        await step((socket) => socket.say({})); // a ping
+        await step(() => pass(20_000));
+      }
+    },
+  };
+}
+
+/** Opens a page with a case, which ends after some quiet minutes. */
+async function openEndedCase({ agent = AGENT, minutes = 0 } = {}) {
+  const hall = new Hall();
+  hall.say({ text: "Help" }, undefined, "alice");
+  hall.say({ text: "Solved" });
+  const lobby = { phase: "open", seats: [{ number: 1, state: "taken", user: "alice", type: "customer" }] };
+  const replies = {
+    "lobby.mine": { seats: [{ room: ROOM }] },
+    "room.get": { room: ROOM, epoch: hall.epoch, head: 2, role: "member", lobby },
+    "room.enter": entered.rooms[0],
+    "room.leave": {},
+    history: hall.page({}),
+    profiles: { profiles: [agent] },
+  };
+  const reload = () => openPage(h(SupportChat, { kind: "team" }), replies);
+  const page = await reload();
+  await page.passMinutes(minutes);
+  replies["lobby.mine"] = {};
+  await page.push({ messages: [{ room: ROOM, offset: 3, at: Date.now(), ended: true }] });
+  assertKept(page, agent.name ?? "Support");
+  return { page, replies, reload };
+}
+
+const transcriptOf = (page) => page.texts(".mu-author, .mu-markdown");
+
+function assertKept(page, name = AGENT.name) {
+  assert.deepEqual(transcriptOf(page), ["Help", name, "Solved"]);
+}
+
+function assertRemoved(page) {
+  assert.deepEqual(transcriptOf(page), ["Help"]);
+  assert.doesNotMatch(sessionStorage.getItem("muster.transcript.team"), /bob|Maria|Solved/);
+}
+
+test("a transcript keeps an agent's messages until they are erased", async () => {
+  const { page, reload } = await openEndedCase();
+  await page.passMinutes(11);
+  const next = await reload();
+  assertKept(next);
+  await next.push({ profiles: [{ user: "bob" }] });
+  assertRemoved(next);
+});
+
+test("a transcript notices an erasure between two pages, and is gone after a day", async () => {
+  const { replies, reload } = await openEndedCase();
+  replies.profiles = { profiles: [{ user: "bob" }] };
+  assertRemoved(await reload());
+  closePage();
+  await pass(86_400_000);
+  assert.deepEqual(transcriptOf(await reload()), []);
+});
+
+test("a guest who reloads keeps the agent's name and messages for ten minutes after the case", async () => {
+  const { replies, reload } = await openEndedCase({ minutes: 11 });
+  replies.profiles = {};
+  const page = await reload();
+  await page.passMinutes(9);
+  assertKept(page);
+  await page.passMinutes(2);
+  assertRemoved(page);
+});
+
+test("a guest's reconnect is not taken for an erasure", async () => {
+  const { page, replies } = await openEndedCase();
+  replies.profiles = {};
+  await page.step((socket) => socket.break());
+  await page.step(() => pass(1_000));
+  await page.step((socket) => welcome(socket, WELCOME));
+  assertKept(page);
+  await page.passMinutes(11);
+  assertRemoved(page);
+});
+
+test("the messages of an agent without a name expire, because nothing would report an erasure", async () => {
+  const { page } = await openEndedCase({ agent: { user: "bob" }, minutes: 11 });
+  await page.passMinutes(11);
+  assertRemoved(page);
+});
+
+test("the composer names the files that a reload has dropped, until the user closes the notice", async () => {
+  const reload = () => openPage(h(Composer, { room: ROOM }), {});
+  const notices = (page) => page.texts(".mu-composer [role=alert] > *");
+  const first = await reload();
+  await first.step(() => composerStore(first.muster, ROOM).attach([new File(["a"], "a.txt")]));
+  const page = await reload();
+  assert.deepEqual(notices(page), ["a.txt", "Attach the file again."]);
+  await page.step(() => page.container.querySelector("[aria-label=Close]").click());
+  assert.deepEqual(notices(await reload()), []);
+});
+
+test("members are sorted by their current names, in the kit's locale", async () => {
+  const profiles = ["Örjan", "Zoe", "émile"].map((name, i) => ({ user: `u${i}`, name }));
+  const replies = {
+    "room.enter": entered.rooms[0],
+    "room.members": { members: profiles.map(({ user }) => ({ user, role: "member" })) },
+    profiles: { profiles },
+  };
+  const page = await openPage(h(MembersPanel, { room: ROOM }), replies, "sv");
+  assert.deepEqual(page.texts("li b"), ["émile", "Zoe", "Örjan"]);
+  await page.push({ profiles: [{ user: "u1", name: "Ann" }] });
+  assert.deepEqual(page.texts("li b"), ["Ann", "émile", "Örjan"]);
+});
