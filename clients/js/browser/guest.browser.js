@@ -164,8 +164,7 @@ test("a guest's transcript outlasts their access to the agent's profile", async 
   await page.reload();
   await see(row(page, "Solved").getByText("Maria Silva"));
 
-  // A guest could not notice an erasure now, so the agent's messages expire.
-  await page.clock.setSystemTime(Date.now() + 600_000);
+  await page.clock.setSystemTime(Date.now() + 86_400_000);
   await page.reload();
   const saved = () => page.evaluate(() => JSON.stringify(sessionStorage));
   await until(async () => new RegExp(`${agent}|Maria|Solved`).test(await saved()), false);

@@ -7186,19 +7186,17 @@ function saveJson(area, key, value) {
 }
 // src/ui/transcript.tsx
 const MAX_AGE_MS = 864e5;
-const UNCHECKED_MS = 6e5;
-const TICK_MS = 3e4;
 function useWatchable(room, users) {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const connected = (0, __muster_react_cjs.useConnection)().state === "connected";
-	const [watchable, setWatchable] = (0, react.useState)();
+	const [watchable, setWatchable] = (0, react.useState)([]);
 	(0, react.useEffect)(() => {
 		if (!connected || !users.length) return;
 		let current = true;
-		muster.commands.profiles({ users }).then(({ profiles = [] }) => current && setWatchable(profiles.map(({ user }) => user)), (error) => current && error.code && setWatchable([]));
+		muster.commands.profiles({ users }).then(({ profiles = [] }) => current && setWatchable(profiles.map(({ user }) => user)), () => {});
 		return () => {
 			current = false;
-			setWatchable(void 0);
+			setWatchable([]);
 		};
 	}, [
 		muster,
@@ -7209,12 +7207,10 @@ function useWatchable(room, users) {
 	return watchable;
 }
 function useWithoutErased(transcript, isOpen) {
-	const { user, room, messages = [], at = 0 } = transcript ?? {};
-	const connected = (0, __muster_react_cjs.useConnection)().state === "connected";
-	const now = useNow(TICK_MS);
+	const { user, room, messages = [] } = transcript ?? {};
 	const authors = [...new Set(messages.flatMap(({ from }) => from && from !== user ? from : []))];
 	const watchable = useWatchable(room, authors);
-	const profiles = (0, __muster_react_cjs.useProfiles)(isOpen ? authors : watchable ?? []);
+	const profiles = (0, __muster_react_cjs.useProfiles)(isOpen ? authors : watchable);
 	const kept = messages.flatMap((message) => {
 		const { from, name } = message;
 		const profile = profiles.find((profile) => profile?.user === from);
@@ -7222,14 +7218,9 @@ function useWithoutErased(transcript, isOpen) {
 			...message,
 			name: profile.name
 		};
-		if (isOpen || !from || from === user) return message;
-		return !profile && (!watchable || watchable.includes(from)) || !(profile && name) && now - at < UNCHECKED_MS ? message : [];
+		return profile && name && !isOpen ? [] : message;
 	});
 	if (!transcript) return void 0;
-	if (isOpen && connected && now - at >= TICK_MS) return {
-		...transcript,
-		at: now
-	};
 	return messages.every((message, i) => message === kept[i]) ? transcript : {
 		...transcript,
 		messages: kept

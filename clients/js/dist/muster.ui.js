@@ -4765,19 +4765,17 @@ function saveJson(area, key, value) {
 }
 // src/ui/transcript.tsx
 const MAX_AGE_MS = 864e5;
-const UNCHECKED_MS = 6e5;
-const TICK_MS = 3e4;
 function useWatchable(room, users) {
 	const muster = useMuster();
 	const connected = useConnection().state === "connected";
-	const [watchable, setWatchable] = useState();
+	const [watchable, setWatchable] = useState([]);
 	useEffect(() => {
 		if (!connected || !users.length) return;
 		let current = true;
-		muster.commands.profiles({ users }).then(({ profiles = [] }) => current && setWatchable(profiles.map(({ user }) => user)), (error) => current && error.code && setWatchable([]));
+		muster.commands.profiles({ users }).then(({ profiles = [] }) => current && setWatchable(profiles.map(({ user }) => user)), () => {});
 		return () => {
 			current = false;
-			setWatchable(void 0);
+			setWatchable([]);
 		};
 	}, [
 		muster,
@@ -4788,12 +4786,10 @@ function useWatchable(room, users) {
 	return watchable;
 }
 function useWithoutErased(transcript, isOpen) {
-	const { user, room, messages = [], at = 0 } = transcript ?? {};
-	const connected = useConnection().state === "connected";
-	const now = useNow(TICK_MS);
+	const { user, room, messages = [] } = transcript ?? {};
 	const authors = [...new Set(messages.flatMap(({ from }) => from && from !== user ? from : []))];
 	const watchable = useWatchable(room, authors);
-	const profiles = useProfiles(isOpen ? authors : watchable ?? []);
+	const profiles = useProfiles(isOpen ? authors : watchable);
 	const kept = messages.flatMap((message) => {
 		const { from, name } = message;
 		const profile = profiles.find((profile) => profile?.user === from);
@@ -4801,14 +4797,9 @@ function useWithoutErased(transcript, isOpen) {
 			...message,
 			name: profile.name
 		};
-		if (isOpen || !from || from === user) return message;
-		return !profile && (!watchable || watchable.includes(from)) || !(profile && name) && now - at < UNCHECKED_MS ? message : [];
+		return profile && name && !isOpen ? [] : message;
 	});
 	if (!transcript) return void 0;
-	if (isOpen && connected && now - at >= TICK_MS) return {
-		...transcript,
-		at: now
-	};
 	return messages.every((message, i) => message === kept[i]) ? transcript : {
 		...transcript,
 		messages: kept

@@ -61,8 +61,8 @@ async function openPage(element, replies, locale) {
   };
 }
 
-/** Opens a page with a case, which ends after some quiet minutes. */
-async function openEndedCase({ agent = AGENT, minutes = 0 } = {}) {
+/** Opens a page with a case, and ends the case. */
+async function openEndedCase(agent = AGENT) {
   const hall = new Hall();
   hall.say({ text: "Help" }, undefined, "alice");
   hall.say({ text: "Solved" });
@@ -77,7 +77,6 @@ async function openEndedCase({ agent = AGENT, minutes = 0 } = {}) {
   };
   const reload = () => openPage(h(SupportChat, { kind: "team" }), replies);
   const page = await reload();
-  await page.passMinutes(minutes);
   replies["lobby.mine"] = {};
   await page.push({ messages: [{ room: ROOM, offset: 3, at: Date.now(), ended: true }] });
   assertKept(page, agent.name ?? "Support");
@@ -96,8 +95,7 @@ function assertRemoved(page) {
 }
 
 test("a transcript keeps an agent's messages until they are erased", async () => {
-  const { page, reload } = await openEndedCase();
-  await page.passMinutes(11);
+  const { reload } = await openEndedCase();
   const next = await reload();
   assertKept(next);
   await next.push({ profiles: [{ user: "bob" }] });
@@ -113,14 +111,12 @@ test("a transcript notices an erasure between two pages, and is gone after a day
   assert.deepEqual(transcriptOf(await reload()), []);
 });
 
-test("a guest who reloads keeps the agent's name and messages for ten minutes after the case", async () => {
-  const { replies, reload } = await openEndedCase({ minutes: 11 });
+test("a guest who reloads keeps the agent's name and messages", async () => {
+  const { replies, reload } = await openEndedCase();
   replies.profiles = {};
   const page = await reload();
-  await page.passMinutes(9);
+  await page.passMinutes(15);
   assertKept(page);
-  await page.passMinutes(2);
-  assertRemoved(page);
 });
 
 test("a guest's reconnect is not taken for an erasure", async () => {
@@ -130,14 +126,12 @@ test("a guest's reconnect is not taken for an erasure", async () => {
   await page.step(() => pass(1_000));
   await page.step((socket) => welcome(socket, WELCOME));
   assertKept(page);
-  await page.passMinutes(11);
-  assertRemoved(page);
 });
 
-test("the messages of an agent without a name expire, because nothing would report an erasure", async () => {
-  const { page } = await openEndedCase({ agent: { user: "bob" }, minutes: 11 });
-  await page.passMinutes(11);
-  assertRemoved(page);
+test("an agent who never had a name is not taken for erased", async () => {
+  const { page } = await openEndedCase({ user: "bob" });
+  await page.passMinutes(15);
+  assertKept(page, "Support");
 });
 
 test("the composer names the files that a reload has dropped, until the user closes the notice", async () => {

@@ -2,7 +2,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import type { Message } from "../index.js";
 import { useConnection, useEvent, useMuster, useProfiles } from "../react/index.js";
 import { readBody } from "../stores/index.js";
-import { useAuthor, useKit, useMe, useNow } from "./context.js";
+import { useAuthor, useKit, useMe } from "./context.js";
 import { displayText } from "./format.js";
 import { MessageContent } from "./message.js";
 import { hueOf } from "./presence.js";
@@ -11,8 +11,6 @@ import { useBeforePaint } from "./scrolling.js";
 
 const MAX_MESSAGES = 200;
 const MAX_AGE_MS = 86_400_000; // a browser can restore a tab weeks later
-const UNCHECKED_MS = 600_000; // how long messages outlast their case if their author's erasure would go unnoticed
-const TICK_MS = 30_000;
 
 interface SavedMessage extends Message {
   /** The author's last known name. */
@@ -25,29 +23,29 @@ export interface Transcript {
   room: string;
   messages: SavedMessage[];
   isCustomer: boolean;
-  /** When the client last saw the case open. */
+  /** When the client last received the messages. */
   at: number;
 }
 
 /**
- * Returns those of a case's users whose profiles this connection can watch, or undefined until that is known. A guest
- * cannot start watching after the case has ended. The client's cache would report such a profile as empty.
+ * Returns those of a case's users whose profiles this connection is known to watch. A guest cannot start watching after
+ * the case has ended. The client's cache would report such a profile as empty.
  */
-function useWatchable(room: string | undefined, users: string[]): string[] | undefined {
+function useWatchable(room: string | undefined, users: string[]): string[] {
   const muster = useMuster();
   const connected = useConnection().state === "connected";
-  const [watchable, setWatchable] = useState<string[]>();
+  const [watchable, setWatchable] = useState<string[]>([]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `users` is compared by value, and a new case gives access
   useEffect(() => {
     if (!connected || !users.length) return;
     let current = true;
     muster.commands.profiles({ users }).then(
       ({ profiles = [] }) => current && setWatchable(profiles.map(({ user }) => user)),
-      (error) => current && error.code && setWatchable([]),
+      () => {}, // the next connection asks again
     );
     return () => {
       current = false;
-      setWatchable(undefined);
+      setWatchable([]);
     };
   }, [muster, connected, room, JSON.stringify(users)]);
   return watchable;
@@ -58,23 +56,18 @@ function useWatchable(room: string | undefined, users: string[]): string[] | und
  * only sign of an erasure is that a profile loses its name. It returns the same object if nothing changes.
  */
 function useWithoutErased(transcript: Transcript | undefined, isOpen: boolean): Transcript | undefined {
-  const { user, room, messages = [], at = 0 } = transcript ?? {};
-  const connected = useConnection().state === "connected";
-  const now = useNow(TICK_MS);
+  const { user, room, messages = [] } = transcript ?? {};
   const authors = [...new Set(messages.flatMap(({ from }) => (from && from !== user ? from : [])))];
   const watchable = useWatchable(room, authors);
-  const profiles = useProfiles(isOpen ? authors : (watchable ?? []));
+  const profiles = useProfiles(isOpen ? authors : watchable);
   const kept = messages.flatMap((message) => {
     const { from, name } = message;
     const profile = profiles.find((profile) => profile?.user === from);
     if (profile?.name) return profile.name === name ? message : { ...message, name: profile.name };
-    if (isOpen || !from || from === user) return message;
-    const isLoading = !profile && (!watchable || watchable.includes(from));
     const hasLostName = profile && name;
-    return isLoading || (!hasLostName && now - at < UNCHECKED_MS) ? message : [];
+    return hasLostName && !isOpen ? [] : message;
   });
   if (!transcript) return undefined;
-  if (isOpen && connected && now - at >= TICK_MS) return { ...transcript, at: now };
   return messages.every((message, i) => message === kept[i]) ? transcript : { ...transcript, messages: kept };
 }
 
