@@ -268,6 +268,19 @@ func TestOwnChangesReachSessionsThatMayReadThem(t *testing.T) {
 	})
 }
 
+func TestGuestWhoListsTheirSeatsLearnsOfANewOne(t *testing.T) {
+	talking(t, func(t *testing.T, w *world) {
+		widget, other := w.dial(), w.dial()
+		widget.connectAs(&wire.Connect{Token: "ann|only=case:*", DeviceId: "widget"})
+		other.connectAs(&wire.Connect{Token: "ann|only=case:*", DeviceId: "other"})
+		widget.asks(`"lobby.mine":{}`)
+		w.backend(`"room.create":{"room":"case:1","settings":{"join":"everyone","lobby":{"capacity":2,"group":"g"}}}`)
+		user(w, "ann").asks(`"room.join":{"room":"case:1"}`)
+		widget.heard(time.Second, staleSeats)
+		other.heard(0, "!"+staleSeats)
+	})
+}
+
 func TestFailoverReportsStaleQueries(t *testing.T) {
 	movingLobby(t, faults{}, func(t *testing.T, c *cluster, ann *client) {
 		c.backend(`"room.create":{"room":"x:1","members":["ann","bob"]}`)

@@ -161,6 +161,8 @@ func (sv *Service) deliverListChange(m *link.RoomEntries) {
 	for _, s := range sv.socketsOf(m.App, m.User) {
 		switch allowed := sv.cfg.AllowedRooms(s); {
 		case s.Closing():
+		case len(m.Push.GetStale()) > 0 && s.Is(holdsTickets) && sv.cfg.Allows(s, "lobby.mine"):
+			s.Push(m.Push) // also to a guest, because it names no room
 		case m.Push.GetTicket() != nil || len(m.Push.GetStale()) > 0: // from the user's seats
 			if !s.Is(NoTickets) {
 				s.Set(holdsTickets, true)
