@@ -1,6 +1,7 @@
 // Cuts the manual into the passages that the search indexes. It runs when the site is built.
-import { contents, htmlPath, linkTarget, plainText, read } from "../manual.js";
+import { contents, htmlPath, plainText } from "../manual.js";
 import { headings } from "../markdown.js";
+import { incomingLinks } from "./links.js";
 
 /**
  * A passage ends with the first block that brings it to this many words, so that a long section ranks by its best
@@ -11,28 +12,21 @@ const passageWords = 50;
 /** Readers most often want the hand-written pages about using Muster. The first matching pattern applies. */
 const weights = /** @type {[RegExp, number][]} */ ([
   [/^docs\/reference\/sdks\/(js-server|go-backend|python)\.md/, 0], // they repeat the HTTP API
-  [/^docs\/reference\/sdks\//, 0.4],
-  [/^docs\/reference\/(protocol\/|api\/objects)/, 0.55],
-  [/^docs\/reference\/api\//, 0.7],
-  [/^docs\/reference\/(configuration|errors|protocol|glossary)\.md/, 0.85],
-  [/^docs\/internals\/(performance|writing-an-sdk)\.md/, 0.7],
-  [/^(docs\/internals\/|ARCHITECTURE|CHANGELOG)/, 0.6],
+  [/^docs\/reference\/sdks\//, 0.25],
+  [/^docs\/reference\/(protocol\/|api\/objects)/, 0.4],
+  [/^docs\/reference\/api\//, 0.6],
+  [/^docs\/reference\/(configuration|errors|protocol|glossary)\.md/, 0.8],
+  [/^docs\/internals\/(performance|writing-an-sdk)\.md/, 0.6],
+  [/^(docs\/internals\/|ARCHITECTURE|CHANGELOG)/, 0.5],
   [/^(docs\/|[A-Z]+\.md)/, 1],
 ]);
 
 const weightOf = (/** @type {string} */ file) => weights.find(([pattern]) => pattern.test(file))?.[1] ?? 0;
 
-/** The lines of keywords.txt, by "file#id". */
-export const keywords = new Map(
-  [...read("tools/site/search/keywords.txt").matchAll(/^([^#\s]+)#?(\S*): (.+)/gm)].map(([, file, id, words]) => [
-    `${linkTarget(contents, file)}#${id}`,
-    words,
-  ]),
-);
-
 /** @param {import("../manual.js").Manual} manual @returns {import("./search.js").SearchPage[]} */
 export function searchData({ pages, sections }) {
-  const links = linkTexts([...pages.values()].filter((page) => page.file !== contents && weightOf(page.file) > 0.7));
+  const linking = [...pages.values()].filter((page) => page.file !== contents && weightOf(page.file) > 0.7);
+  const links = incomingLinks(linking);
   return [...pages.values()].flatMap((page) => {
     const weight = weightOf(page.file);
     if (!weight || page.file === contents) return [];
@@ -43,33 +37,14 @@ export function searchData({ pages, sections }) {
   });
 }
 
-/**
- * Returns the texts of the links to each "file#id". They name a section in other words, and their number shows how
- * central it is.
- * @param {import("../manual.js").Page[]} pages
- */
-function linkTexts(pages) {
-  const texts = /** @type {Map<string, string[]>} */ (new Map());
-  for (const { file, tokens } of pages) {
-    const inline = tokens.flatMap((block) => block.children ?? []);
-    inline.forEach((token, i) => {
-      const href = String(token.attrGet("href") ?? "");
-      const to = `${linkTarget(file, href) || file}#${href.split("#")[1] ?? ""}`;
-      if (href && !href.includes(":")) texts.set(to, [...(texts.get(to) ?? []), inline[i + 1].content]);
-    });
-  }
-  return texts;
-}
-
-/** @param {import("../manual.js").Page} page @param {Map<string, string[]>} links */
+/** @param {import("../manual.js").Page} page @param {ReturnType<typeof incomingLinks>} links */
 function sectionsOf({ file, tokens }, links) {
   const all = headings(tokens);
   return all.map(({ at, text, level, id: slug }, i) => {
     const parent = all.slice(0, i).findLast((h) => h.level > 1 && h.level < level)?.text ?? "";
     const id = level > 1 ? slug : "";
     const passages = joinBlocks(blocksOf(tokens.slice(at + 3, all[i + 1]?.at)));
-    const key = `${file}#${id}`;
-    return { id, heading: text, parent, keywords: keywords.get(key) ?? "", links: links.get(key) ?? [], passages };
+    return { id, heading: text, parent, links: links.get(`${file}#${id}`) ?? [], passages };
   });
 }
 

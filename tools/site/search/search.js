@@ -1,11 +1,11 @@
 // The manual's search, for the browser and for ask.js.
 //
 // MiniSearch gives each term a BM25 score in each passage. A passage's score is the sum of its best term for each of
-// the query's concepts. It rises if the passage covers all concepts, has them side by side, or has a heading that says
-// little else. A section counts as its best passage.
+// the query's concepts. It rises if the passage covers all concepts, has them close together, or has a heading that
+// says little else. The links to a section count as further headings. A section counts as its best passage.
 import MiniSearch from "minisearch";
 import { conceptsOf, withPhrases, wordsOf } from "./query.js";
-import { terms } from "./terms.js";
+import { sentences, stem, terms, words } from "./terms.js";
 
 /** @typedef {import("./query.js").Concept} Concept */
 /** @typedef {{text: string, lead: string, code: string}} Content */
@@ -14,8 +14,7 @@ import { terms } from "./terms.js";
  * @property {string} id empty for the start of the page
  * @property {string} heading
  * @property {string} parent the heading one level up
- * @property {string} keywords
- * @property {string[]} links the text of each link to the section
+ * @property {import("./links.js").Link[]} links the links to the section
  * @property {Content[]} passages
  */
 /**
@@ -37,19 +36,21 @@ import { terms } from "./terms.js";
  */
 
 /** How many times a word counts, by where it stands. */
-const counts = { heading: 4, keywords: 2, links: 2, about: 2, title: 1, context: 1, lead: 1, text: 1, code: 1 };
-const bm25 = { k: 2.5, b: 0.5, d: 0 };
+const counts = { heading: 4, links: 3, cited: 1, about: 2, title: 1, context: 1, lead: 1, text: 1, code: 1 };
+const bm25 = { k: 2, b: 0.5, d: 0 };
 const weights = {
   section: 0.6, // a concept that only another passage of the section has
   page: 0.6, // a concept that the whole page is about
   coverage: 0.6, // the exponent of the share of the query that a passage covers
-  links: 0.06, // each doubling of the links to a section
-  keywords: 0.12, // a section that has keywords, which marks it as one that people look for
+  opening: 0.15, // the first passage of a section
+  sentence: 0.4, // a sentence that has the whole query
+  wording: 0.5, // the query's own wording, with its stop words
   neighbors: 0.2, // words of the query that stand side by side
-  heading: 1.2, // a heading, or a phrase of the keywords, that consists of the query
+  heading: 1.2, // a heading that consists of the query
+  alias: 0.8, // a link's text or question that does, relative to a heading
   samePage: 0.88, // each further result from one page
 };
-const reranked = 100;
+const reranked = 50;
 const excerptWords = 30;
 
 /**
@@ -66,7 +67,10 @@ export function createSearch(pages) {
     const concepts = conceptsOf(query, index);
     const ranked = scorePassages(concepts, index, passages)
       .slice(0, reranked)
-      .map(({ passage, score }) => ({ passage, score: score * closeness(passage, concepts) }));
+      .map(({ passage, score }) => ({
+        passage,
+        score: score * closeness(passage, concepts) * wording(passage, query),
+      }));
     return bestSections(ranked, limit).map((passage) => toResult(passage, concepts));
   };
 }
@@ -79,8 +83,8 @@ export function createSearch(pages) {
 function indexedTerms({ page, section, text, lead, code }) {
   const texts = {
     heading: section.heading,
-    keywords: section.keywords,
-    links: [...new Set(section.links)].join(", "),
+    links: aliasesOf(section).join(", "),
+    cited: [...new Set(section.links.flatMap((link) => link.sentence.split(" ")))].join(" "),
     about: section.id ? "" : page.about,
     title: page.title,
     context: `${section.parent}, ${page.about}, ${page.part}`,
@@ -92,6 +96,9 @@ function indexedTerms({ page, section, text, lead, code }) {
     .map(([field, count]) => `${withPhrases(terms(Reflect.get(texts, field))).join(" ")} `.repeat(count))
     .join("");
 }
+
+/** Returns what the links to a section call it. @param {Section} section */
+const aliasesOf = (section) => [...new Set(section.links.flatMap((link) => [link.text, ...link.questions]))];
 
 /** Returns the score of a concept's best term, by passage. @param {Concept} concept @param {MiniSearch} index */
 function scoreConcept(concept, index) {
@@ -129,49 +136,76 @@ function scorePassages(concepts, index, passages) {
         sum += weight * (Math.max(ofPassage.get(id) ?? 0, nearby) + weights.page * (ofPage.get(page) ?? 0));
         covered += ofPassage.has(id) ? rarity : nearby && weights.section * rarity;
       }
-      const linked = weights.links * Math.log2(1 + Math.min(section.links.length, 7));
-      const prior = page.weight * (1 + linked + (section.keywords ? weights.keywords : 0));
+      const opens = passages[id - 1]?.section !== section;
+      const prior = page.weight * (opens ? 1 + weights.opening : 1);
       return { passage: passages[id], score: sum * (covered / whole) ** weights.coverage * prior };
     })
     .sort((a, b) => b.score - a.score);
 }
 
 /**
- * Returns a factor for a passage that has the query's words side by side, or a heading that consists of them.
+ * Returns a factor for a passage that has the query's words close together, or a heading that consists of them.
  * @param {Passage} passage @param {Concept[]} concepts
  */
 function closeness({ page, section, text }, concepts) {
   const sets = concepts.map((concept) => new Set(wordsOf(concept)));
   const heading = terms(section.heading);
-  const all = [...terms(page.title), "", "", ...heading, "", "", ...terms(section.keywords), "", "", ...terms(text)];
+  const aliases = aliasesOf(section).map(terms);
+  const all = [terms(page.title), heading, ...aliases, terms(text)].flatMap((part) => [...part, "", ""]);
   const isNear = (/** @type {number} */ at, /** @type {Set<string>} */ set) =>
     [at - 1, at + 1, at + 2].some((other) => all[other] !== all[at] && set.has(all[other]));
   const pairs = sets.slice(1).filter((next, i) => all.some((term, at) => sets[i].has(term) && isNear(at, next)));
-  const names = [heading, ...section.keywords.split(",").map(terms)];
-  const named = Math.max(...names.map((name) => overlap(name, concepts)));
+  const aliased = aliases.map((alias) => weights.alias * overlap(alias, concepts));
+  const named = Math.max(overlap(heading, concepts), ...aliased);
   const sideBySide = pairs.length / Math.sqrt(sets.length - 1 || 1);
-  return (1 + weights.neighbors * sideBySide) * (1 + weights.heading * named);
+  const together = Math.max(...sentences(text).map((sentence) => match(terms(sentence), concepts).ofQuery));
+  return (1 + weights.neighbors * sideBySide) * (1 + weights.sentence * together ** 2) * (1 + weights.heading * named);
 }
 
 /**
- * Returns how nearly a heading and the query consist of each other, from 0 to 1. A synonym counts less than the word.
+ * Returns a factor for a passage that is worded like the query. Only stop words tell "without React" from "with React".
+ * @param {Passage} passage @param {string} query
+ */
+function wording({ section, text }, query) {
+  const written = new Set([section.heading, ...aliasesOf(section), text].flatMap(wordPairs));
+  const typed = wordPairs(query);
+  return 1 + (weights.wording * typed.filter((pair) => written.has(pair)).length) / (typed.length || 1);
+}
+
+/** @param {string} text */
+function wordPairs(text) {
+  const stems = words(text).map(stem);
+  return stems.slice(1).map((next, i) => `${stems[i]} ${next}`);
+}
+
+/**
+ * Returns how nearly a heading and the query consist of each other, from 0 to 1.
  * @param {string[]} heading @param {Concept[]} concepts
  */
 function overlap(heading, concepts) {
+  const { ofText, ofQuery } = match(heading, concepts);
+  return ofText * ofQuery;
+}
+
+/**
+ * Returns the shares of a text's terms and of the query that match each other. A synonym counts less than the word.
+ * @param {string[]} text @param {Concept[]} concepts
+ */
+function match(text, concepts) {
   const found = new Set();
   let [matched, whole] = [0, 0];
   for (const concept of concepts) {
     let best = 0;
     for (const [term, weight] of concept.terms) {
       const parts = term.split("_");
-      if (!parts.every((part) => heading.includes(part))) continue;
+      if (!parts.every((part) => text.includes(part))) continue;
       for (const part of parts) found.add(part);
       best = Math.max(best, weight);
     }
     matched += concept.weight * best;
     whole += concept.weight;
   }
-  return (heading.filter((term) => found.has(term)).length / (heading.length || 1)) * (matched / whole);
+  return { ofText: text.filter((term) => found.has(term)).length / (text.length || 1), ofQuery: matched / whole };
 }
 
 /**
@@ -202,7 +236,7 @@ function toResult({ page, section, text, code }, concepts) {
   const variety = (/** @type {number} */ from) =>
     new Set([undefined, ...matches.slice(from, from + excerptWords - 5)]).size;
   const best = all.reduce((found, _, i) => (variety(i) > variety(found) ? i : found), 0);
-  const start = best > 0 ? Math.max(0, matches.findIndex((match, i) => match && i >= best) - 5) : 0;
+  const start = best > 0 ? Math.max(0, matches.findIndex((term, i) => term && i >= best) - 5) : 0;
   const excerpt = [start > 0 ? "… " : ""];
   all.slice(start, start + excerptWords).forEach((word, i) => {
     if (matches[start + i]) excerpt.push(word, " ");

@@ -57,6 +57,9 @@ export function words(text) {
   return named.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 
+/** @param {string} text */
+export const sentences = (text) => text.split(/(?<=\.) /);
+
 /** @param {string} word */
 export const isStopWord = (word) => stopWords.has(word);
 
@@ -64,7 +67,7 @@ export const isStopWord = (word) => stopWords.has(word);
 export function terms(text) {
   const parts =
     text
-      .match(/\b[A-Za-z][a-z]+(?:[A-Z][a-z]+)+\b/g)
+      .match(/\b(?!JavaScript)[A-Za-z][a-z]+(?:[A-Z][a-z]+)+\b/g) // JavaScript is not about Java
       ?.join(" ")
       .replace(/\B[A-Z]/g, " $&") ?? "";
   return words(`${text} ${parts}`.trim())

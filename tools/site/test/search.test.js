@@ -1,20 +1,14 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { htmlPath, readManual } from "../manual.js";
-import { keywords, searchData } from "../search/extract.js";
+import { parsePage, readManual } from "../manual.js";
+import { searchData } from "../search/extract.js";
 import { createSearch } from "../search/search.js";
 
 /** The share of questions that must be answered. It leaves room for editing a page without tuning the search. */
 const required = 0.9;
 
 const pages = searchData(readManual());
-
-test("each line of keywords.txt belongs to a section", () => {
-  const sections = new Set(pages.flatMap((page) => page.sections.map((section) => `${page.url}#${section.id}`)));
-  const stale = [...keywords.keys()].filter((key) => !sections.has(key.replace(/[^#]+/, htmlPath)));
-  assert.deepEqual(stale, [], "these headings have changed: update tools/site/search/keywords.txt");
-});
 
 test("one of the first three results answers a question", (t) => {
   const search = createSearch(pages);
@@ -30,7 +24,7 @@ test("one of the first three results answers a question", (t) => {
 
 /** @param {string} url @param {string} heading @param {string} text @param {number} weight */
 const page = (url, heading, text, weight = 1) => {
-  const sections = [{ id: "", heading, parent: "", keywords: "", links: [], passages: [{ text, lead: "", code: "" }] }];
+  const sections = [{ id: "", heading, parent: "", links: [], passages: [{ text, lead: "", code: "" }] }];
   return { url, title: heading, part: "", about: "", weight, sections };
 };
 
@@ -61,3 +55,31 @@ test("finds nothing for what is not a word of the manual", () => {
     assert.deepEqual(search(query), [], query.slice(0, 20));
   }
 });
+
+/** Searches Markdown pages, and returns URLs. @param {Record<string, string>} texts @param {string} query */
+function find(texts, query) {
+  const parsed = Object.entries(texts).map(([name, text]) => parsePage(`docs/${name}.md`, text));
+  const manual = { pages: new Map(parsed.map((page) => [page.file, page])), sections: [], order: [] };
+  return createSearch(searchData(manual))(query).map((result) => result.url);
+}
+
+test("finds a section by the question and the sentence that link to it", () => {
+  const texts = {
+    faq: "# FAQ\n## Why ghosts?\nSeats [linger](seats.md#grace) briefly. Relax.\n## Other\nSee [this](seats.md#teams).",
+    seats: "# Seats\n## Grace\nA minute.\n## Teams\nRed or blue.",
+  };
+  for (const query of ["ghosts", "linger", "briefly"]) {
+    assert.deepEqual(find(texts, query).sort(), ["docs/faq.html#why-ghosts", "docs/seats.html#grace"], query);
+  }
+  assert.deepEqual(find(texts, "relax"), ["docs/faq.html#why-ghosts"]);
+});
+
+for (const [what, query, worse, better] of [
+  ["the query's wording", "without react", "Works with React.", "Works without React."],
+  ["words in one sentence", "red blue", "Red cats chase. Dogs wear blue.", "Cats chase. Red dogs wear blue."],
+  ["Java to JavaScript", "java sdk", "JavaScript SDK, JavaScript SDK.", "An SDK written for Java."],
+]) {
+  test(`prefers ${what}`, () => {
+    assert.equal(find({ worse: `# Page\n${worse}`, better: `# Page\n${better}` }, query)[0], "docs/better.html");
+  });
+}
