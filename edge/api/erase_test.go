@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -88,4 +89,20 @@ func TestEraseAsksOneByOne(t *testing.T) {
 			t.Error(w.Code, w.Body, asked)
 		}
 	})
+}
+
+func TestEraseSaysWhenItFailedHalfway(t *testing.T) {
+	for _, halfway := range []bool{false, true} {
+		core := newFake(t)
+		a := newAPI(t, callerFunc(func(ctx context.Context, up *link.Up) (*link.Down, error) {
+			if up.GetAsk().GetErased() != nil || !halfway && up.GetAct().GetErase() {
+				return &link.Down{Body: &link.Down_Result{Result: &link.Result{Code: link.Code_BUSY}}}, nil
+			}
+			return core.Call(ctx, up)
+		}))
+		body := do(a, newRequest("DELETE", "/v1/users/alice", "")).Body.String()
+		if !strings.Contains(body, "BUSY") || strings.Contains(body, "partly erased") != halfway {
+			t.Errorf("halfway is %v: %s", halfway, body)
+		}
+	}
 }

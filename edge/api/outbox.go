@@ -78,17 +78,29 @@ func (a *API) eraseUser(ctx context.Context, in *eraseRequest) (empty, error) {
 	if err != nil {
 		return empty{}, err
 	}
-	for first := true; err == nil && (first || len(naming) > 0); first = false {
+	for first := true; first || len(naming) > 0; first = false {
 		part := naming[:min(len(naming), maxReferrers)]
 		naming = naming[len(part):]
 		err = a.applyUserCommand(ctx, &link.Act{
 			User: in.ID, What: &link.Act_Erase{Erase: true}, Naming: part, Messages: in.Messages == "erase",
 		})
+		if err != nil && first {
+			return empty{}, err
+		} else if err != nil {
+			return empty{}, partlyErased(err)
+		}
 	}
-	if err == nil {
-		err = a.announceErasure(ctx, &link.Erased{User: in.ID, Messages: in.Messages == "erase"})
+	if err := a.announceErasure(ctx, &link.Erased{User: in.ID, Messages: in.Messages == "erase"}); err != nil {
+		return empty{}, partlyErased(err)
 	}
-	return empty{}, err
+	return empty{}, nil
+}
+
+// partlyErased marks an error after the first step of an erasure, because a rejection usually has no effect.
+func partlyErased(err error) error {
+	e := *callError(err)
+	e.Message += "; the user is partly erased, so repeat the request"
+	return &e
 }
 
 // findReferrers returns the users who refer to a user without that user's actor knowing it. It runs before the erasure,

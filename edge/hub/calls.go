@@ -138,7 +138,7 @@ func isSheddable(up *link.Up) bool {
 	if act := up.GetAct(); act != nil {
 		return wire.SpecOf(methodOf(act)).GetOverload() != wire.CommandSpec_ADMITTED_BY_SHARD
 	}
-	return up.GetAsk() != nil
+	return up.GetAsk() != nil && up.GetAsk().GetErased() == nil // the user's shard has admitted that erasure
 }
 
 // methodOf returns the command that an act carries out, or "" if the protocol has none for it.

@@ -24,3 +24,10 @@ func TestShardMustAdmitWhatSigningOutNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestShardMustAdmitTheRestOfAnErasure(t *testing.T) {
+	erased := &link.Ask{What: &link.Ask_Erased{Erased: &link.Erased{User: "ann"}}}
+	if isSheddable(&link.Up{Body: &link.Up_Ask{Ask: erased}}) {
+		t.Error("an overloaded shard may keep the data of a user who is already erased")
+	}
+}
