@@ -102,7 +102,7 @@ func benchCommand() *cobra.Command {
 	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
 	f.StringVar(&opt.Part, "part", "", "run only one part. peer: watch, connect, churn;\n"+
 		"room: large, paced, small, tls, connect, pages, cursors, visitors; search: cost, latency;\n"+
-		"release: watch, churn, memory, large, small, join, change, model, replicated, reconnect;\n"+
+		"release: watch, churn, memory, large, small, latency, join, change, model, replicated, reconnect;\n"+
 		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; size: users, messages;\n"+
 		"latency: rooms, tls, tls-memory, replicas; turns: moves, waiting; bots: latency, idle;\n"+
 		"overload: messages, messages-cluster, reconnects, reconnects-cluster;\n"+

@@ -22,7 +22,7 @@ const (
 	latencyDuration  = 7 * time.Second // for each server and load, divided among the rounds
 )
 
-// latencyLoads are the offered rates, in percent of Centrifugo's peak.
+// latencyLoads are the offered rates, in percent of the other server's peak.
 var latencyLoads = []int{10, 25, 50, 75}
 
 // latency measures the delivery of messages at fixed rates below the peak.
@@ -31,8 +31,12 @@ func (r *runner) latency() error {
 	r.place.program = r.opt.Release
 	var panels []plotPanel
 	compare := func(title string, clients int) error {
-		points, err := r.compareLatency(title, r.conns(clients))
-		panels = append(panels, plotPanel{title, points})
+		clients = r.conns(clients)
+		err := r.withLatencyRooms(r.peers(), clients, func(groups [2]*messengers) error {
+			points, err := r.compareLatency(title, clients, groups)
+			panels = append(panels, plotPanel{title, points})
+			return err
+		})
 		if err != nil || r.opt.Plot == "" {
 			return err
 		}
@@ -165,25 +169,30 @@ func (r *runner) connectLatencyRooms(e *engine, t *target, clients int) (*messen
 	return g, r.runLatencyTurn(g, 0, &latencySide{})
 }
 
-// compareLatency runs Muster and Centrifugo by turns, first at full speed and then at each of latencyLoads.
-func (r *runner) compareLatency(title string, clients int) ([]plotPoint, error) {
+// withLatencyRooms calls run with the same rooms on each server of a pair.
+func (r *runner) withLatencyRooms(p pair, clients int, run func([2]*messengers) error) error {
 	r.chooseLimits(clients)
 	e, err := newEngine() // one for both servers, so that the idle one's pings are answered
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer e.close()
 	var groups [2]*messengers
-	for i, name := range servers {
-		t, err := r.startServer(i)
+	for i, name := range p.names {
+		t, err := p.start(i)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		defer t.stop()
 		if groups[i], err = r.connectLatencyRooms(e, t, clients); err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
+			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
+	return run(groups)
+}
+
+// compareLatency runs Muster and Centrifugo by turns, first at full speed and then at each of latencyLoads.
+func (r *runner) compareLatency(title string, clients int, groups [2]*messengers) ([]plotPoint, error) {
 	run := fmt.Sprintf("%d clients %s", clients, title)
 	sides, err := r.compareFullSpeed(run+", full speed", groups, 0)
 	if err != nil {
@@ -192,7 +201,8 @@ func (r *runner) compareLatency(title string, clients int) ([]plotPoint, error) 
 	peak := sides[1].median(latencyTurn.perSecond)
 	var points []plotPoint
 	for _, load := range latencyLoads {
-		res, sides, err := r.alternateTurns(fmt.Sprintf("%s, %d %% load", run, load), groups, peak*float64(load)/100)
+		res := newResult("latency", fmt.Sprintf("%s, %d %% load", run, load))
+		sides, err := r.alternateTurns(res, servers, groups, peak*float64(load)/100)
 		if err == nil {
 			putLatencyGap(res, sides, title, load)
 			points = append(points, newPlotPoint(load, res))
@@ -209,7 +219,8 @@ func (r *runner) compareLatency(title string, clients int) ([]plotPoint, error) 
 // compareFullSpeed keeps a number of messages in flight, or fullSpeedWindow if that is 0.
 func (r *runner) compareFullSpeed(run string, groups [2]*messengers, window int) ([2]latencySide, error) {
 	groups[0].window, groups[1].window = window, window
-	res, sides, err := r.alternateTurns(run, groups, 0)
+	res := newResult("latency", run)
+	sides, err := r.alternateTurns(res, servers, groups, 0)
 	if err == nil {
 		res.set("muster_times_centrifugo", medianOver(r.rounds(), func(round int) float64 {
 			return sides[1].turns[round].microsEach() / sides[0].turns[round].microsEach()
@@ -222,25 +233,24 @@ func (r *runner) compareFullSpeed(run string, groups [2]*messengers, window int)
 }
 
 // alternateTurns runs all rounds at one rate, and reports each server's figures.
-func (r *runner) alternateTurns(run string, groups [2]*messengers, perSecond float64) (*Result, [2]latencySide, error) {
-	res := newResult("latency", run)
+func (r *runner) alternateTurns(res *Result, names [2]string, groups [2]*messengers, perSecond float64) ([2]latencySide, error) {
 	var sides [2]latencySide
 	for n, i := range r.turnOrder() {
-		r.bar.Show(run, float64(n), float64(2*r.rounds()))
+		r.bar.Show(res.Run, float64(n), float64(2*r.rounds()))
 		if err := r.runLatencyTurn(groups[i], perSecond, &sides[i]); err != nil {
-			return res, sides, fmt.Errorf("%s: %w", servers[i], err)
+			return sides, fmt.Errorf("%s: %w", names[i], err)
 		}
 		t := sides[i].turns[n/2]
 		r.logf("%s: %-10s %6.0f/s  p50 %6.2f ms  p99 %6.2f ms  %4.0f µs of CPU each",
-			run, servers[i], t.perSecond(), t.p50, t.p99, t.microsEach())
+			res.Run, names[i], t.perSecond(), t.p50, t.p99, t.microsEach())
 	}
 	if perSecond > 0 {
 		res.set("offered_per_s", perSecond)
 	}
-	for i, name := range servers {
+	for i, name := range names {
 		sides[i].put(res, name+"_")
 	}
-	return res, sides, nil
+	return sides, nil
 }
 
 // putLatencyGap reports by how much Muster's latency exceeds Centrifugo's in the same round.

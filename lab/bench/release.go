@@ -33,6 +33,7 @@ func (r *runner) release() error {
 		part{"memory", func() error { return r.done(r.compareMemory(p)) }},
 		part{"large", func() error { return r.reportFullSpeed(r.compareTalk(p, large)) }},
 		part{"small", func() error { return r.reportFullSpeed(r.compareTalk(p, small)) }},
+		part{"latency", func() error { return r.withLatencyRooms(p, r.conns(latencyClients), r.compareLoads) }},
 		part{"join", func() error { return r.reportFullSpeed(r.compareJoins(p)) }},
 		part{"change", func() error { return r.reportFullSpeed(r.compareChanges(p)) }},
 		part{"model", func() error { return r.compareModels(program) }},
@@ -57,6 +58,27 @@ func (r *runner) reportFullSpeed(res *Result, err error) error {
 		}
 	}
 	return r.done(res, err)
+}
+
+// compareLoads measures delivery latency at full speed, and then at each of latencyLoads of the release's peak.
+func (r *runner) compareLoads(groups [2]*messengers) error {
+	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC))
+	measure := func(run string, perSecond float64) ([2]latencySide, error) {
+		res := newResult("release", "rooms of 10, "+run)
+		sides, err := r.alternateTurns(res, builds, groups, perSecond)
+		return sides, r.done(res, err)
+	}
+	sides, err := measure("full speed", 0)
+	if err != nil {
+		return err
+	}
+	peak := sides[1].median(latencyTurn.perSecond)
+	for _, load := range latencyLoads {
+		if _, err := measure(fmt.Sprintf("%d %% load", load), peak*float64(load)/100); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // compareMemory measures idle users. It runs one round, because each turn waits until the server has returned its free
