@@ -284,6 +284,9 @@ func (a *API) applyRelations(ctx context.Context, rows []ImportResult, direction
 	undo := map[string][]*link.ContactRow{}
 	for pair, err := range a.importSides(ctx, users, sides, &link.Import{Add: add, Each: true}) {
 		failures[pair] = err
+		if isBusy(err) {
+			failures[pair] = partlyApplied(err, "the relationship may have changed for one user")
+		}
 		// A limit was reached after the dry run. End the relationship for both users, so that they agree.
 		if err.Code == uint32(wire.CodeLimitExceeded) {
 			undo[pair[0]] = append(undo[pair[0]], &link.ContactRow{User: pair[1]})

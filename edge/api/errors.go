@@ -133,6 +133,15 @@ func coreRefusal(code link.Code, message string) *wire.Error {
 	return publish.Refusal(code).Error(message, wait)
 }
 
+func isBusy(err error) bool { return err != nil && callError(err).Code == uint32(wire.CodeBusy) }
+
+// partlyApplied adds the effect of a request's other steps to an error, because a rejection usually has no effect.
+func partlyApplied(err error, effect string) *Error {
+	e := *callError(err)
+	e.Message += "; " + effect + ", so repeat the request"
+	return &e
+}
+
 // callError returns the *Error in err, if there is one. Any other error means that a shard did not respond, although
 // the command may have reached it.
 func callError(err error) *Error {

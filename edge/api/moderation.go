@@ -145,7 +145,11 @@ func (a *API) askRemoval(ctx context.Context, shards []uint32, m *link.Removal) 
 			pending = append(pending, shards[i])
 		}
 	}
-	return pending, cmp.Or(errs...)
+	err := cmp.Or(errs...)
+	if isBusy(err) && !m.Check {
+		return nil, partlyApplied(err, "the content may be partly removed")
+	}
+	return pending, err
 }
 
 // restriction returns the command that sets when a ban or a mute ends.

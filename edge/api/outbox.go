@@ -96,12 +96,7 @@ func (a *API) eraseUser(ctx context.Context, in *eraseRequest) (empty, error) {
 	return empty{}, nil
 }
 
-// partlyErased marks an error after the first step of an erasure, because a rejection usually has no effect.
-func partlyErased(err error) error {
-	e := *callError(err)
-	e.Message += "; the user is partly erased, so repeat the request"
-	return &e
-}
+func partlyErased(err error) error { return partlyApplied(err, "the user is partly erased") }
 
 // findReferrers returns the users who refer to a user without that user's actor knowing it. It runs before the erasure,
 // so that a later reference is kept. It queries one shard at a time, because a shard that 0.1 created searches all of

@@ -138,7 +138,13 @@ func isSheddable(up *link.Up) bool {
 	if act := up.GetAct(); act != nil {
 		return wire.SpecOf(methodOf(act)).GetOverload() != wire.CommandSpec_ADMITTED_BY_SHARD
 	}
-	return up.GetAsk() != nil && up.GetAsk().GetErased() == nil // the user's shard has admitted that erasure
+	return up.GetAsk() != nil && !deletesContent(up.GetAsk())
+}
+
+// deletesContent reports whether a query is one shard's part of an erasure or a removal. The other shards do their parts
+// regardless, so rejecting it would leave the work half done.
+func deletesContent(ask *link.Ask) bool {
+	return ask.GetErased() != nil || ask.GetRemoval() != nil && !ask.GetRemoval().Check
 }
 
 // methodOf returns the command that an act carries out, or "" if the protocol has none for it.

@@ -31,3 +31,12 @@ func TestShardMustAdmitTheRestOfAnErasure(t *testing.T) {
 		t.Error("an overloaded shard may keep the data of a user who is already erased")
 	}
 }
+
+func TestShardMustAdmitARemovalButNotItsPolls(t *testing.T) {
+	for _, poll := range []bool{false, true} {
+		removal := &link.Ask{What: &link.Ask_Removal{Removal: &link.Removal{User: "ann", Check: poll}}}
+		if got := isSheddable(&link.Up{Body: &link.Up_Ask{Ask: removal}}); got != poll {
+			t.Errorf("poll is %v, but sheddable is %v", poll, got)
+		}
+	}
+}

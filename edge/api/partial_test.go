@@ -1,0 +1,48 @@
+package api
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"muster/actors/link"
+)
+
+// BUSY usually means that nothing happened, so a request of several steps must say when that is not true.
+func TestBusyReportsAPartialEffect(t *testing.T) {
+	const contacts = `{"contacts":[{"user":"bob","subscription":"both"}]}`
+	importOfBob := func(dryRun bool) func(*link.Up) bool {
+		return func(up *link.Up) bool {
+			return up.GetAct().GetUser() == "bob" && up.GetAct().GetImport().GetCheck() == dryRun
+		}
+	}
+	clearsStatus := func(up *link.Up) bool { return up.GetAct().GetClearStatus() }
+	removes := func(up *link.Up) bool { return up.GetAsk().GetRemoval() != nil }
+	readsRoom := func(up *link.Up) bool { return up.GetAct().GetCommand().GetRoomGet() != nil }
+	for _, c := range []struct {
+		name, method, path, body string
+		busy                     func(*link.Up) bool
+		partial                  bool
+	}{
+		{"start of a removal", "DELETE", "users/alice/content", "", clearsStatus, false},
+		{"rest of a removal", "DELETE", "users/alice/content", "", removes, true},
+		{"removal in a room", "DELETE", "users/alice/content?room=team:a", "", removes, true},
+		{"dry run of contacts", "POST", "users/alice/contacts", contacts, importOfBob(true), false},
+		{"one side of a contact", "POST", "users/alice/contacts", contacts, importOfBob(false), true},
+		{"state after adding members", "POST", "rooms/team:a/members", `{"users":["bob"]}`, readsRoom, true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			a := newAPI(t, callerFunc(func(_ context.Context, up *link.Up) (*link.Down, error) {
+				result := &link.Result{}
+				if c.busy(up) {
+					result.Code = link.Code_BUSY
+				}
+				return &link.Down{Body: &link.Down_Result{Result: result}}, nil
+			}))
+			body := do(a, newRequest(c.method, "/v1/"+c.path, c.body)).Body.String()
+			if !strings.Contains(body, "BUSY") || strings.Contains(body, "repeat the request") != c.partial {
+				t.Errorf("got %s; want BUSY, with a partial effect: %v", body, c.partial)
+			}
+		})
+	}
+}
