@@ -4,6 +4,7 @@ import asyncio
 import copy
 import random
 import time
+from abc import abstractmethod
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Generic, Self, TypeVar
@@ -13,6 +14,7 @@ import httpx
 
 from muster._call import ApiError, Call, decode, id_text
 from muster._operations import AsyncOperations, Operations
+from muster._pools import LIMITS, LoopPools
 
 # In seconds. An attempt lasts just longer than the server's own timeout, so a frozen node leaves time for the next.
 ATTEMPT_TIMEOUT = 12.0
@@ -29,8 +31,6 @@ class _Nodes:
 
 
 class _Client(Generic[Http]):
-    _http_class: type[Http]
-
     def __init__(
         self,
         urls: str | Sequence[str],
@@ -59,8 +59,10 @@ class _Client(Generic[Http]):
         self._retry = retry
         self._user: str | None = None
         self._user_rights = False
-        # Each job of a bot holds a connection for its renewals, so the pool has no limit.
-        self._http: Http = http or self._http_class(limits=httpx.Limits(max_connections=None))
+        self._set_http(http)
+
+    @abstractmethod
+    def _set_http(self, http: Http | None) -> None: ...
 
     def as_user(self, user: str | int | UUID) -> Self:
         """Returns a client that acts on behalf of a user in rooms, lobbies and pools. Its other calls fail."""
@@ -100,17 +102,16 @@ class _Attempts:
         self._end = time.monotonic() + client._timeout + self._long_poll
         self._pause = FIRST_PAUSE
 
-    def next_request(self) -> httpx.Request:
+    def next_request(self, http: httpx.Client | httpx.AsyncClient) -> httpx.Request:
         client = self._client
         self._node = client._nodes.current
-        request: httpx.Request = client._http.build_request(
+        return http.build_request(
             self._call.method,
             client._nodes.urls[self._node] + self._call.target(),
             headers=client._headers,
             content=self._call.content(),
             timeout=min(max(self._end - time.monotonic(), FIRST_PAUSE), client._attempt_timeout + self._long_poll),
         )
-        return request
 
     def pause_after(self, cause: ApiError | httpx.RequestError) -> float:
         """Returns how long to wait before the next attempt, or raises the call's error."""
@@ -135,13 +136,14 @@ class _Attempts:
 class Backend(_Client[httpx.Client], Operations):
     """A client of Muster's HTTP API, which threads can share. It retries temporary failures on the next address."""
 
-    _http_class = httpx.Client
+    def _set_http(self, http: httpx.Client | None) -> None:
+        self._http = http or httpx.Client(limits=LIMITS)
 
     def _run(self, call: Call) -> Any:
         attempts = _Attempts(self, call)
         while True:
             try:
-                return decode(self._http.send(attempts.next_request()))
+                return decode(self._http.send(attempts.next_request(self._http)))
             except (ApiError, httpx.RequestError) as error:
                 time.sleep(attempts.pause_after(error))
 
@@ -157,21 +159,24 @@ class Backend(_Client[httpx.Client], Operations):
 
 
 class AsyncBackend(_Client[httpx.AsyncClient], AsyncOperations):
-    """Backend for asyncio. Use it in one event loop."""
+    """Backend for asyncio. Event loops can share it, unless you pass your own `http`."""
 
-    _http_class = httpx.AsyncClient
+    def _set_http(self, http: httpx.AsyncClient | None) -> None:
+        self._http = http
+        self._pools = LoopPools()
 
     async def _run(self, call: Call) -> Any:
         attempts = _Attempts(self, call)
+        http = self._http or await self._pools.current()
         while True:
             try:
-                return decode(await self._http.send(attempts.next_request()))
+                return decode(await http.send(attempts.next_request(http)))
             except (ApiError, httpx.RequestError) as error:
                 await asyncio.sleep(attempts.pause_after(error))
 
     async def aclose(self) -> None:
-        """Closes the connections, which this client shares with those derived from it."""
-        await self._http.aclose()
+        """Closes this loop's connections, which this client shares with those derived from it."""
+        await (self._http.aclose() if self._http else self._pools.close_current())
 
     async def __aenter__(self) -> Self:
         return self

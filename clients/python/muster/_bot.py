@@ -41,6 +41,8 @@ async def run_bot(
     seconds after this one has died. When it is cancelled, running handlers get `grace` seconds, and the rest go to
     other workers. It outlasts outages, and raises only if Muster rejects its first claim.
     """
+    if not isinstance(api, AsyncBackend):
+        raise TypeError("run_bot needs an AsyncBackend")
     if concurrency < 1:
         raise ValueError("concurrency must be positive")
     jobs: set[asyncio.Task[None]] = set()
@@ -121,10 +123,19 @@ async def call_handler(handle: Handler, job: BotLease, answer: Answer, threads: 
             result = await asyncio.get_running_loop().run_in_executor(threads, handle, job, answer)
         if inspect.isawaitable(result):
             await result
-    except Exception:
+        elif inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise TypeError("a handler must call answer.write instead of yielding its text")
+    except (Exception, asyncio.CancelledError) as error:
+        if isinstance(error, asyncio.CancelledError) and is_cancelling():  # otherwise it awaited a cancelled task
+            raise
         log.exception("the handler of bot %s has failed in %s", job["bot"], job["room"])
         return False
     return True
+
+
+def is_cancelling() -> bool:
+    task = asyncio.current_task()
+    return task is not None and task.cancelling() > 0
 
 
 async def renew(api: AsyncBackend, job: BotLease) -> None:

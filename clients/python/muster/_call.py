@@ -50,6 +50,20 @@ def id_text(value: object) -> str:
     return str(value)
 
 
+def uuid_text(value: object) -> str:
+    if not isinstance(value, uuid.UUID):
+        raise TypeError(f"{type(value).__name__} is not JSON serializable")
+    return str(value)
+
+
+def query_value(name: str, value: Any) -> Any:
+    if not isinstance(value, list | tuple):
+        return value
+    if not value:
+        raise ValueError(f"{name} must not be empty, because Muster would ignore it")
+    return ",".join(map(str, value))
+
+
 @dataclass
 class Call:
     """An operation with its arguments, of which those that are None are left out."""
@@ -75,18 +89,16 @@ class Call:
     def target(self) -> str:
         args = iter(self.args)
         path = re.sub(r"\{\w+\}", lambda _: quote(id_text(next(args)), safe=""), self.path)
-        query = {
-            name: ",".join(map(str, value)) if isinstance(value, list | tuple) else value
-            for name, value in self.query.items()
-            if value is not None
-        }
+        query = {name: query_value(name, value) for name, value in self.query.items() if value is not None}
         return f"{path}?{httpx.QueryParams(query)}" if query else path
 
     def content(self) -> bytes | None:
         if self.body is None:
             return None
         fields = {name: value for name, value in self.body.items() if value is not None}
-        return json.dumps(fields, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+        return json.dumps(
+            fields, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=uuid_text
+        ).encode()
 
 
 def decode(response: httpx.Response) -> Any:

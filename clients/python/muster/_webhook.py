@@ -24,12 +24,17 @@ class Webhook:
     """Verifies webhooks and hooks with a value of the setting webhook-secret."""
 
     def __init__(self, secret: str) -> None:
-        self._key = base64.b64decode(secret.strip().removeprefix("whsec_"), validate=True)
+        try:
+            self._key = base64.b64decode(secret.strip().removeprefix("whsec_"), validate=True)
+        except ValueError:
+            raise ValueError("pass one secret, whsec_ followed by base64; during a rotation, either works") from None
         if not self._key:
             raise ValueError("secret is required")
 
     def verify(self, body: bytes, headers: Headers) -> Any:
         """Returns the JSON of a request's raw body, or raises SignatureError."""
+        if not isinstance(body, bytes | bytearray):
+            raise TypeError(f"body must be the request's raw bytes, but got {type(body).__name__}")
         fields = {name.lower(): value for name, value in headers.items()}
         sent_at = fields.get("webhook-timestamp", "")
         prefix = f"{fields.get('webhook-id', '')}.{sent_at}.".encode(errors="replace")

@@ -5,6 +5,7 @@ import re
 import subprocess
 import threading
 import uuid
+import warnings
 from collections import deque
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -30,7 +31,8 @@ class App:
 
     def token(self, user: str | int | uuid.UUID, **claims: Unpack[Claims]) -> str:
         claims["app"] = self.name
-        return Signer(DEV_KEY).sign(user, **claims)
+        with warnings.catch_warnings(action="ignore"):  # PyJWT warns that the key is short
+            return Signer(DEV_KEY).sign(user, **claims)
 
     def backend(self) -> Backend:
         return Backend(self.api_url, DEV_KEY, app=self.name)

@@ -1,7 +1,10 @@
+import asyncio
+import uuid
+
 import httpx
 import pytest
 
-from muster import ApiError, Backend
+from muster import ApiError, AsyncBackend, Backend
 
 
 class LosesResponses(httpx.HTTPTransport):
@@ -46,3 +49,23 @@ def test_a_mistake_never_acts_with_the_backends_rights(api):
     for mistake in (lambda: api.as_user(None), lambda: api.history(".."), lambda: api.as_user(7).events()):
         with pytest.raises(ValueError):
             mistake()
+
+
+def test_an_async_client_outlasts_its_event_loop(settings, api):
+    """Django runs each async view in a new loop under WSGI."""
+    api.create_room(room="team:1")
+    shared = AsyncBackend(**settings)
+    assert [asyncio.run(shared.send("team:1", body=n))["offset"] for n in range(3)] == [2, 3, 4]
+    asyncio.run(shared.aclose())
+
+
+def test_a_uuid_is_an_id_in_a_body(api):
+    user = uuid.uuid4()
+    api.create_room(room="team:1", members=[user])
+    assert [member["user"] for member in api.members("team:1")["members"]] == [str(user)]
+
+
+def test_an_empty_filter_does_not_match_everything(api):
+    api.create_room(room="team:1", members=["ann"])
+    with pytest.raises(ValueError, match="users"):
+        api.members("team:1", users=[])

@@ -89,3 +89,33 @@ def test_an_answer_that_is_too_large_fails_once(play):
 def test_an_unknown_bot_is_an_error(play):
     with pytest.raises(ApiError, match="UNKNOWN_TARGET"):
         play(lambda client: run_bot(client, "nobody", print))
+
+
+def test_a_sync_client_is_an_error(api):
+    with pytest.raises(TypeError, match="AsyncBackend"):
+        asyncio.run(run_bot(api, "nobody", print))
+
+
+async def await_cancelled_task():
+    task = asyncio.create_task(asyncio.Event().wait())
+    task.cancel()
+    await task
+
+
+async def yield_text():
+    yield "lost"
+
+
+@pytest.mark.parametrize("mistake", [await_cancelled_task, yield_text])
+def test_a_handlers_mistake_counts_as_a_failed_attempt(play, mistake, caplog):
+    mistakes = [mistake]
+
+    def handle(job, answer):
+        return mistakes.pop()() if mistakes else answer.write(str(job["attempt"]))
+
+    async def story(client):
+        async with worker(client, handle):
+            await until_answers(client, ("2", "done"))
+
+    play(story)
+    assert "has failed" in caplog.text

@@ -6,7 +6,7 @@ import httpx
 import pytest
 import shop
 
-from muster import new_client_id
+from muster import Webhook, new_client_id
 
 
 def test_a_users_message_passes_the_hook_and_reaches_the_webhook(servers, settings, api):
@@ -31,3 +31,10 @@ def test_only_a_recent_signature_with_the_secret_is_accepted(servers, key, age, 
     signature = base64.b64encode(hmac.digest(key * 32, f"a.{at}.{body}".encode(), "sha256")).decode()
     headers = {"webhook-id": "a", "webhook-timestamp": at, "webhook-signature": f"v1,old v1,{signature}"}
     assert httpx.post(f"{servers.shop}/events", content=body, headers=headers, timeout=60).status_code == status
+
+
+def test_a_webhook_explains_wrong_arguments():
+    with pytest.raises(ValueError, match="one secret"):
+        Webhook(f"{shop.SECRET},{shop.SECRET}")
+    with pytest.raises(TypeError, match="raw bytes"):
+        Webhook(shop.SECRET).verify("{}", {})

@@ -25,3 +25,8 @@ def test_a_node_that_does_not_start_says_why():
         pass
     with pytest.raises(RuntimeError, match="TEST_MUSTER_BINARY"), start_node(binary="no-such-program"):
         pass
+
+
+def test_a_token_causes_no_warning(servers, recwarn):
+    servers.node.create_app().token(7)
+    assert not [warning for warning in recwarn if "key" in str(warning.message)]
