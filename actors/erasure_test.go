@@ -198,6 +198,22 @@ func fillOutboxes(e *testEdge) {
 	}
 }
 
+func TestRetryOfTheBackendDoesNotRestoreAnErasedOutbox(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		pass(4 * time.Second)
+		first := clientID(1)
+		e.replied(e.publishFrom("", erasedID, first, erasedText))
+		pass(time.Second)
+		e.erase(erasedID, true)
+		if code := e.code(e.publishFrom("", erasedID, first, erasedText)); code != link.Code_ID_EXPIRED {
+			t.Errorf("the retry gets %v", code)
+		}
+		d.expectGone(t, erasedText)
+		e.offset(e.publishFrom("", erasedID, clientID(2), "for a new user with the ID"))
+	})
+}
+
 func TestErasedSenderIsNotDeliveredBeforeTheSweep(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e := c.edges[0]
