@@ -141,7 +141,7 @@ func isSheddable(up *link.Up) bool {
 	return up.GetAsk() != nil && !deletesContent(up.GetAsk())
 }
 
-// deletesContent reports whether a query is one shard's part of an erasure or a removal. The other shards do their parts
+// deletesContent reports whether a query is one shard's part of an erasure or a removal. The other shards do theirs
 // regardless, so rejecting it would leave the work half done.
 func deletesContent(ask *link.Ask) bool {
 	return ask.GetErased() != nil || ask.GetRemoval() != nil && !ask.GetRemoval().Check

@@ -233,7 +233,9 @@ func (r *runner) compareFullSpeed(run string, groups [2]*messengers, window int)
 }
 
 // alternateTurns runs all rounds at one rate, and reports each server's figures.
-func (r *runner) alternateTurns(res *Result, names [2]string, groups [2]*messengers, perSecond float64) ([2]latencySide, error) {
+func (r *runner) alternateTurns(
+	res *Result, names [2]string, groups [2]*messengers, perSecond float64,
+) ([2]latencySide, error) {
 	var sides [2]latencySide
 	for n, i := range r.turnOrder() {
 		r.bar.Show(res.Run, float64(n), float64(2*r.rounds()))
