@@ -84,7 +84,7 @@ async def answer_job(api: AsyncBackend, job: BotLease, handle: Handler, threads:
     job.setdefault("messages", [])
     job.setdefault("context", [])
     stream = AnswerStream(api, job)
-    handling = asyncio.create_task(call_handler(handle, job, stream.answer, threads))
+    handling = asyncio.create_task(call_handler(handle, job, stream.answer, threads, asyncio.current_task()))
     requests = [asyncio.create_task(stream.relay(handling)), asyncio.create_task(renew(api, job))]
 
     async def stop() -> None:
@@ -114,8 +114,10 @@ async def answer_job(api: AsyncBackend, job: BotLease, handle: Handler, threads:
         await asyncio.wait_for(ending, GIVE_BACK_TIMEOUT)
 
 
-async def call_handler(handle: Handler, job: BotLease, answer: Answer, threads: ThreadPoolExecutor) -> bool:
-    """Returns whether the handler has succeeded."""
+async def call_handler(
+    handle: Handler, job: BotLease, answer: Answer, threads: ThreadPoolExecutor, parent: asyncio.Task[object] | None
+) -> bool:
+    """Returns whether the handler has succeeded. A cancellation that the handler has caused is a failure."""
     try:
         if inspect.iscoroutinefunction(handle):
             result: object = handle(job, answer)
@@ -126,16 +128,13 @@ async def call_handler(handle: Handler, job: BotLease, answer: Answer, threads: 
         elif inspect.isgenerator(result) or inspect.isasyncgen(result):
             raise TypeError("a handler must call answer.write instead of yielding its text")
     except (Exception, asyncio.CancelledError) as error:
-        if isinstance(error, asyncio.CancelledError) and is_cancelling():  # otherwise it awaited a cancelled task
+        # An event loop that closes cancels all tasks at once, so the parent may not have stopped the answer yet.
+        shutting_down = parent is not None and parent.cancelling() > 0
+        if isinstance(error, asyncio.CancelledError) and (answer.stopped or shutting_down):
             raise
         log.exception("the handler of bot %s has failed in %s", job["bot"], job["room"])
         return False
     return True
-
-
-def is_cancelling() -> bool:
-    task = asyncio.current_task()
-    return task is not None and task.cancelling() > 0
 
 
 async def renew(api: AsyncBackend, job: BotLease) -> None:

@@ -102,11 +102,16 @@ async def await_cancelled_task():
     await task
 
 
+async def cancel_own_task():
+    asyncio.current_task().cancel()
+    await asyncio.Future()
+
+
 async def yield_text():
     yield "lost"
 
 
-@pytest.mark.parametrize("mistake", [await_cancelled_task, yield_text])
+@pytest.mark.parametrize("mistake", [await_cancelled_task, cancel_own_task, yield_text])
 def test_a_handlers_mistake_counts_as_a_failed_attempt(play, mistake, caplog):
     mistakes = [mistake]
 
