@@ -198,19 +198,17 @@ func fillOutboxes(e *testEdge) {
 	}
 }
 
-func TestRetryOfTheBackendDoesNotRestoreAnErasedOutbox(t *testing.T) {
-	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+// The guides of 0.2 and 0.3 create a client ID, erase a user, and then publish to that user with the ID.
+func TestBackendPublishesWithAnIDFromBeforeAnErasure(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, _ *disk) {
 		e := c.edges[0]
 		pass(4 * time.Second)
-		first := clientID(1)
-		e.replied(e.publishFrom("", erasedID, first, erasedText))
+		id := clientID(1)
 		pass(time.Second)
 		e.erase(erasedID, true)
-		if code := e.code(e.publishFrom("", erasedID, first, erasedText)); code != link.Code_ID_EXPIRED {
-			t.Errorf("the retry gets %v", code)
+		if offset := e.offset(e.publishFrom("", erasedID, id, "welcome back")); offset != 1 {
+			t.Errorf("the entry has offset %d, want 1", offset)
 		}
-		d.expectGone(t, erasedText)
-		e.offset(e.publishFrom("", erasedID, clientID(2), "for a new user with the ID"))
 	})
 }
 

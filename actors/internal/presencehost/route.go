@@ -1,7 +1,6 @@
 package presencehost
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -63,8 +62,7 @@ func (h *Host) Route(m *link.Up, app, id string, in presence.Input, now time.Tim
 		h.shard.Reject(m, link.Code_BAD_REQUEST, "no such command or user in this shard")
 		return
 	}
-	// What the backend publishes is the recipient's data.
-	if p, ok := in.(presence.Publish); ok && h.shard.Forgotten(core.Key{App: app, ID: cmp.Or(p.Sender, id)}, p.ID) {
+	if p, ok := in.(presence.Publish); ok && h.shard.Forgotten(core.Key{App: app, ID: p.Sender}, p.ID) {
 		h.shard.Reject(m, link.Code(core.IDExpired), shard.IDForgotten)
 		return
 	}
