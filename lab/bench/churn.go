@@ -5,6 +5,8 @@ package bench
 import (
 	"fmt"
 	"time"
+
+	"muster/clients/wire"
 )
 
 const (
@@ -96,12 +98,30 @@ func (ch *churner) step(i int) {
 		c.at, c.saw = leaving, 0
 		ch.f.leave(c.m)
 	case c.at == leaving && c.m.phase == closed:
-		c.at, c.saw = away, 0
-		c.m.session = ""
 		ch.done++
-		ch.active--
-		ch.free = append(ch.free, i)
+		ch.returnToPool(i)
 	}
+}
+
+func (ch *churner) returnToPool(i int) {
+	c := &ch.cycles[i]
+	c.at, c.saw = away, 0
+	c.m.session = ""
+	ch.active--
+	ch.free = append(ch.free, i)
+}
+
+// handleClose handles the end of a user's socket. An overloaded server may reject a connect, which is neither a
+// failure nor a finished cycle.
+func (ch *churner) handleClose(i int, err error) {
+	c := &ch.cycles[i]
+	unseen := c.at == coming && !c.m.ready && c.saw == 0
+	if unseen && wire.CloseCode(c.m.code) == wire.CloseRateLimited {
+		ch.returnToPool(i)
+		return
+	}
+	gone(&c.m.client, err)
+	ch.step(i)
 }
 
 func (ch *churner) start() error {
@@ -110,11 +130,9 @@ func (ch *churner) start() error {
 	c := &ch.cycles[i]
 	c.at, c.saw = coming, 0
 	c.m.leaving, c.m.session = false, ""
+	c.m.code = 0
 	ch.active++
-	c.m.gone = func(cl *client, err error) {
-		gone(cl, err)
-		ch.step(i)
-	}
+	c.m.gone = func(_ *client, err error) { ch.handleClose(i, err) }
 	c.m.after = func() { ch.step(i) }
 	return ch.f.e.dial(&c.m.client, ch.f.t.addr)
 }

@@ -5,6 +5,8 @@ package bench
 import (
 	"fmt"
 	"testing"
+
+	"muster/clients/wire"
 )
 
 // A connecting user may appear offline once, and only to a watcher whose reply listed them as pending.
@@ -28,5 +30,34 @@ func TestChurnAcceptsALateInitialView(t *testing.T) {
 		if err := f.err(); (err != nil) != c.wrong {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+func TestChurnRetriesOnlyRejectedConnects(t *testing.T) {
+	const busy = uint16(wire.CloseRateLimited)
+	for name, test := range map[string]struct {
+		code      uint16
+		connected bool
+		saw       uint32
+		retried   bool
+	}{
+		"a rejected connect":                    {code: busy, retried: true},
+		"a rejected connect that a watcher saw": {code: busy, saw: 1},
+		"a connected user":                      {code: busy, connected: true},
+		"a broken socket":                       {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := &member{f: &fleet{}, ready: test.connected}
+			m.owner = m
+			m.code = test.code
+			ch := &churner{f: m.f, all: 0b11, active: 1, cycles: []cycle{{m: m, at: coming, saw: test.saw}}}
+			ch.handleClose(0, nil)
+			if failed := len(m.f.failures) > 0; failed == test.retried {
+				t.Errorf("failures: %v", m.f.failures)
+			}
+			if retried := len(ch.free) == 1; retried != test.retried || ch.done != 0 {
+				t.Errorf("%d users are back in the pool, and %d cycles are done", len(ch.free), ch.done)
+			}
+		})
 	}
 }
