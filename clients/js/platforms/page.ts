@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Key, type WebDriver, type WebElement } from "selenium-webdriver";
+import { error, Key, type WebDriver, type WebElement } from "selenium-webdriver";
 import { pathOf } from "../build/project.js";
 import { until } from "./wait.ts";
 
@@ -22,6 +22,18 @@ async function isAtRest(element: Element): Promise<boolean> {
   return measure() === before;
 }
 
+/** Waits like `until`, and tries again if the page removes an element while the driver is using it. */
+function untilInPage<T>(get: () => Promise<T>, what: string): Promise<NonNullable<T>> {
+  return until(async () => {
+    try {
+      return await get();
+    } catch (cause) {
+      if (cause instanceof error.StaleElementReferenceError) return undefined;
+      throw cause;
+    }
+  }, what);
+}
+
 /** What a user does in a browser's window. */
 export class Page {
   readonly driver: WebDriver;
@@ -39,11 +51,11 @@ export class Page {
 
   /** Waits for a visible element that contains a text. */
   see(selector: string, text = ""): Promise<WebElement> {
-    return until(() => this.#find(selector, text), `${selector} ${text}`);
+    return untilInPage(() => this.#find(selector, text), `${selector} ${text}`);
   }
 
   async gone(selector: string): Promise<void> {
-    await until(async () => !(await this.#find(selector, "")), `${selector} to disappear`);
+    await untilInPage(async () => !(await this.#find(selector, "")), `${selector} to disappear`);
   }
 
   #find(selector: string, text: string): Promise<WebElement | null> {
@@ -52,7 +64,7 @@ export class Page {
 
   /** Waits for an element that does not move, so that the pointer cannot miss it. */
   #findAtRest(selector: string, text = ""): Promise<WebElement> {
-    return until(async () => {
+    return untilInPage(async () => {
       const element = await this.see(selector, text);
       return (await this.driver.executeScript(isAtRest, element)) ? element : undefined;
     }, `${selector} ${text} to stop moving`);
