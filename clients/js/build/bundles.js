@@ -8,6 +8,7 @@ const SOURCE = pathOf("src");
 const EMOJI = { "ui/emojidata": "muster.emoji.js" };
 const ELEMENT_LIBRARIES = ["virtua", "preact"];
 const LAZY_PICKER = redirectImport("ui/emoji.tsx", "frimousse", "ui/picker.tsx");
+const PRESENCE_ONLY = replaceModule("./edition.js", "export const FULL = false;");
 const MINIFIED = { minify: true, comments: false };
 
 /**
@@ -21,13 +22,24 @@ export function bundleEntry(entry, format) {
   const files = { ...otherEntries(entry, isCommonJs ? "cjs" : "js"), ...EMOJI };
   const plugins = [LAZY_PICKER, keepImports(SOURCE, files, contained)];
   if (entry.name === "muster.presence") {
-    plugins.unshift(replaceModule("./edition.js", "export const FULL = false;"));
+    plugins.unshift(PRESENCE_ONLY);
     return bundle(entry.module, { plugins }, { format, ...MINIFIED });
   }
   const banner = (entry.usesReact ? '"use client";\n' : "") + licenseBanner(contained);
   // People read muster.js, which they can copy without its declarations.
   const jsdoc = entry.name === "muster" && !isCommonJs;
   return bundle(entry.module, { plugins }, { format, banner, comments: { jsdoc } });
+}
+
+/**
+ * Returns an entry's code for React Native. It is CommonJS, because React Native's Jest preset loads it too, and keeps
+ * its names for stack traces.
+ * @param {Entry} entry
+ */
+export function bundleNativeEntry(entry) {
+  const plugins = [replaceModule("./importws.js", "export function importWs() {}")];
+  if (entry.name === "muster.presence") plugins.push(PRESENCE_ONLY);
+  return bundle(entry.module, { plugins }, { format: "cjs", minify: { mangle: false }, comments: false });
 }
 
 /**

@@ -1,6 +1,13 @@
 // Builds src into dist. With --check it writes nothing, and fails if the committed files are stale.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { bundleElement, bundleEntry, bundleLexer, bundleMinifiedClient, bundlePicker } from "./bundles.js";
+import {
+  bundleElement,
+  bundleEntry,
+  bundleLexer,
+  bundleMinifiedClient,
+  bundleNativeEntry,
+  bundlePicker,
+} from "./bundles.js";
 import { bundleDeclarations } from "./declarations.js";
 import { emojiModule } from "./emoji.js";
 import { bundleLocales } from "./locales.js";
@@ -13,6 +20,7 @@ const built = new Map([...(await bundleDeclarations()), ...(await bundleLocales(
 for (const entry of ENTRIES) {
   built.set(`${entry.name}.js`, await bundleEntry(entry, "esm"));
   built.set(`${entry.name}.cjs`, await bundleEntry(entry, "cjs"));
+  if (entry.native) built.set(`${entry.name}.native.cjs`, await bundleNativeEntry(entry));
 }
 built.set("muster.ui.css", css.replaceAll(/\s*\/\*.*?\*\//gs, "").trimStart());
 built.set("muster.emoji.js", emojiModule());

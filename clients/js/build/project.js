@@ -12,12 +12,13 @@ import { fileURLToPath } from "node:url";
  * @property {string[]} [esmOnly] Its libraries that have no CommonJS build, and which its .cjs file therefore contains.
  *   Neither Jest nor Node before 20.19 can require an ES module.
  * @property {boolean} [usesReact]
+ * @property {boolean} [native] Whether it contains importws.ts, and so needs another file for React Native.
  */
 
 /** @type {Entry[]} */
 export const ENTRIES = [
-  { name: "muster", module: "index" },
-  { name: "muster.presence", module: "presenceonly", types: "presencetypes" },
+  { name: "muster", module: "index", native: true },
+  { name: "muster.presence", module: "presenceonly", types: "presencetypes", native: true },
   { name: "muster.stores", module: "stores/index" },
   { name: "muster.react", module: "react/index", usesReact: true },
   { name: "muster.ui", module: "ui/index", usesReact: true, esmOnly: ["marked"] },

@@ -4976,6 +4976,19 @@ var Conn = class {
 		if (!call.onPart || body.done || SYNC_REPLIES.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
 	}
 };
+// src/importws.ts
+async function importWs() {
+	const name = "ws";
+	try {
+		return await import(
+			/* @vite-ignore */
+			/* webpackIgnore: true */
+			name
+);
+	} catch {
+		return;
+	}
+}
 // src/token.ts
 const MAX = 8192;
 function claimsOf(token) {
@@ -5417,16 +5430,13 @@ function open(Socket, url) {
 }
 async function nodeSocket() {
 	try {
-		return (await importWs().catch(requireWs)).WebSocket;
+		return (await importWs() ?? requireWs()).WebSocket;
 	} catch {
 		throw new FatalError({
 			name: "NO_WEBSOCKET",
 			message: "WebSocket is not available: install the ws package or set options.WebSocket"
 		});
 	}
-}
-async function importWs() {
-	return importWs.constructor("return import(\"ws\")")();
 }
 function requireWs() {
 	const node = Reflect.get(globalThis, "process");

@@ -5482,6 +5482,26 @@ var Conn = class {
 		if (!call.onPart || body.done || SYNC_REPLIES.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
 	}
 };
+// src/importws.ts
+/**
+* @internal Imports the package `ws`, or resolves to undefined. The build replaces this module for React Native,
+* because Hermes rejects any file with a dynamic import.
+*
+* The variable keeps an app's bundler from resolving the import. In the presence entry, the minifier inlines it, and
+* bundles for Node rely on that to contain the package. The `try` marks it as optional there.
+*/
+async function importWs() {
+	const name = "ws";
+	try {
+		return await import(
+			/* @vite-ignore */
+			/* webpackIgnore: true */
+			name
+);
+	} catch {
+		return;
+	}
+}
 // src/token.ts
 const MAX = 8192;
 /** Returns the claims of a token without verifying it. An opaque token has none. */
@@ -5959,7 +5979,7 @@ function open(Socket, url) {
 /** Loads the WebSocket class of the `ws` package. Node has its own only since version 22. */
 async function nodeSocket() {
 	try {
-		return (await importWs().catch(requireWs)).WebSocket;
+		return (await importWs() ?? requireWs()).WebSocket;
 	} catch {
 		throw new FatalError({
 			name: "NO_WEBSOCKET",
@@ -5967,11 +5987,7 @@ async function nodeSocket() {
 		});
 	}
 }
-/** The import is compiled only here: bundlers would resolve it, and Hermes rejects any file that contains one. */
-async function importWs() {
-	return importWs.constructor("return import(\"ws\")")();
-}
-/** For a process that may not compile strings. It searches from the program, because Hermes rejects import.meta. */
+/** For Jest, which rejects a dynamic import. It searches from the program, because Hermes rejects import.meta. */
 function requireWs() {
 	const node = Reflect.get(globalThis, "process");
 	return node.getBuiltinModule("module").createRequire(node.argv[1])("ws");

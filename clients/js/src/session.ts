@@ -2,6 +2,7 @@ import { ANSWER_MS, Conn, HeldBack, TOO_FAST, UNREADABLE } from "./conn.js";
 import type { Answer, Listener, Method, Params, Socket } from "./conn.js";
 import { FULL } from "./edition.js";
 import { MusterError, asError, fault, setback } from "./error.js";
+import { importWs } from "./importws.js";
 import { Pace } from "./pace.js";
 import { backoff, verdict } from "./retry.js";
 import { Patience } from "./stall.js";
@@ -433,19 +434,14 @@ function open(Socket: SocketClass, url: string): Socket {
 /** Loads the WebSocket class of the `ws` package. Node has its own only since version 22. */
 async function nodeSocket(): Promise<SocketClass> {
   try {
-    return (await importWs().catch(requireWs)).WebSocket;
+    return ((await importWs()) ?? requireWs()).WebSocket;
   } catch {
     const message = "WebSocket is not available: install the ws package or set options.WebSocket";
     throw new FatalError({ name: "NO_WEBSOCKET", message });
   }
 }
 
-/** The import is compiled only here: bundlers would resolve it, and Hermes rejects any file that contains one. */
-async function importWs(): Promise<{ WebSocket: SocketClass }> {
-  return importWs.constructor('return import("ws")')();
-}
-
-/** For a process that may not compile strings. It searches from the program, because Hermes rejects import.meta. */
+/** For Jest, which rejects a dynamic import. It searches from the program, because Hermes rejects import.meta. */
 function requireWs(): { WebSocket: SocketClass } {
   const node = Reflect.get(globalThis, "process");
   return node.getBuiltinModule("module").createRequire(node.argv[1])("ws");

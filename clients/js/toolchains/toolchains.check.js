@@ -1,7 +1,7 @@
 // Uses the packed SDK, outside the checkout, with the real tools of the apps that adopt it.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -31,9 +31,9 @@ after(() => rmSync(app, { recursive: true }));
 
 test("Hermes compiles every entry that a React Native app can import", () => {
   const hermesc = join(app, "node_modules/hermes-compiler/hermesc", HERMES_PLATFORMS[process.platform], "hermesc");
-  const { exports } = JSON.parse(readFileSync(join(app, "node_modules/muster-client/package.json"), "utf8"));
-  for (const entry of [".", "./presence", "./react", "./stores", "./ai"]) {
-    const file = join("node_modules/muster-client", exports[entry].require.default);
+  for (const entry of ["", "/muster.js", "/presence", "/react", "/stores", "/ai"]) {
+    const resolve = `require.resolve("muster-client${entry}")`;
+    const file = run(process.execPath, "--conditions=react-native", "--print", resolve).trim();
     run(hermesc, "-w", "-emit-binary", "-out", "bundle.hbc", file);
   }
 });

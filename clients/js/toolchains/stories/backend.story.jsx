@@ -1,4 +1,5 @@
 // A backend's tests.
+import { Muster } from "muster-client";
 import { Backend } from "muster-client/server";
 import { startNode } from "muster-client/testing";
 
@@ -18,4 +19,17 @@ test("apps share no rooms", async () => {
 test("a node that does not start says why", async () => {
   await expect(startNode({ flags: ["--no-such-flag"] })).rejects.toThrow("no-such-flag");
   await expect(startNode({ binary: "no-such-program" })).rejects.toThrow("TEST_MUSTER_BINARY");
+});
+
+test("a client finds a WebSocket without the fixture's help", async () => {
+  const node = await startNode();
+  const { url, token } = node.createApp().client("ann");
+  const ann = new Muster({ url, token });
+  try {
+    await ann.connect();
+    expect(ann.connection.state).toBe("connected");
+  } finally {
+    ann.close();
+    await node.stop();
+  }
 });
