@@ -6,6 +6,7 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
+	"google.golang.org/protobuf/proto"
 
 	"muster/persistence"
 )
@@ -34,7 +35,7 @@ func (h *Host) Change(group uint32, c Change) error {
 	if g.change != 0 || isJoint(g.state.Conf) || g.pending.to != 0 {
 		return ErrPending
 	}
-	if c.From == nil || c.From.Equivalent(g.state.Conf) != nil {
+	if !SameConf(c.From, g.state.Conf) {
 		return ErrStalePlan
 	}
 	if err := g.validateChange(&c); err != nil {
@@ -50,6 +51,12 @@ func (h *Host) Change(group uint32, c Change) error {
 	g.change = 1
 	h.markDirty(g)
 	return nil
+}
+
+// SameConf reports whether two configurations are equivalent and not nil. Other goroutines may encode them meanwhile.
+func SameConf(a, b *raftpb.ConfState) bool {
+	// Equivalent prints its arguments into its error, which reads the cached size that encoding writes.
+	return proto.CloneOf(a).Equivalent(proto.CloneOf(b)) == nil
 }
 
 // leaveJoint proposes to leave a joint configuration. Raft does that itself when it applies an entry, but not during a

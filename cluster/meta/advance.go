@@ -83,7 +83,7 @@ func (p *planner) isConfigDurable(v *groupView, replicas []Replica) bool {
 		}
 		own := p.report(v.id, r)
 		switch {
-		case own != nil && own.Conf != nil && own.Conf.Equivalent(conf) == nil:
+		case own != nil && cluster.SameConf(own.Conf, conf):
 			has++
 		case p.liveness(v, r) == 1:
 			return false
