@@ -50,7 +50,8 @@ func (p *planner) adoptRecovered(v *groupView) {
 	for _, m := range v.leader.Members {
 		cmd.Next = max(cmd.Next, m.Replica+1)
 		if inConf(v.leader.Conf, m.Replica) {
-			cmd.Replicas = append(cmd.Replicas, Replica{ID: m.Replica, Node: m.Node, Voter: slices.Contains(v.leader.Conf.GetVoters(), m.Replica)})
+			voter := slices.Contains(v.leader.Conf.GetVoters(), m.Replica)
+			cmd.Replicas = append(cmd.Replicas, Replica{ID: m.Replica, Node: m.Node, Voter: voter})
 		}
 	}
 	if p.isConfigDurable(v, cmd.Replicas) {
