@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/google/uuid"
-
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/clients/wire"
@@ -57,7 +55,7 @@ func TestStatusText(t *testing.T) {
 // Input is what a person does: commands that only a person gives bring an idle device back, what programs do by
 // themselves does not.
 func TestInput(t *testing.T) {
-	id := func() string { return uuid.Must(uuid.NewV7()).String() }
+	id := func() string { return clientID(t) }
 	for name, c := range map[string]struct {
 		say   func() string
 		state wire.State

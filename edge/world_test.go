@@ -117,6 +117,11 @@ func newWorldOn(t testing.TB, core actors.Config, change ...func(*edge.Config)) 
 		w.srv = httptest.NewServer(w.edge.Handler())
 	}
 	t.Cleanup(w.close)
+	if cfg.NoPoller {
+		// Every test starts at the same virtual time, between two ticks of the server's timers. Otherwise the start would
+		// depend on whether the link is up before the first poll.
+		time.Sleep(2 * time.Millisecond)
+	}
 	wait.Until(t, "linked with every shard", func() bool { return w.edge.Stats().Announced >= link.Shards })
 	return w
 }
