@@ -135,7 +135,7 @@ func (c *Client) start(ctx context.Context, r record) *Call {
 	}
 	r.command, r.At = proto.CloneOf(cmd), c.serverTime()
 	if id := idField(r.command); id != nil && *id == "" {
-		*id, r.OwnID = newID(r.At), true
+		*id, r.OwnID = newInputID(r.At), true
 	}
 	if room := roomOfOffset(cmd, c.Session().User); room != "" && cmd.Epoch == "" {
 		r.command.Epoch = c.epochOf(room) // after a restore, the offset may belong to another message

@@ -23,6 +23,15 @@ void main() {
 }
 
 void _writes() {
+  simTest('a new write has no ID at a full minute, which would not count as input', (sim) async {
+    const minute = 1800000000000;
+    sim.serverTime = minute;
+    final client = await sim.connected();
+    client.call(const Send(room: 'team:a', body: 1)).ignore();
+    await sim.elapse();
+    expect(timeOf(sim.sent('send').single.body['client_id']), minute + 1);
+  });
+
   simTest('a stream is kept alive until it ends', (sim) async {
     final client = await sim.connected();
     sim.answer = (command) => switch (command.method) {

@@ -2587,6 +2587,8 @@ function newId() {
 function messageId(ms) {
 	return (Math.floor(ms).toString(16).padStart(12, "0") + newId()).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
 }
+/** @internal Returns the ID of a new write. It avoids a full minute, which the server would not count as input. */
+const inputId = (ms) => messageId(ms % 6e4 < 1 ? ms + 1 : ms);
 /** @internal Returns the time of a UUIDv7 in Unix milliseconds. */
 const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
 /**
@@ -6782,7 +6784,7 @@ var WriteQueue = class {
 	prepare({ data }) {
 		const now = this.#host.session.serverTime();
 		const isOld = Date.now() - data.at > MINUTE_MS$1;
-		data.params.client_id ||= messageId(isOld ? now - now % MINUTE_MS$1 : now);
+		data.params.client_id ||= isOld ? messageId(now - now % MINUTE_MS$1) : inputId(now);
 		data.tried = true;
 	}
 	send(write) {
@@ -9132,7 +9134,7 @@ var DurableQueue = class extends WriteQueue {
 			at,
 			named: !!params[idField(method)]
 		};
-		const firstId = params[idField(method)] || messageId(at);
+		const firstId = params[idField(method)] || inputId(at);
 		const write = {
 			data,
 			callers: [],
@@ -9233,7 +9235,7 @@ var DurableQueue = class extends WriteQueue {
 		const { data } = write;
 		const undo = data.cancelled && reply && undoOf(data, reply, this.#host);
 		const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code) && error.name !== "REFUSED";
-		if (undo || rejected && (data.cancelled || data.method === "send")) remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+		if (undo || rejected && (data.cancelled || data.method === "send")) remember(this.#replacedIds, idOf(data) ?? "", inputId(this.#host.session.serverTime()));
 		if (undo) this.#insertUndo(write, undo);
 		if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply);
 		this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : void 0);
@@ -9267,7 +9269,7 @@ var DurableQueue = class extends WriteQueue {
 		const undo = data && reply && undoOf(data, reply, this.#host);
 		if (!undo) return;
 		for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
-		remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+		remember(this.#replacedIds, idOf(data) ?? "", inputId(this.#host.session.serverTime()));
 		this.#pull();
 		const write = this.#create(undo[0], undo[1], { epoch: undo[2] });
 		write.data.key += UNDO;

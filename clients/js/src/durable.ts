@@ -7,7 +7,7 @@ import { idField, isObsolete, precedesClose, subjectsOf, undoOf, undoRuleOf } fr
 import { reasonOf } from "./retry.js";
 import { type Note, type Saved, SavedWrites } from "./savedwrites.js";
 import type { SafeStore } from "./storage.js";
-import { messageId, messageTime, newId } from "./tab.js";
+import { inputId, messageId, messageTime, newId } from "./tab.js";
 import type * as wire from "./wire.js";
 import type { Departure, Fields, Write, WriteData, WriteHost, WriteOptions } from "./writes.js";
 import { WriteQueue } from "./writes.js";
@@ -130,7 +130,7 @@ export class DurableQueue extends WriteQueue {
     const params: Fields = JSON.parse(JSON.stringify(given));
     const at = this.#host.session.serverTime();
     const data: WriteData = { ...options, key: newId(), method, params, at, named: !!params[idField(method)] };
-    const firstId = params[idField(method)] || messageId(at);
+    const firstId = params[idField(method)] || inputId(at);
     const write: DurableWrite = { data, callers: [], failures: 0, unreadable: 0, storage: "new", firstId };
     const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
     if (method === "device" || (method === "claim" && endsWithSession(params)) || endsLocal) data.local = true;
@@ -233,7 +233,7 @@ export class DurableQueue extends WriteQueue {
     const undo = data.cancelled && reply && undoOf(data, reply, this.#host);
     const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code) && error.name !== "REFUSED";
     if (undo || (rejected && (data.cancelled || data.method === "send")))
-      remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+      remember(this.#replacedIds, idOf(data) ?? "", inputId(this.#host.session.serverTime()));
     if (undo) this.#insertUndo(write, undo);
     if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply as wire.SendReply);
     this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : undefined);
@@ -266,7 +266,7 @@ export class DurableQueue extends WriteQueue {
     const undo = data && reply && undoOf(data, reply, this.#host);
     if (!undo) return;
     for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
-    remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+    remember(this.#replacedIds, idOf(data) ?? "", inputId(this.#host.session.serverTime()));
     this.#pull();
     const write = this.#create(undo[0], undo[1], { epoch: undo[2] });
     write.data.key += UNDO;

@@ -5,7 +5,7 @@ import { replaces } from "./replacing.js";
 import { backoff } from "./retry.js";
 import { REMOVES_IF } from "./rules.js";
 import type { Session } from "./session.js";
-import { messageId } from "./tab.js";
+import { inputId, messageId } from "./tab.js";
 import type * as wire from "./wire.js";
 
 const UNKNOWN_TARGET = 102;
@@ -178,7 +178,7 @@ export class WriteQueue {
   protected prepare({ data }: Write): void {
     const now = this.#host.session.serverTime();
     const isOld = Date.now() - data.at > MINUTE_MS; // an ID at a full minute does not count as input
-    data.params.client_id ||= messageId(isOld ? now - (now % MINUTE_MS) : now);
+    data.params.client_id ||= isOld ? messageId(now - (now % MINUTE_MS)) : inputId(now);
     data.tried = true;
   }
   protected send(write: Write): void {

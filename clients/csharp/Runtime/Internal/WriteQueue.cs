@@ -177,7 +177,8 @@ namespace Muster.Internal {
 			var now = Session.ServerTime;
 			// A server that announces AwayMs does not count an ID at a full minute as input.
 			var isOld = now - write.CalledAt > OldMs && Session.Pace.AwayMs > 0;
-			if (write.NeedsId) write.Body[write.IdField] = NewId(isOld ? now - now % 60000 : now);
+			var minute = now - now % 60000;
+			if (write.NeedsId) write.Body[write.IdField] = NewId(isOld ? minute : Math.Max(now, minute + 1));
 			if (write.SentAt == 0) write.SentAt = Session.ServerTime;
 			if (write.Mergeable && Loop.Now >= nextReadAt) {
 				nextReadAt = Loop.Now + ReadIntervalMs;

@@ -1,4 +1,5 @@
 import 'dart:async';
+import 'dart:math';
 
 import '../cancellation.dart';
 import '../errors.dart';
@@ -165,7 +166,8 @@ final class WriteQueue {
     final QueueRules(:order, :idField) = write.rules;
     write.hasOwnId |= order != Order.read && write.body[idField] == null;
     final isOld = now - write.calledAt > _maxIdAgeMs; // an ID at a full minute does not count as input
-    if (write.hasOwnId) write.body[idField] = _scheduler.newId(isOld ? now - now % 60000 : now);
+    final minute = now - now % 60000;
+    if (write.hasOwnId) write.body[idField] = _scheduler.newId(isOld ? minute : max(now, minute + 1));
     if (write.undoRule?.guard == Guard.newTicket) {
       write.earlierTicket = _engine.tickets.lastIdIn(readString(write.body['pool']));
     }
