@@ -11,6 +11,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/auth"
 	"muster/edge/request"
+	"muster/edge/session"
 	"muster/edge/transport/conn"
 )
 
@@ -134,7 +135,7 @@ func (e *Edge) postFrame(w http.ResponseWriter, p *post) *wire.Error {
 // Relay runs a command that the backend sends with a user's own rights. See api.Relay.
 func (e *Edge) Relay(app, user, device string, c *wire.Command) (*wire.Reply, *wire.Error) {
 	claims := &auth.Claims{App: app, User: user, Caps: auth.All(), Issued: e.cfg.Clock()}
-	return e.sessions.RunSessionless("backend", claims, device, c, nil)
+	return e.sessions.RunSessionless(session.BackendAddr, claims, device, c, nil)
 }
 
 // postCommand runs one command without a session, and answers with its reply.

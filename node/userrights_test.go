@@ -3,7 +3,10 @@ package node_test
 import (
 	"errors"
 	"fmt"
+	"net/http"
+	"strings"
 	"testing"
+	"time"
 
 	"muster/clients/go/backend"
 	"muster/node"
@@ -68,4 +71,54 @@ func TestBackendActsWithUserRights(t *testing.T) {
 	if !errors.Is(err, backend.ErrPermissionDenied) {
 		t.Errorf("the Go package sent a message for a muted user: %v", err)
 	}
+}
+
+func TestBanKeepsTheOutcomeOfARetriedWrite(t *testing.T) {
+	t.Parallel()
+	n, _ := startCheckedNode(t, node.Config{})
+	api := testkit.APIURL(n)
+	testkit.Call(t, api, "/v1/rooms?user=ann", `{"room":"team:a"}`)
+
+	due := time.Now().Add(time.Hour).UnixMilli()
+	writes := map[string]struct{ path, fields string }{
+		"message":           {"/v1/rooms/team:a/messages", `"body":"hello"`},
+		"scheduled message": {"/v1/rooms/team:a/messages", fmt.Sprintf(`"body":"hello","due":%d`, due)},
+		"new room":          {"/v1/rooms", `"kind":"team"`},
+	}
+	for name, write := range writes {
+		t.Run(name, func(t *testing.T) {
+			want := func(id string, status int, text string) {
+				t.Helper()
+				body := fmt.Sprintf(`{"client_id":%q,%s}`, id, write.fields)
+				got, reply := testkit.Request(t, node.DevSecret, api+write.path+"?user=ann&rights=user", body)
+				if got != status || !strings.Contains(reply, text) {
+					t.Errorf("got %d %s, want %d %s", got, reply, status, text)
+				}
+			}
+			applied, rejected := newID(), newID()
+			want(applied, http.StatusOK, "")
+
+			testkit.CallMethod(t, "PUT", api+"/v1/users/ann/ban", "")
+			want(applied, http.StatusOK, "")
+			want(rejected, http.StatusForbidden, "BANNED")
+
+			testkit.CallMethod(t, "DELETE", api+"/v1/users/ann/ban", "")
+			want(rejected, http.StatusForbidden, "BANNED")
+			want(newID(), http.StatusOK, "")
+		})
+	}
+}
+
+// The repeated reply would show them the room's current state.
+func TestBannedClientCannotRepeatAWrite(t *testing.T) {
+	t.Parallel()
+	n, _ := startCheckedNode(t, node.Config{})
+	command := fmt.Sprintf(`{"id":1,"room.create":{"kind":"team","client_id":%q}}`, newID())
+	send := func() string {
+		_, reply := testkit.Request(t, testkit.Token(t, "ann"), "http://"+n.Addr().String()+"/v1/command", command)
+		return reply
+	}
+	wantReply(t, send(), `"room":"team:`)
+	testkit.CallMethod(t, "PUT", testkit.APIURL(n)+"/v1/users/ann/ban", "")
+	wantReply(t, send(), "BANNED")
 }

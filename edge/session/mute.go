@@ -35,9 +35,7 @@ func (sv *Service) enforceMute(s *conn.Socket, c *wire.Command) (answered bool) 
 	case !reaches:
 		return false
 	default:
-		from := sv.caller(s)
-		from.Resender = resenderOf(s, c)
-		sv.newSocketCommand(s, c).RejectContent(from, denied)
+		sv.rejectThroughOwner(s, c, denied)
 	}
 	return true
 }

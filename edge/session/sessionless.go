@@ -24,6 +24,9 @@ const (
 	sessionlessTimeout = publishTimeout*time.Millisecond + 5*time.Second // longer than any command takes
 )
 
+// BackendAddr is the address of a command that the backend sends with a user's own rights.
+const BackendAddr = "backend"
+
 // RunSessionless runs one command for a client that has no session, and blocks until it is answered. The command gets
 // a socket of its own. That socket is never attached, so nobody sees the user come online. device may be empty.
 func (d *Dispatcher) RunSessionless(addr string, claims *auth.Claims, device string,
@@ -75,7 +78,7 @@ func (d *Dispatcher) prepareSessionless(s *conn.Socket, c *wire.Command) bool {
 	ask := &link.Ask{App: u.Key.App, What: &link.Ask_Bearer{Bearer: bearer}}
 	reply, _ := d.hubs.Call(context.Background(), &link.Up{Shard: u.Shard, Body: &link.Up_Ask{Ask: ask}})
 	if err := request.SocketRefusal(reply); err != nil {
-		s.Reject(c.Id, err)
+		d.rejectBearer(s, c, err)
 		return false
 	}
 	d.home(s).hub.Send(func() {
@@ -85,6 +88,19 @@ func (d *Dispatcher) prepareSessionless(s *conn.Socket, c *wire.Command) bool {
 		}
 	})
 	return true
+}
+
+// rejectBearer answers a command whose user's shard has not accepted its token. A backend may be retrying a write from
+// before a ban, so it gets the outcome that the command's owner has recorded. A banned client must not reach the owner,
+// because a repeated reply can include the room's current state.
+func (d *Dispatcher) rejectBearer(s *conn.Socket, c *wire.Command, err *wire.Error) {
+	isBannedRelay := s.Addr == BackendAddr && wire.Code(err.Code) == wire.CodeBanned
+	if !isBannedRelay || request.Of(c).Check(d.caller(s), c) != nil {
+		s.Reject(c.Id, err)
+		return
+	}
+	sv := d.home(s)
+	sv.hub.Send(func() { sv.rejectThroughOwner(s, c, err) })
 }
 
 // awaitReply reads events until the command is answered, and merges the parts of the reply.

@@ -69,6 +69,13 @@ func (x *socketCommand) forward() {
 	join.Start()
 }
 
+// rejectThroughOwner rejects a valid command for good, unless its owner has already applied another copy.
+func (sv *Service) rejectThroughOwner(s *conn.Socket, c *wire.Command, err *wire.Error) {
+	from := sv.caller(s)
+	from.Resender = resenderOf(s, c)
+	sv.newSocketCommand(s, c).RejectThroughOwner(from, err)
+}
+
 func (x *socketCommand) Hold() {
 	switch {
 	case x.holding: // a second hold would drop the commands that already wait

@@ -87,7 +87,7 @@ func (r *Run) Approve(from request.Caller, check *ContentCheck, then func()) {
 			if err == nil {
 				then()
 			} else {
-				r.RejectContent(from, err)
+				r.RejectThroughOwner(from, err)
 			}
 		})
 	}
@@ -118,9 +118,9 @@ func messageOf(chunk *wire.Append, response *link.Down) (*wire.RoomMessage, *wir
 	return nil, wire.CodeExpired.Error("the message is not open for streaming", 0)
 }
 
-// RejectContent ends the run with an error of the hook or of a mute, through the command's owner if that can
-// record it.
-func (r *Run) RejectContent(from request.Caller, err *wire.Error) {
+// RejectThroughOwner ends the run with an error of the hook, a mute or a ban. It goes through the command's owner if
+// that can record the rejection.
+func (r *Run) RejectThroughOwner(from request.Caller, err *wire.Error) {
 	r.Route(from, r.Command)
 	if len(r.Messages) == 1 && r.Messages[0].GetAct().GetCommand() != nil && !r.Command.GetRoomJoin().Seeks() {
 		r.reject(vetoCode(err), err)

@@ -126,6 +126,8 @@ func vetoCode(err *wire.Error) link.Code {
 		return link.Code_DENIED
 	case wire.CodeUnknownTarget:
 		return link.Code_NOT_FOUND
+	case wire.CodeBanned:
+		return link.Code_BANNED
 	}
 	return link.Code_BAD_REQUEST
 }
