@@ -53,7 +53,8 @@ type publishReply struct {
 func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, error) {
 	b := &in.Body
 	from, entry := request.Caller{}, &wire.Publish{
-		ClientId: b.ClientID, Body: string(b.Body), Class: b.Class, TtlMs: b.TTLMs, CollapseKey: b.CollapseKey, AckMode: b.AckMode,
+		ClientId: defaultID(ctx, b.ClientID), Body: string(b.Body), Class: b.Class, TtlMs: b.TTLMs,
+		CollapseKey: b.CollapseKey, AckMode: b.AckMode,
 	}
 	if err := a.checkCommand(ctx, &from, &wire.Command{Method: &wire.Command_Publish{Publish: entry}}); err != nil {
 		return publishReply{}, err

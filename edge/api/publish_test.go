@@ -89,3 +89,16 @@ func TestPublishEmptyWords(t *testing.T) {
 		}
 	}
 }
+
+func TestPublishWithoutClientIDGetsANewOne(t *testing.T) {
+	core := newFake(t)
+	a := newAPI(t, core)
+	for range 2 {
+		if w := do(a, newRequest("POST", "/v1/publish", `{"users":["ann"],"body":1}`)); w.Code != 200 {
+			t.Fatalf("%d %s", w.Code, w.Body)
+		}
+	}
+	if first := core.sent[0].GetAct().GetPublish(); proto.Equal(first, core.sent[1].GetAct().GetPublish()) {
+		t.Errorf("the second request is a duplicate of the first: %v", first)
+	}
+}
