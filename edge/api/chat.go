@@ -26,7 +26,7 @@ type historyRequest struct {
 
 	At uint64 `query:"at" doc:"Open the history at this time, in Unix milliseconds: return the entries from the first one at or after it, oldest first."`
 
-	MessagesOnly bool `query:"messages_only" doc:"If true, return only messages, and skip all other entries."`
+	MessagesOnly bool `query:"messages_only" doc:"If true, return only messages, and skip all other entries. It cannot be used with after."`
 
 	TopLevel bool   `query:"top_level" doc:"If true, return only messages, and in a room with the setting threads, leave out the replies that lack in_room. It works with after, before and at."`
 	Thread   uint64 `query:"thread" doc:"Return only the message at this offset and its replies. It works with after, before and at."`

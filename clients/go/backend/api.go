@@ -2578,7 +2578,7 @@ type HistoryRequest struct {
 	// Open the history at this time, in Unix milliseconds: return the entries from the first one at or after it,
 	// oldest first.
 	At int64 `json:"-"`
-	// If true, return only messages, and skip all other entries.
+	// If true, return only messages, and skip all other entries. It cannot be used with after.
 	MessagesOnly bool `json:"-"`
 	// If true, return only messages, and in a room with the setting threads, leave out the replies that lack
 	// in_room. It works with after, before and at.

@@ -1875,7 +1875,7 @@ interface HistoryRequest {
    * oldest first.
    */
   at?: number;
-  /** If true, return only messages, and skip all other entries. */
+  /** If true, return only messages, and skip all other entries. It cannot be used with after. */
   messages_only?: boolean;
   /**
    * If true, return only messages, and in a room with the setting threads, leave out the replies that lack

@@ -1189,7 +1189,8 @@ class Operations(ABC):
         :param oldest: If true, start at the oldest retained entry.
         :param at: Open the history at this time, in Unix milliseconds: return the entries from the first one at or
         after it, oldest first.
-        :param messages_only: If true, return only messages, and skip all other entries.
+        :param messages_only: If true, return only messages, and skip all other entries. It cannot be used with
+        after.
         :param top_level: If true, return only messages, and in a room with the setting threads, leave out the
         replies that lack in_room. It works with after, before and at.
         :param thread: Return only the message at this offset and its replies. It works with after, before and at.
@@ -3536,7 +3537,8 @@ class AsyncOperations(ABC):
         :param oldest: If true, start at the oldest retained entry.
         :param at: Open the history at this time, in Unix milliseconds: return the entries from the first one at or
         after it, oldest first.
-        :param messages_only: If true, return only messages, and skip all other entries.
+        :param messages_only: If true, return only messages, and skip all other entries. It cannot be used with
+        after.
         :param top_level: If true, return only messages, and in a room with the setting threads, leave out the
         replies that lack in_room. It works with after, before and at.
         :param thread: Return only the message at this offset and its replies. It works with after, before and at.
