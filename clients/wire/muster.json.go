@@ -1946,6 +1946,7 @@ func (x *ConnectReply) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"made_rooms":`, x.MadeRooms)
 	b = putNumber(b, start, `"revision":`, x.Revision)
 	b = putMessage(b, start, `"limits":`, x.Limits)
+	b = putString(b, start, `"app":`, x.App)
 	return append(b, '}')
 }
 
@@ -1999,6 +2000,8 @@ func (x *ConnectReply) decodeJSON(d *decoder) error {
 				x.Limits = v
 				f.message("limits", v)
 			}
+		case "app":
+			f.str(17, "app", &x.App)
 		default:
 			f.unknown()
 		}

@@ -5106,7 +5106,10 @@ type ConnectReply struct {
 	// `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers.
 	Revision uint32 `protobuf:"varint,140,opt,name=revision,proto3" json:"revision,omitempty"`
 	// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
-	Limits        *SessionLimits `protobuf:"bytes,141,opt,name=limits,proto3" json:"limits,omitempty"`
+	Limits *SessionLimits `protobuf:"bytes,141,opt,name=limits,proto3" json:"limits,omitempty"`
+	// The app from the token, or `default` if the token names none. The same user ID in another app is another user, so
+	// store a client's data under both. Absent on servers before 0.6.
+	App           string `protobuf:"bytes,142,opt,name=app,proto3" json:"app,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5258,6 +5261,13 @@ func (x *ConnectReply) GetLimits() *SessionLimits {
 		return x.Limits
 	}
 	return nil
+}
+
+func (x *ConnectReply) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
 }
 
 // SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can
@@ -25613,7 +25623,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\b_resends\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xee\x04\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x81\x05\n" +
 	"\fConnectReply\x12#\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\tsessionId\x12\x18\n" +
@@ -25634,7 +25644,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\x12\x1b\n" +
 	"\brevision\x18\x8c\x01 \x01(\rR\brevision\x121\n" +
-	"\x06limits\x18\x8d\x01 \x01(\v2\x18.muster.v1.SessionLimitsR\x06limits\"\x9e\x02\n" +
+	"\x06limits\x18\x8d\x01 \x01(\v2\x18.muster.v1.SessionLimitsR\x06limits\x12\x11\n" +
+	"\x03app\x18\x8e\x01 \x01(\tR\x03app\"\x9e\x02\n" +
 	"\rSessionLimits\x126\n" +
 	"\bcommands\x18\x01 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\bcommands\x120\n" +
 	"\x05casts\x18\x02 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\x05casts\x12.\n" +

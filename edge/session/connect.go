@@ -298,7 +298,8 @@ func (sv *Service) finishConnect(o *opener) {
 	frames := o.snapshot.Frames(func(n int, p []*wire.Presence, pending []string, done bool) *wire.Reply {
 		r := &wire.ConnectReply{Presences: p, Pending: pending, Done: done}
 		if n == 0 {
-			r.SessionId, r.Resumed, r.User, r.ExpAt = s.Session.ID, a.Resumed, s.User.Key.ID, o.expires
+			r.App, r.User = s.User.Key.App, s.User.Key.ID
+			r.SessionId, r.Resumed, r.ExpAt = s.Session.ID, a.Resumed, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
 			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), true
 			r.Revision, r.Limits = wire.Revision, sv.all.currentLimits()

@@ -865,6 +865,8 @@ namespace Muster {
 		public uint Revision;
 		/// <summary>The limits of this connection. Absent on servers before 0.4, which count casts as commands.</summary>
 		public SessionLimits Limits;
+		/// <summary>The app from the token, or `default` if the token names none. The same user ID in another app is another user, so store a client's data under both. Absent on servers before 0.6.</summary>
+		public string App = "";
 
 		public static ConnectReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConnectReply {
 			SessionId = Codec.String(json["session_id"]),
@@ -884,6 +886,7 @@ namespace Muster {
 			MadeRooms = Codec.Bool(json["made_rooms"]),
 			Revision = Codec.Uint32(json["revision"]),
 			Limits = Muster.SessionLimits.FromJson(json["limits"]),
+			App = Codec.String(json["app"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -904,6 +907,7 @@ namespace Muster {
 			Codec.Put(json, "made_rooms", MadeRooms);
 			Codec.Put(json, "revision", Revision);
 			Codec.Put(json, "limits", Limits);
+			Codec.Put(json, "app", App);
 			return json;
 		}
 	}

@@ -337,6 +337,8 @@ export interface ConnectReply {
   revision?: number;
   /** The limits of this connection. Absent on servers before 0.4, which count casts as commands. */
   limits?: SessionLimits;
+  /** The app from the token, or `default` if the token names none. The same user ID in another app is another user, so store a client's data under both. Absent on servers before 0.6. */
+  app?: string;
 }
 
 /** SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can deliver commands closer together than they were sent. A client within these limits can still get `RATE_LIMITED`: it shares budgets with the user's other connections, and expensive commands and slow mode have limits of their own. */

@@ -533,6 +533,7 @@ final class ConnectReply extends Message {
     this.madeRooms = false,
     this.revision = 0,
     this.limits,
+    this.app = '',
   });
 
   factory ConnectReply.fromJson(Json json) => ConnectReply(
@@ -553,6 +554,7 @@ final class ConnectReply extends Message {
     madeRooms: readBool(json['made_rooms']),
     revision: readInt(json['revision']),
     limits: json['limits'] == null ? null : SessionLimits.fromJson(readObject(json['limits'])),
+    app: readString(json['app']),
   );
 
   /// The session ID. Store it and send it in the next `connect` to resume the session.
@@ -606,6 +608,9 @@ final class ConnectReply extends Message {
   /// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
   final SessionLimits? limits;
 
+  /// The app from the token, or `default` if the token names none. The same user ID in another app is another user, so store a client's data under both. Absent on servers before 0.6.
+  final String app;
+
   /// Returns a copy in which the given fields are replaced.
   ConnectReply copyWith({
     String? sessionId,
@@ -625,6 +630,7 @@ final class ConnectReply extends Message {
     bool? madeRooms,
     int? revision,
     SessionLimits? limits,
+    String? app,
   }) => ConnectReply(
     sessionId: sessionId ?? this.sessionId,
     resumed: resumed ?? this.resumed,
@@ -643,6 +649,7 @@ final class ConnectReply extends Message {
     madeRooms: madeRooms ?? this.madeRooms,
     revision: revision ?? this.revision,
     limits: limits ?? this.limits,
+    app: app ?? this.app,
   );
 
   @override
@@ -664,6 +671,7 @@ final class ConnectReply extends Message {
     if (madeRooms != false) 'made_rooms': madeRooms,
     if (revision != 0) 'revision': revision,
     'limits': ?limits?.toJson(),
+    if (app != '') 'app': app,
   };
 }
 
