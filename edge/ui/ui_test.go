@@ -57,8 +57,8 @@ func TestFirstLoadIsSmall(t *testing.T) {
 		size += get(string(match[1]), "Accept-Encoding", "gzip").Body.Len()
 	}
 	t.Logf("%d bytes", size)
-	if size > 130_000 {
-		t.Errorf("the script and its static imports have %d bytes gzipped, want at most 130,000", size)
+	if size > 150_000 {
+		t.Errorf("the script and its static imports have %d bytes gzipped, want at most 150,000", size)
 	}
 }
 

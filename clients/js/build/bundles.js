@@ -8,7 +8,6 @@ const SOURCE = pathOf("src");
 const EMOJI = { "ui/emojidata": "muster.emoji.js" };
 const ELEMENT_LIBRARIES = ["virtua", "preact"];
 const LAZY_PICKER = redirectImport("ui/emoji.tsx", "frimousse", "ui/picker.tsx");
-const PRESENCE_ONLY = replaceModule("./edition.js", "export const FULL = false;");
 const MINIFIED = { minify: true, comments: false };
 
 /**
@@ -21,10 +20,7 @@ export function bundleEntry(entry, format) {
   const contained = isCommonJs ? (entry.esmOnly ?? []) : [];
   const files = { ...otherEntries(entry, isCommonJs ? "cjs" : "js"), ...EMOJI };
   const plugins = [LAZY_PICKER, keepImports(SOURCE, files, contained)];
-  if (entry.name === "muster.presence") {
-    plugins.unshift(PRESENCE_ONLY);
-    return bundle(entry.module, { plugins }, { format, ...MINIFIED });
-  }
+  if (entry.name === "muster.presence") return bundle(entry.module, { plugins }, { format, ...MINIFIED });
   const banner = (entry.usesReact ? '"use client";\n' : "") + licenseBanner(contained);
   // People read muster.js, which they can copy without its declarations.
   const jsdoc = entry.name === "muster" && !isCommonJs;
@@ -38,7 +34,6 @@ export function bundleEntry(entry, format) {
  */
 export function bundleNativeEntry(entry) {
   const plugins = [replaceModule("./importws.js", "export function importWs() {}")];
-  if (entry.name === "muster.presence") plugins.push(PRESENCE_ONLY);
   return bundle(entry.module, { plugins }, { format: "cjs", minify: { mangle: false }, comments: false });
 }
 

@@ -1498,7 +1498,7 @@ var DeviceCache = class {
 	}
 };
 // src/overload.ts
-const BUSY$2 = 128;
+const BUSY$1 = 128;
 const MAX_LEVEL = 4;
 const PROBE_MS$1 = 1e3;
 var Overload = class {
@@ -1517,7 +1517,7 @@ var Overload = class {
 	record(round, scope, error) {
 		const probing = this.#probing;
 		const current = round === this.round;
-		if (error?.code !== BUSY$2) {
+		if (error?.code !== BUSY$1) {
 			if (!current) return false;
 			this.#probing = false;
 			if (this.#level) this.#level--;
@@ -1537,7 +1537,6 @@ var Overload = class {
 	}
 };
 // src/pace.ts
-const BUSY$1 = 128;
 const withSlack = ({ interval_us, burst }) => ({
 	intervalMs: Math.ceil(interval_us / 900),
 	burst: Math.floor(burst * .8) || 1
@@ -1566,8 +1565,7 @@ var Pace = class {
 	go() {
 		clearTimeout(this.#timer);
 		while (this.#queue.length || this.#background.length) {
-			const overload = this.#overload;
-			const held = overload ? overload.delay() : 0;
+			const held = this.#overload.delay();
 			const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
 			const wait = Math.max(this.#waitMs(), urgent < 0 ? held : 0);
 			if (wait > 0) {
@@ -1577,15 +1575,13 @@ var Pace = class {
 			this.#turn = !this.#turn;
 			const [first, second] = this.#turn ? [this.#queue, this.#background] : [this.#background, this.#queue];
 			const next = urgent < 0 ? first.shift() ?? second.shift() : this.#queue.splice(urgent, 1)[0];
-			if (!next?.send(overload ? overload.round : void 0)) continue;
+			if (!next?.send(this.#overload.round)) continue;
 			this.#fullAt += this.#intervalMs;
-			if (overload && !next.urgent?.()) overload.sent();
+			if (!next.urgent?.()) this.#overload.sent();
 		}
 	}
 	record(error, round, scope) {
-		if (this.#overload) {
-			if (this.#overload.record(round ?? 0, scope ?? "", error)) this.pause(0);
-		} else if (error?.code === BUSY$1) this.pause(backoff(3, error.retry_after_ms));
+		if (this.#overload.record(round, scope, error)) this.pause(0);
 	}
 	allowTransient() {
 		if (this.#waitMs() > 0 && Math.abs(Date.now() - this.#transientAt) < 1e3) return false;
@@ -2357,6 +2353,7 @@ var Tab = class {
 	#asking = false;
 	#taken = false;
 	device;
+	renewed = false;
 	constructor(store) {
 		this.#store = store;
 		this.device = this.get("device") || "";
@@ -4756,6 +4753,7 @@ var Conn = class {
 	openedAt = 0;
 	closeNotice = null;
 	cause = "";
+	revision = 0;
 	limits;
 	restricted = false;
 	constructor(ws, pace, patience, on) {
@@ -5110,8 +5108,11 @@ var Session = class {
 	pace = new Pace();
 	conn = null;
 	connection = { state: "idle" };
+	transport = "websocket";
+	caps;
+	restricted = false;
 	constructor(owner, token, socket, url, transports) {
-		[this.#transports, this.transport] = [transports, "websocket"];
+		this.#transports = transports;
 		this.#owner = owner;
 		this.#token = new Token(token);
 		this.#socket = socket;
@@ -5148,10 +5149,10 @@ var Session = class {
 			this.#token.current = token;
 			this.caps = capsOf(token);
 			this.#owner.dialing?.(token);
-			const transport = this.#transports?.next || "websocket";
+			const transport = this.#transports?.next ?? "websocket";
 			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
 			if (this.#next !== placeholder) return;
-			const socket = !Socket ? this.#transports.openStream(this.url, () => this.#token.current ?? token) : open(Socket, this.url);
+			const socket = Socket ? open(Socket, this.url) : this.#transports.openStream(this.url, () => this.#token.current ?? token);
 			this.#next = new Conn(socket, this.pace, this.#patience, {
 				open: (conn) => this.#open(conn, token, transport),
 				push: (conn, push) => this.#push(conn, push),
@@ -5159,7 +5160,7 @@ var Session = class {
 				strayError: (error) => this.#owner.error(error),
 				stalled: (conn) => conn === this.conn && this.#openSpare(conn),
 				lost: (conn, code, reason) => this.#lost(conn, code, reason),
-				answered: this.#owner.answered?.bind(this.#owner)
+				answered: (method, scope, error) => this.#owner.answered?.(method, scope, error)
 			});
 		} catch (error) {
 			if (this.#next !== placeholder) return;
@@ -5207,8 +5208,10 @@ var Session = class {
 		const [wants, take] = this.#owner.declare(conn, this.#plain);
 		try {
 			const onPart = (part) => {
-				if (!conn.openedAt) this.restricted = isRestricted(token);
-				if (!conn.openedAt) this.#welcome(conn, part, transport);
+				if (!conn.openedAt) {
+					this.restricted = isRestricted(token);
+					this.#welcome(conn, part, transport);
+				}
 				if (conn === this.conn) take(part);
 			};
 			await conn.call("connect", {
@@ -5230,13 +5233,11 @@ var Session = class {
 		}
 	}
 	#welcome(conn, reply, transport) {
-		{
-			this.transport = transport;
-			const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
-			this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
-			this.#causes.clear();
-			conn.revision = reply.revision ?? 0;
-		}
+		this.transport = transport;
+		const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
+		this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
+		this.#causes.clear();
+		conn.revision = reply.revision ?? 0;
 		conn.openedAt = Date.now();
 		conn.limits = reply.limits;
 		if (reply.limits) this.pace.setLimit(reply.limits.commands);
@@ -5402,8 +5403,10 @@ var Session = class {
 		const [conn, ends] = [this.conn, this.#ends];
 		try {
 			const reply = await conn.call(method, params, onPart);
-			if (method === "refresh") this.caps = capsOf(params.token);
-			if (method === "refresh") this.#owner.refreshed(conn, reply.denied ?? []);
+			if (method === "refresh") {
+				this.caps = capsOf(params.token);
+				this.#owner.refreshed(conn, reply.denied ?? []);
+			}
 			return reply;
 		} catch (error) {
 			if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
@@ -5728,7 +5731,7 @@ var Subscriptions = class {
 			add: add.filter((user) => conn.asked.has(user)),
 			profiles
 		});
-		(this.#host.sendWatch?.(send) || send()).catch((error) => {
+		(this.#host.sendWatch?.(send) ?? send()).catch((error) => {
 			const [user = "", second] = add;
 			if (![BAD_REQUEST$1, TOO_LARGE].includes(error.code) || conn !== this.#host.session.conn) this.#retry(conn, error, () => add.forEach((user) => conn.asked.delete(user)));
 			else if (second === void 0) {

@@ -139,7 +139,7 @@ function indexedDbStore(database = "muster") {
 // src/events.ts
 /**
 * Removes a listener when its signal aborts. Node 20 fails to, because it lets the garbage collector take all abort
-* handlers of a target but the newest. The presence-only bundle is meant for browsers, and leaves this out.
+* handlers of a target but the newest.
 */
 var SignalTarget = class extends EventTarget {
 	addEventListener(type, listener, options) {
@@ -1664,7 +1664,7 @@ var DeviceCache = class {
 	}
 };
 // src/overload.ts
-const BUSY$2 = 128;
+const BUSY$1 = 128;
 const MAX_LEVEL = 4;
 const PROBE_MS$1 = 1e3;
 /**
@@ -1692,7 +1692,7 @@ var Overload = class {
 	record(round, scope, error) {
 		const probing = this.#probing;
 		const current = round === this.round;
-		if (error?.code !== BUSY$2) {
+		if (error?.code !== BUSY$1) {
 			if (!current) return false;
 			this.#probing = false;
 			if (this.#level) this.#level--;
@@ -1712,7 +1712,6 @@ var Overload = class {
 	}
 };
 // src/pace.ts
-const BUSY$1 = 128;
 /** @internal Returns 90% of a rate and 80% of its burst, because the network can bunch commands together. */
 const withSlack = ({ interval_us, burst }) => ({
 	intervalMs: Math.ceil(interval_us / 900),
@@ -1748,8 +1747,7 @@ var Pace = class {
 	go() {
 		clearTimeout(this.#timer);
 		while (this.#queue.length || this.#background.length) {
-			const overload = this.#overload;
-			const held = overload ? overload.delay() : 0;
+			const held = this.#overload.delay();
 			const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
 			const wait = Math.max(this.#waitMs(), urgent < 0 ? held : 0);
 			if (wait > 0) {
@@ -1759,16 +1757,14 @@ var Pace = class {
 			this.#turn = !this.#turn;
 			const [first, second] = this.#turn ? [this.#queue, this.#background] : [this.#background, this.#queue];
 			const next = urgent < 0 ? first.shift() ?? second.shift() : this.#queue.splice(urgent, 1)[0];
-			if (!next?.send(overload ? overload.round : void 0)) continue;
+			if (!next?.send(this.#overload.round)) continue;
 			this.#fullAt += this.#intervalMs;
-			if (overload && !next.urgent?.()) overload.sent();
+			if (!next.urgent?.()) this.#overload.sent();
 		}
 	}
 	/** Records the reply to a command that was sent in `round`. When a backoff ends, sending resumes without a burst. */
 	record(error, round, scope) {
-		if (this.#overload) {
-			if (this.#overload.record(round ?? 0, scope ?? "", error)) this.pause(0);
-		} else if (error?.code === BUSY$1) this.pause(backoff(3, error.retry_after_ms));
+		if (this.#overload.record(round, scope, error)) this.pause(0);
 	}
 	/** Returns whether a transient command may be sent now. One per second may bypass the queue. */
 	allowTransient() {
@@ -2601,6 +2597,7 @@ var Tab = class {
 	#asking = false;
 	#taken = false;
 	device;
+	renewed = false;
 	constructor(store) {
 		this.#store = store;
 		this.device = this.get("device") || "";
@@ -5238,6 +5235,8 @@ var Conn = class {
 	closeNotice = null;
 	/** The best explanation of why the socket failed: the error reply to `connect`, or the network error. */
 	cause = "";
+	/** The protocol revision of the server. It is 0 for servers that predate the field. */
+	revision = 0;
 	/** The limits that the server has announced. Servers before 0.4 announce none. */
 	limits;
 	/** The token has been denied a subscription on this socket, so a new token may restore it. */
@@ -5642,8 +5641,14 @@ var Session = class {
 	/** The established connection, or null while disconnected. */
 	conn = null;
 	connection = { state: "idle" };
+	/** The transport of the current or last connection. */
+	transport = "websocket";
+	/** The `caps` claim of the latest token. */
+	caps;
+	/** Whether the connection began with a token that is restricted to some rooms. */
+	restricted = false;
 	constructor(owner, token, socket, url, transports) {
-		[this.#transports, this.transport] = [transports, "websocket"];
+		this.#transports = transports;
 		this.#owner = owner;
 		this.#token = new Token(token);
 		this.#socket = socket;
@@ -5681,10 +5686,10 @@ var Session = class {
 			this.#token.current = token;
 			this.caps = capsOf(token);
 			this.#owner.dialing?.(token);
-			const transport = this.#transports?.next || "websocket";
+			const transport = this.#transports?.next ?? "websocket";
 			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
 			if (this.#next !== placeholder) return;
-			const socket = !Socket ? this.#transports.openStream(this.url, () => this.#token.current ?? token) : open(Socket, this.url);
+			const socket = Socket ? open(Socket, this.url) : this.#transports.openStream(this.url, () => this.#token.current ?? token);
 			this.#next = new Conn(socket, this.pace, this.#patience, {
 				open: (conn) => this.#open(conn, token, transport),
 				push: (conn, push) => this.#push(conn, push),
@@ -5692,7 +5697,7 @@ var Session = class {
 				strayError: (error) => this.#owner.error(error),
 				stalled: (conn) => conn === this.conn && this.#openSpare(conn),
 				lost: (conn, code, reason) => this.#lost(conn, code, reason),
-				answered: this.#owner.answered?.bind(this.#owner)
+				answered: (method, scope, error) => this.#owner.answered?.(method, scope, error)
 			});
 		} catch (error) {
 			if (this.#next !== placeholder) return;
@@ -5747,8 +5752,10 @@ var Session = class {
 		const [wants, take] = this.#owner.declare(conn, this.#plain);
 		try {
 			const onPart = (part) => {
-				if (!conn.openedAt) this.restricted = isRestricted(token);
-				if (!conn.openedAt) this.#welcome(conn, part, transport);
+				if (!conn.openedAt) {
+					this.restricted = isRestricted(token);
+					this.#welcome(conn, part, transport);
+				}
 				if (conn === this.conn) take(part);
 			};
 			await conn.call("connect", {
@@ -5770,13 +5777,11 @@ var Session = class {
 		}
 	}
 	#welcome(conn, reply, transport) {
-		{
-			this.transport = transport;
-			const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
-			this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
-			this.#causes.clear();
-			conn.revision = reply.revision ?? 0;
-		}
+		this.transport = transport;
+		const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
+		this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
+		this.#causes.clear();
+		conn.revision = reply.revision ?? 0;
 		conn.openedAt = Date.now();
 		conn.limits = reply.limits;
 		if (reply.limits) this.pace.setLimit(reply.limits.commands);
@@ -5950,8 +5955,10 @@ var Session = class {
 		const [conn, ends] = [this.conn, this.#ends];
 		try {
 			const reply = await conn.call(method, params, onPart);
-			if (method === "refresh") this.caps = capsOf(params.token);
-			if (method === "refresh") this.#owner.refreshed(conn, reply.denied ?? []);
+			if (method === "refresh") {
+				this.caps = capsOf(params.token);
+				this.#owner.refreshed(conn, reply.denied ?? []);
+			}
 			return reply;
 		} catch (error) {
 			if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
@@ -6318,7 +6325,7 @@ var Subscriptions = class {
 			add: add.filter((user) => conn.asked.has(user)),
 			profiles
 		});
-		(this.#host.sendWatch?.(send) || send()).catch((error) => {
+		(this.#host.sendWatch?.(send) ?? send()).catch((error) => {
 			const [user = "", second] = add;
 			if (![BAD_REQUEST$1, TOO_LARGE].includes(error.code) || conn !== this.#host.session.conn) this.#retry(conn, error, () => add.forEach((user) => conn.asked.delete(user)));
 			else if (second === void 0) {

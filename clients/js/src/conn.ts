@@ -1,4 +1,3 @@
-import { FULL } from "./edition.js";
 import { MusterError, fault, setback } from "./error.js";
 import { decode, encode, checkLimits, size } from "./frame.js";
 import type { Pace } from "./pace.js";
@@ -131,7 +130,7 @@ export class Conn {
   /** The best explanation of why the socket failed: the error reply to `connect`, or the network error. */
   cause = "";
   /** The protocol revision of the server. It is 0 for servers that predate the field. */
-  declare revision: number;
+  revision = 0;
   /** The limits that the server has announced. Servers before 0.4 announce none. */
   limits: wire.SessionLimits | undefined;
   /** The token has been denied a subscription on this socket, so a new token may restore it. */
@@ -236,7 +235,7 @@ export class Conn {
     options?: CallOptions,
   ): Promise<Answer<M>> {
     const id = ++this.#id;
-    const text = encode({ id, [method]: params, ...(FULL && options?.envelope) });
+    const text = encode({ id, [method]: params, ...options?.envelope });
     const why = checkLimits(text, method);
     if (why) return Promise.reject(why);
     const subject = subjectOf(method, params);
@@ -244,7 +243,7 @@ export class Conn {
       // Commands with the same subject use the same queue, so that they stay in order.
       const earlier = subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject);
       const background = (earlier || options)?.background;
-      const scope = FULL ? ((params as { room?: string } | undefined)?.room ?? method) : "";
+      const scope = (params as { room?: string } | undefined)?.room ?? method;
       const call = { ...options, background, method, text, subject, scope, resolve, reject, onPart } as Call;
       this.#calls.set(id, call);
       if (call.unpaced) this.#transmit(id);
@@ -252,9 +251,8 @@ export class Conn {
     });
   }
   #queue(id: number, { background, method, urgent }: Call): void {
-    if (!FULL) return this.#pace.run({ send: () => this.#transmit(id) }, background);
     const exempt = SKIPS_BACKOFF.includes(method);
-    const send = (round?: number) => this.#transmit(id, exempt ? undefined : round);
+    const send = (round: number) => this.#transmit(id, exempt ? undefined : round);
     this.#pace.run({ send, urgent: exempt ? () => true : urgent }, background);
   }
   /**
@@ -279,7 +277,7 @@ export class Conn {
     const late = setback("TIMEOUT", `${call.method} timed out`);
     call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
     call.sent = true;
-    if (FULL) call.round = round;
+    call.round = round;
     if (isOwed(call)) this.#stall.expectReply();
     this.#write(call.text);
     return true;
@@ -354,8 +352,8 @@ export class Conn {
     const call = this.#calls.get(id);
     if (!call) return;
     const { error } = m;
-    if ((!FULL || call.round) && error?.code !== RATE_LIMITED) this.#pace.record(error, call.round, call.scope);
-    if (FULL) this.#listener.answered?.(call.method, call.scope, error);
+    if (call.round && error?.code !== RATE_LIMITED) this.#pace.record(error, call.round, call.scope);
+    this.#listener.answered?.(call.method, call.scope, error);
     if (error?.code === RATE_LIMITED && !call.unpaced) { // the server has not processed the command
       call.sent = false;
       const ms = error.retry_after_ms ?? 1_000;

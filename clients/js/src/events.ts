@@ -1,5 +1,4 @@
 import type { Conversation } from "./conversations.js";
-import { FULL } from "./edition.js";
 import type { MusterError } from "./error.js";
 import type { Notified, PushState } from "./push.js";
 import type { Ticks } from "./receipts.js";
@@ -114,7 +113,7 @@ export interface Target<M> extends EventTarget {
 
 /**
  * Removes a listener when its signal aborts. Node 20 fails to, because it lets the garbage collector take all abort
- * handlers of a target but the newest. The presence-only bundle is meant for browsers, and leaves this out.
+ * handlers of a target but the newest.
  */
 class SignalTarget extends EventTarget {
   override addEventListener(type: string, listener: Handler<Event>, options?: boolean | ListenOptions): void {
@@ -123,4 +122,4 @@ class SignalTarget extends EventTarget {
     if (typeof options === "object") options?.signal?.addEventListener("abort", remove);
   }
 }
-export const Target = (FULL ? SignalTarget : EventTarget) as new <M>() => Target<M>;
+export const Target = SignalTarget as new <M>() => Target<M>;

@@ -1,13 +1,9 @@
-import { FULL } from "./edition.js";
 import { Overload } from "./overload.js";
-import { backoff } from "./retry.js";
 import type * as wire from "./wire.js";
-
-const BUSY = 128;
 
 interface Waiting {
   /** Sends the command, and returns false if it was dropped instead. */
-  send(round?: number): boolean;
+  send(round: number): boolean;
   /** Returns whether the command may be sent during a backoff. */
   urgent?: (() => boolean) | undefined;
 }
@@ -28,7 +24,7 @@ export class Pace {
   #fullAt = 0; // when the token bucket will be full again
   #pause = { from: 0, ms: 0 };
   #transientAt = 0; // when the last transient command was sent
-  #overload = FULL && new Overload();
+  #overload = new Overload();
   #queue: Waiting[] = [];
   #background: Waiting[] = []; // alternates with #queue
   #turn = false;
@@ -46,8 +42,7 @@ export class Pace {
   go(): void {
     clearTimeout(this.#timer);
     while (this.#queue.length || this.#background.length) {
-      const overload = FULL && this.#overload;
-      const held = overload ? overload.delay() : 0;
+      const held = this.#overload.delay();
       const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
       const wait = Math.max(this.#waitMs(), urgent < 0 ? held : 0);
       if (wait > 0) {
@@ -57,16 +52,14 @@ export class Pace {
       this.#turn = !this.#turn;
       const [first, second] = this.#turn ? [this.#queue, this.#background] : [this.#background, this.#queue];
       const next = urgent < 0 ? (first.shift() ?? second.shift()) : this.#queue.splice(urgent, 1)[0];
-      if (!next?.send(overload ? overload.round : undefined)) continue;
+      if (!next?.send(this.#overload.round)) continue;
       this.#fullAt += this.#intervalMs;
-      if (overload && !next.urgent?.()) overload.sent();
+      if (!next.urgent?.()) this.#overload.sent();
     }
   }
   /** Records the reply to a command that was sent in `round`. When a backoff ends, sending resumes without a burst. */
-  record(error: wire.Reply["error"], round?: number, scope?: string): void {
-    if (FULL && this.#overload) {
-      if (this.#overload.record(round ?? 0, scope ?? "", error)) this.pause(0);
-    } else if (error?.code === BUSY) this.pause(backoff(3, error.retry_after_ms)); // the simple form, without probes
+  record(error: wire.Reply["error"], round: number, scope: string): void {
+    if (this.#overload.record(round, scope, error)) this.pause(0);
   }
   /** Returns whether a transient command may be sent now. One per second may bypass the queue. */
   allowTransient(): boolean {
@@ -77,7 +70,6 @@ export class Pace {
   }
   /** Uses up a token if no command needs it: none is waiting, and half of the burst is left. */
   takeSpare(): boolean {
-    if (!FULL) return false;
     const waiting = this.#queue.length + this.#background.length;
     if (waiting || this.#waitMs() > 0 || this.#fullAt - Date.now() > (this.#burst * this.#intervalMs) / 2) return false;
     this.#fullAt += this.#intervalMs;
@@ -85,7 +77,7 @@ export class Pace {
   }
   /** Uses up a second token for a command that counts twice. */
   takeExtra(): void {
-    if (FULL) this.#fullAt = Math.max(this.#fullAt, Date.now()) + this.#intervalMs;
+    this.#fullAt = Math.max(this.#fullAt, Date.now()) + this.#intervalMs;
   }
   /** Returns the time until the next command may be sent. */
   #waitMs(): number {

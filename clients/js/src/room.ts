@@ -1,4 +1,3 @@
-import { FULL } from "./edition.js";
 import { compare } from "./frame.js";
 import type { Position } from "./outbox.js";
 import type { Message } from "./unsent.js";
@@ -56,7 +55,7 @@ export class Room<Body = unknown> {
     this.count = reply.count ?? reply.occupants?.length ?? 0;
     const before = this.occupants;
     const paged = this.mode === "merged" && !this.params.enter_only;
-    if (FULL) this.unseen = paged ? new Set(before.keys()) : undefined;
+    this.unseen = paged ? new Set(before.keys()) : undefined;
     if (paged) return { enter: [], update: [], leave: [] };
     this.occupants = new Map((reply.occupants ?? []).map((o) => [o.user, o]));
     const gone = [...before.keys()].filter((user) => !this.occupants.has(user));
@@ -78,7 +77,7 @@ export class Room<Body = unknown> {
   merge(change: RoomChange): RoomChange {
     for (const o of [...change.enter, ...change.update]) {
       this.occupants.set(o.user, o);
-      if (FULL) this.unseen?.delete(o.user);
+      this.unseen?.delete(o.user);
     }
     for (const o of change.leave) this.occupants.delete(o.user);
     return change;

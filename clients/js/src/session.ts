@@ -1,6 +1,5 @@
 import { ANSWER_MS, Conn, HeldBack, TOO_FAST, UNREADABLE } from "./conn.js";
 import type { Answer, Listener, Method, Params, Socket } from "./conn.js";
-import { FULL } from "./edition.js";
 import { MusterError, asError, fault, setback } from "./error.js";
 import { importWs } from "./importws.js";
 import { Pace } from "./pace.js";
@@ -96,14 +95,14 @@ export class Session {
   conn: Conn | null = null;
   connection: Connection = { state: "idle" };
   /** The transport of the current or last connection. */
-  declare transport: Transport;
+  transport: Transport = "websocket";
   /** The `caps` claim of the latest token. */
-  declare caps: string[] | undefined;
+  caps: string[] | undefined;
   /** Whether the connection began with a token that is restricted to some rooms. */
-  declare restricted: boolean;
+  restricted = false;
 
   constructor(owner: Owner, token: TokenSource, socket?: SocketClass, url?: string, transports?: Transports) {
-    if (FULL) [this.#transports, this.transport] = [transports, "websocket"];
+    this.#transports = transports;
     this.#owner = owner;
     this.#token = new Token(token);
     this.#socket = socket;
@@ -138,14 +137,14 @@ export class Session {
       const token = this.#token.current ?? (await this.#token.fetch());
       if (this.#next !== placeholder) return;
       this.#token.current = token;
-      if (FULL) this.caps = capsOf(token);
-      if (FULL) this.#owner.dialing?.(token);
-      const transport = (FULL && this.#transports?.next) || "websocket";
-      const Socket = FULL && transport === "sse" ? undefined : (this.#socket ?? (await nodeSocket()));
+      this.caps = capsOf(token);
+      this.#owner.dialing?.(token);
+      const transport = this.#transports?.next ?? "websocket";
+      const Socket = transport === "sse" ? undefined : (this.#socket ?? (await nodeSocket()));
       if (this.#next !== placeholder) return;
-      const socket = FULL && !Socket
-        ? (this.#transports as Transports).openStream(this.url, () => this.#token.current ?? token)
-        : open(Socket as SocketClass, this.url);
+      const socket = Socket
+        ? open(Socket, this.url)
+        : (this.#transports as Transports).openStream(this.url, () => this.#token.current ?? token);
       this.#next = new Conn(socket, this.pace, this.#patience, {
         open: (conn) => this.#open(conn, token, transport),
         push: (conn, push) => this.#push(conn, push),
@@ -153,7 +152,7 @@ export class Session {
         strayError: (error) => this.#owner.error(error),
         stalled: (conn) => conn === this.conn && this.#openSpare(conn),
         lost: (conn, code, reason) => this.#lost(conn, code, reason),
-        ...(FULL && { answered: this.#owner.answered?.bind(this.#owner) }),
+        answered: (method, scope, error) => this.#owner.answered?.(method, scope, error),
       });
     } catch (error) {
       if (this.#next !== placeholder) return;
@@ -181,7 +180,7 @@ export class Session {
   /** Opens a new socket after a delay, unless `needless` returns true by then. The current socket stays in use. */
   redial(ms: number, needless?: () => boolean): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => (FULL && needless?.()) || this.dial(), ms);
+    this.#timer = setTimeout(() => needless?.() || this.dial(), ms);
   }
   /**
    * Reacts to a possible network change or sleep. It replaces a socket that does not respond quickly, and skips any
@@ -206,8 +205,10 @@ export class Session {
     const [wants, take] = this.#owner.declare(conn, this.#plain);
     try {
       const onPart = (part: wire.ConnectReply) => {
-        if (FULL && !conn.openedAt) this.restricted = isRestricted(token);
-        if (!conn.openedAt) this.#welcome(conn, part, transport);
+        if (!conn.openedAt) {
+          this.restricted = isRestricted(token);
+          this.#welcome(conn, part, transport);
+        }
         if (conn === this.conn) take(part);
       };
       await conn.call("connect", { token, ...wants }, onPart, { unpaced: true }); // the server waits only 5 s for it
@@ -227,13 +228,11 @@ export class Session {
   }
 
   #welcome(conn: Conn, reply: wire.ConnectReply, transport: Transport): void {
-    if (FULL) {
-      this.transport = transport;
-      const probe = async () => open(this.#socket ?? (await nodeSocket()), this.url);
-      this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
-      this.#causes.clear();
-      conn.revision = reply.revision ?? 0;
-    }
+    this.transport = transport;
+    const probe = async () => open(this.#socket ?? (await nodeSocket()), this.url);
+    this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
+    this.#causes.clear();
+    conn.revision = reply.revision ?? 0;
     conn.openedAt = Date.now();
     conn.limits = reply.limits;
     if (reply.limits) this.pace.setLimit(reply.limits.commands);
@@ -285,14 +284,14 @@ export class Session {
     const part = conn.closeNotice;
     const answered = !!part?.code || (code >= 4000 && code !== 4012); // the client reports silence as 4012
     const cause = conn.cause || part?.reason || reason;
-    if (FULL && opening && !answered) this.#causes.add(cause);
-    if (FULL && opening && this.#transports?.failed(!!part?.code)) return void this.dial();
+    if (opening && !answered) this.#causes.add(cause);
+    if (opening && this.#transports?.failed(!!part?.code)) return void this.dial();
     if (part && code !== REVOKED) code = part.code || code;
     if (part) reason = (opening && conn.cause) || part.reason || reason;
-    const causes = FULL ? [...this.#causes].filter(Boolean).join("; ") : cause;
+    const causes = [...this.#causes].filter(Boolean).join("; ");
     if (opening && !answered) reason = this.#explainUnreachable(causes || "the connection failed");
-    if (FULL) this.#causes.clear();
-    if (FULL && opening && this.#owner.discardInvalid?.(reason)) return this.#retry(code, reason);
+    this.#causes.clear();
+    if (opening && this.#owner.discardInvalid?.(reason)) return this.#retry(code, reason);
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
     if (code === TOO_FAST && !opening) this.pace.slowDown(); // while connecting, this code can also mean BUSY
@@ -365,7 +364,7 @@ export class Session {
   drop(code?: number): void {
     clearTimeout(this.#timer);
     this.#token.drop();
-    if (FULL) this.#transports?.drop();
+    this.#transports?.drop();
     this.#next?.discard(code);
     this.conn?.discard(code);
     this.#next = this.conn = null;
@@ -400,8 +399,10 @@ export class Session {
     const [conn, ends] = [this.conn, this.#ends];
     try {
       const reply = await conn.call(method, params, onPart);
-      if (FULL && method === "refresh") this.caps = capsOf((params as wire.Refresh).token);
-      if (method === "refresh") this.#owner.refreshed(conn, (reply as wire.RefreshReply).denied ?? []);
+      if (method === "refresh") {
+        this.caps = capsOf((params as wire.Refresh).token);
+        this.#owner.refreshed(conn, (reply as wire.RefreshReply).denied ?? []);
+      }
       return reply;
     } catch (error) {
       if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);

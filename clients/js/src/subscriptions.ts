@@ -1,5 +1,4 @@
 import type { Conn } from "./conn.js";
-import { FULL } from "./edition.js";
 import { MusterError, fault } from "./error.js";
 import { portions } from "./frame.js";
 import type { Position } from "./outbox.js";
@@ -100,7 +99,7 @@ export class Subscriptions {
   leave(id: string): void {
     if (this.#rooms.delete(id) && !this.#refused.has(id)) this.#left.add(id);
     this.#forgetRefusal(id);
-    if (FULL) this.#host.left?.(id);
+    this.#host.left?.(id);
     this.sync();
   }
   /** Returns a wanted room, unless the server refuses it. */
@@ -110,8 +109,8 @@ export class Subscriptions {
 
   /** Returns the subscriptions for `connect`. With `plain` there are none, because one may have made it fail. */
   declare(conn: Conn, plain: boolean): { watch: string[]; rooms: wire.RoomEnter[] } {
-    const first = (FULL && this.#rooms.size > IN_CONNECT.ids && this.#host.recentRooms) || [];
-    const ids = FULL ? new Set([...first, ...this.#rooms.keys()]) : this.#rooms.keys();
+    const first = (this.#rooms.size > IN_CONNECT.ids && this.#host.recentRooms) || [];
+    const ids = new Set([...first, ...this.#rooms.keys()]);
     const wanted = [...ids].flatMap((id) => this.room(id)?.params ?? []);
     const [watch = []] = plain ? [] : portions(this.#host.view.named());
     const [rooms = []] = plain ? [] : portions(wanted, IN_CONNECT);
@@ -136,7 +135,7 @@ export class Subscriptions {
 
   #syncUsers(conn: Conn): void {
     const named = this.#host.view.named();
-    if (FULL && conn.limits) { // otherwise the server rejects the request that exceeds the limit
+    if (conn.limits) { // otherwise the server rejects the request that exceeds the limit
       const { watches } = conn.limits;
       const [beyond] = named.splice(watches);
       if (beyond && beyond !== this.#beyond)
@@ -163,8 +162,8 @@ export class Subscriptions {
   #addWatches(conn: Conn, add: string[]): void {
     for (const user of add) conn.asked.add(user);
     const send = (profiles?: string[]) =>
-      this.requestWatch(conn, FULL ? { add: add.filter((user) => conn.asked.has(user)), profiles } : { add });
-    ((FULL && this.#host.sendWatch?.(send)) || send()).catch((error) => {
+      this.requestWatch(conn, { add: add.filter((user) => conn.asked.has(user)), profiles });
+    (this.#host.sendWatch?.(send) ?? send()).catch((error) => {
       const [user = "", second] = add;
       if (![BAD_REQUEST, TOO_LARGE].includes(error.code) || conn !== this.#host.session.conn) {
         this.#retry(conn, error, () => add.forEach((user) => conn.asked.delete(user)));
@@ -210,7 +209,7 @@ export class Subscriptions {
   #sendEnter(conn: Conn, params: wire.RoomEnter): Promise<unknown> {
     const { room } = params;
     const apply = (reply: Partial<wire.RoomEnterReply>) => this.entered(conn, params, { ...reply, room });
-    const background = !(FULL && this.#host.recentRooms?.includes(room));
+    const background = !this.#host.recentRooms?.includes(room);
     return conn.call("room.enter", params, apply, { background }).catch((error) => apply({ error }));
   }
   /** Resolves when the next info may follow. All rooms share the rate. After an error, a full enter tells why. */
@@ -247,7 +246,7 @@ export class Subscriptions {
     this.#left.delete(id);
     // Without `ver`, the occupants are not known yet, and a push will list them.
     const change = (reply.ver || wasRefused) && room.reset(reply);
-    if (FULL) this.#host.admitted?.(room);
+    this.#host.admitted?.(room);
     if (change) this.report(room, change);
   }
   /** Emits a change of a room's occupants. */

@@ -1,4 +1,3 @@
-import { FULL } from "./edition.js";
 import type { Store } from "./storage.js";
 
 const DUPLICATE_MS = 300; // how long a tab waits for another tab to report the same device ID
@@ -33,7 +32,7 @@ export class Tab {
   #asking = false;
   #taken = false;
   device: string;
-  declare renewed?: boolean; // the device ID has replaced an earlier one
+  renewed = false; // the device ID has replaced an earlier one
 
   constructor(store: Store) {
     this.#store = store;
@@ -63,7 +62,7 @@ export class Tab {
   }
   /** Switches to another device ID, by default a new one, and discards the session. */
   renew(device = newId()): void {
-    if (FULL) this.renewed = this.device !== "";
+    this.renewed = this.device !== "";
     this.device = device;
     this.set("device", this.device);
     this.set("session", "");

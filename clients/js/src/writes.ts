@@ -1,5 +1,4 @@
 import type { Answer, Conn, Method, Params } from "./conn.js";
-import { FULL } from "./edition.js";
 import { type MusterError, fault } from "./error.js";
 import { replaces } from "./replacing.js";
 import { backoff } from "./retry.js";
@@ -91,7 +90,7 @@ export type Departure = "bye" | "otherTab" | "revoked" | "otherUser";
 
 /** Returns the error for a write that ends without a result from the server. */
 function abandoned({ tried, method }: WriteData, { code, name, message }: MusterError): MusterError {
-  const effect = FULL && method === "send" ? "posted" : "applied";
+  const effect = method === "send" ? "posted" : "applied";
   const doubt = tried ? `, and the request may have been ${effect}` : "";
   return fault(name, message + doubt, code);
 }
@@ -166,10 +165,9 @@ export class WriteQueue {
   /** Sends the writes that would be lost with a closing socket, without waiting for earlier results. */
   flush(writes = this.list): void {
     const { conn } = this.#host.session;
-    if (FULL) this.#flushing = writes;
+    this.#flushing = writes;
     const replaced = this.findReplaced();
     for (const write of writes) if (write.current !== conn && !replaced.has(write)) this.send(write);
-    if (!FULL) return;
     this.#host.session.pace.go(); // the waiting ones have become urgent
     this.#flushing = [];
   }
@@ -186,13 +184,12 @@ export class WriteQueue {
     if (!conn || this.#host.followSignOut()) return;
     if (!write.data.tried) this.prepare(write);
     const { method, params, epoch, cancelled } = write.data;
-    const current = () =>
-      write.current === conn && (!FULL || write.data.cancelled === cancelled) && this.list.includes(write);
+    const current = () => write.current === conn && write.data.cancelled === cancelled && this.list.includes(write);
     const urgent = () => this.#flushing.includes(write);
     write.current = conn;
-    const options = FULL ? { wanted: current, urgent, envelope: { epoch, cancel: cancelled } } : { wanted: current };
+    const options = { wanted: current, urgent, envelope: { epoch, cancel: cancelled } };
     conn.call(method, params, undefined, options).then(
-      (reply) => (current() ? this.#succeed(write, reply) : FULL && this.lateReply?.(write, reply)),
+      (reply) => (current() ? this.#succeed(write, reply) : this.lateReply?.(write, reply)),
       (error) => current() && this.#fail(write, conn, error),
     );
   }
@@ -205,10 +202,10 @@ export class WriteQueue {
   }
   #fail(write: Write, conn: Conn, error: MusterError): void {
     const { method, params } = write.data;
-    const removes = FULL ? params[REMOVES_IF[method] as keyof Fields] : method === "claim.end";
+    const removes = params[REMOVES_IF[method] as keyof Fields];
     if (error.code === UNKNOWN_TARGET && write.failures && removes) return this.finish(write, {});
     if (error.name === "UNREADABLE") write.unreadable++; // another command in flight may have caused it
-    if (!error.retryable || (FULL && error.code === OUTBOX_FULL) || write.unreadable > 2)
+    if (!error.retryable || error.code === OUTBOX_FULL || write.unreadable > 2)
       return this.finish(write, undefined, error);
     const ms = backoff(write.failures++, error.retryAfterMs);
     this.delay(write, conn === this.#host.session.conn ? ms : 0);
@@ -258,7 +255,7 @@ export class WriteQueue {
   /** Forgets the writes of a user who has gone. Their callers fail with `cause`, if it is set. */
   clear(why: Departure, cause?: MusterError): void {
     for (const write of this.list.splice(0)) {
-      const cancelled = why !== "otherUser" && (!write.data.tried || (FULL && write.data.method === "send"));
+      const cancelled = why !== "otherUser" && (!write.data.tried || write.data.method === "send");
       const name = cancelled ? "CANCELLED" : "CLOSED";
       this.reject(write, abandoned(write.data, cause ?? fault(name, "the user has signed out")));
     }

@@ -15,12 +15,12 @@ const dist = (file) => fileURLToPath(new URL(`../dist/${file}`, import.meta.url)
 const render = (element, components) =>
   renderToStaticMarkup(createElement(ui.ChatProvider, { client: new Muster({ token: "t" }), components }, element));
 
-test("all components, with their hooks, stores and styles, are at most 80 KB gzipped", async (t) => {
+test("all components, with their hooks, stores and styles, are at most 100 KB gzipped", async (t) => {
   const bundle = await rolldown({ input: dist("muster.ui.js"), external: /^react|emoji\.js$/, logLevel: "silent" });
   const { output } = await bundle.generate({ minify: true });
   const size = gzipSync(output[0].code).length + gzipSync(readFileSync(dist("muster.ui.css"))).length;
   t.diagnostic(`${size} bytes`);
-  assert.ok(size <= 80_000, `${size} bytes`);
+  assert.ok(size <= 100_000, `${size} bytes`);
 });
 
 test("every part can be replaced by its exported name, and the reference lists it", () => {

@@ -7,9 +7,9 @@ import { PresenceClient } from "../dist/muster.js";
 import { Muster } from "../dist/muster.presence.js";
 import { Socket, Store, page, pass, turn, up, welcome, withoutId } from "./harness.js";
 
-test("it is at most 15 KB gzipped", () => {
+test("it is at most 20 KB gzipped", () => {
   const { length } = gzipSync(readFileSync(new URL("../dist/muster.presence.js", import.meta.url)));
-  assert.ok(length <= 15 * 1024, `${length} bytes`);
+  assert.ok(length <= 20 * 1024, `${length} bytes`);
 });
 
 /** Uses every method, and returns all that an application, the server and the storage can observe. */
