@@ -21,6 +21,7 @@ COMMIT_0.1 := 0349bb2
 COMMIT_0.2 := adc6776
 COMMIT_0.3 := 066f4549
 COMMIT_0.4 := d44caa8d
+COMMIT_0.5 := dbfd7901
 # What the browser client is built, checked and tested with.
 MODULES := clients/js/node_modules/.package-lock.json
 # What the console is made of.

@@ -33,6 +33,8 @@ type oldAnswers struct {
 	ID      string                    // client id of what was published to ann and bob, or of the first message
 	Flags   []string                  // more flags that the server ran with
 	Answers map[string]map[string]any // by path
+
+	restored bool // the server runs on the backup, and not on the data directory
 }
 
 // What the first release stored opens whole, as it is and from its backup.
@@ -67,6 +69,7 @@ func opensWhole(t *testing.T, old string, more func(was oldAnswers, t *testing.T
 		if out, err := testkit.Run(t, "restore", old+"/backup", "--data", dir); err != nil {
 			t.Fatal(out, err)
 		}
+		was.restored = true
 		url, api := was.serve(t, dir, "epoch", "began") // a new one, for devices to notice the restore
 		more(was, t, url, api)
 	})

@@ -41,7 +41,7 @@ func TestRecordedDataOpens(t *testing.T) {
 	t.Parallel()
 	dir := cmp.Or(testkit.NewReleaseDir(t), t.TempDir())
 	recordData(t, dir)
-	opensWhole(t, dir, oldAnswers.expectFeaturesOf04Continue)
+	opensWhole(t, dir, oldAnswers.expectFeaturesOf05Continue)
 }
 
 // The lobbies have no connected players, so their timers must be long enough to outlast a test.
@@ -84,6 +84,14 @@ var recordedCalls = [][2]string{
 	{"lobbies/cards:1/ready?user=kim", `{"ready":true}`},
 	{"lobbies/cards:1/ready?user=lou", `{"ready":true}`},
 	{"lobbies/cards:1/start", `{}`},
+
+	{"rooms", `{"room":"notes:1","members":["max","ned","oli"]}`},
+	{"rooms/notes:1/messages?user=max", `{"body":"private","only":{"users":["ned"]}}`},
+	{"rooms", `{"room":"board:1","members":["max","ned"],"settings":{"lobby":{"countdown_ms":0,"turn_ms":900000,` +
+		`"result_ms":900000,` + patientLobby + `}}}`},
+	{"lobbies/board:1/ready?user=max", `{"ready":true}`},
+	{"lobbies/board:1/ready?user=ned", `{"ready":true}`},
+	{"lobbies/board:1/start", `{}`},
 }
 
 // recordedPaths are read before the server is killed, and must return the same in every later release.
@@ -92,6 +100,7 @@ var recordedPaths = []string{
 	"rooms/team:general", "rooms/team:general/messages", "rooms/team:general/members", "users/bob/conversations",
 	"rooms/game:open", "rooms/game:running", "users/ann/seats", "users/dan/seats", "users/eve/seats",
 	"rooms/forum:ideas/threads", "users/ida/threads", "reports",
+	"rooms/notes:1", "rooms/notes:1/messages?user=ned", "rooms/notes:1/messages?user=oli",
 }
 
 // recordData writes to dir a data directory as kill -9 left it, a backup from the same moment, and the responses of
@@ -102,13 +111,15 @@ func recordData(t *testing.T, dir string) {
 		Flags: []string{
 			"--push", "--pools", "duel:near=rating:100", "--bots", "helper",
 			"--room-defaults", "duel:lobby.group=game,game:lobby.group=game",
+			"--occupancy-events", "ephemeral", "--grace-failure", "10m",
 		},
 	}
 	data := filepath.Join(dir, "data")
-	server, _, api := testkit.Serve(t, append(append([]string{"--data", data}, keepLong...), recorded.Flags...)...)
+	server, url, api := testkit.Serve(t, append(append([]string{"--data", data}, keepLong...), recorded.Flags...)...)
 	for _, call := range recordedCalls {
 		testkit.CallMethod(t, http.MethodPost, api+"/v1/"+call[0], strings.Replace(call[1], "ID", recorded.ID, 1))
 	}
+	recordFeaturesOf05(t, url, api)
 	// Wait for what reaches other shards, or happens, after the calls have returned.
 	awaitResponse(t, api, "/v1/rooms/game:open", "", `"code":"`)
 	awaitResponse(t, api, "/v1/rooms/game:running", "", `"in_game"`)

@@ -26,12 +26,17 @@ func wantParts(t *testing.T, reply string, parts ...string) {
 // postStrictly posts to the HTTP API with the header X-Muster-Strict.
 func postStrictly(t *testing.T, url, body string) string {
 	t.Helper()
+	return postWithHeader(t, url, body, "X-Muster-Strict", "true")
+}
+
+func postWithHeader(t *testing.T, url, body, header, value string) string {
+	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.Header.Set("Authorization", "Bearer "+node.DevSecret)
-	r.Header.Set("X-Muster-Strict", "true")
+	r.Header.Set(header, value)
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		t.Fatal(err)

@@ -1,0 +1,99 @@
+package compat
+
+import (
+	"fmt"
+	"math"
+	"testing"
+
+	"muster/actors/inventory"
+	"muster/internal/release"
+	"muster/persistence"
+	"muster/test/testkit"
+)
+
+const dataOf05 = "testdata/dbfd7901"
+
+func TestRelease05Opens(t *testing.T) {
+	t.Parallel()
+	opensWhole(t, dataOf05, oldAnswers.expectFeaturesOf05Continue)
+}
+
+// Opening the directory proves nothing about a format that it lacks.
+func TestDataOf05HasItsNewFormats(t *testing.T) {
+	t.Parallel()
+	store, err := persistence.Inspect(testkit.CopyDir(t, dataOf05+"/data"), persistence.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+	groups, err := store.Groups()
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, compressed := map[*inventory.Kind]bool{}, 0
+	for _, group := range groups[1:] { // group 0 is no shard
+		compressed += countCompressedEntries(t, store, group)
+		err := store.Scan(group-1, nil, nil, func(key, value []byte) bool {
+			stored[inventory.Identify(key, value).Kind] = true
+			return true
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if compressed == 0 {
+		t.Error("no log entry is compressed")
+	}
+	for _, kind := range inventory.Kinds {
+		if kind.Since == release.V05 && !stored[kind] {
+			t.Errorf("there is no row of the kind %q", kind.Name)
+		}
+	}
+}
+
+func countCompressedEntries(t *testing.T, store *persistence.Store, group uint32) (count int) {
+	const compressedCommand = 0x81 // as in package cluster
+	_, _, first, last, err := store.Load(group)
+	if err != nil {
+		t.Fatal(err)
+	}
+	entries, err := store.Entries(group, first, last+1, math.MaxUint64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range entries {
+		if len(e.Data) > 0 && e.Data[0] == compressedCommand {
+			count++
+		}
+	}
+	return count
+}
+
+// recordFeaturesOf05 stores what recordedCalls cannot: an occupant, an idempotency key and a finished game.
+func recordFeaturesOf05(t *testing.T, url, api string) {
+	testkit.Connect(t, url, "oli", "laptop", "").Command(`"room.enter":{"room":"desk","info":{"cell":"B2"}}`)
+	awaitResponse(t, api, "/v1/events?types=occupancy.enter", "", "desk") // committed with the occupant's row
+
+	sendWithKey(t, api)
+
+	awaitResponse(t, api, "/v1/rooms/board:1", "", `"in_game"`)
+	testkit.Call(t, api, "/v1/lobbies/board:1/moves", `{"turn":1,"result":{"winners":[1]}}`)
+	awaitResponse(t, api, "/v1/users/max/turns?finished=true", "", `"won":true`)
+}
+
+func sendWithKey(t *testing.T, api string) string {
+	return postWithHeader(t, api+"/v1/rooms/notes:1/messages?user=max", `{"body":"once"}`, "Idempotency-Key", "first")
+}
+
+// expectFeaturesOf05Continue also finds what recordFeaturesOf05 has stored. A restore discards the occupant.
+func (was oldAnswers) expectFeaturesOf05Continue(t *testing.T, url, api string) {
+	occupants := testkit.Call(t, api, "/v1/rooms/desk/occupants", "")
+	if was.restored {
+		wantParts(t, occupants, `!"oli"`)
+	} else {
+		wantParts(t, occupants, `"oli"`, `"cell":"B2"`)
+	}
+	wantParts(t, sendWithKey(t, api), fmt.Sprintf(`"offset":%v`, was.Answers["/v1/rooms/notes:1"]["head"]))
+	wantParts(t, testkit.Call(t, api, "/v1/users/max/turns?finished=true", ""), "board:1", `"won":true`)
+	was.expectFeaturesOf04Continue(t, url, api)
+}
