@@ -64,6 +64,8 @@ func withEvents() *presence.Config {
 }
 
 // What a wrong clock has written long ago does not hold up what is right.
+//
+//muster:race manual idles through an hour or more of virtual time
 func TestStoredAhead(t *testing.T) {
 	var m movable
 	const wrong = 10 * 24 * time.Hour

@@ -462,6 +462,8 @@ func TestLazy(t *testing.T) {
 }
 
 // The shard's time is never before what was committed, and makes up for that slowly.
+//
+//muster:race manual idles through an hour or more of virtual time
 func TestShardTime(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e := c.edges[0]

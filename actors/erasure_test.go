@@ -263,6 +263,7 @@ func TestExpiredGuestLeavesNoRow(t *testing.T) {
 	})
 }
 
+//muster:race manual idles through an hour or more of virtual time
 func TestDeletedMessageLeavesNoPreview(t *testing.T) {
 	onDisk(t, 1, allEvents(), func(c *cluster, d *disk) {
 		e := c.edges[0]

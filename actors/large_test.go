@@ -61,6 +61,8 @@ func (e *testEdge) stores(shard uint32) {
 }
 
 // Whoever has many relations is erased like others, and the shard goes on.
+//
+//muster:race release handles large amounts of data
 func TestEraseMany(t *testing.T) {
 	onStrict(t, 1, Config{}, func(c *cluster, d *strict) {
 		e := c.edges[0]

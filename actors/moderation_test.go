@@ -25,6 +25,7 @@ func (e *testEdge) openReports() []*wire.OpenReport {
 	return e.replied(e.orders("", "reports", `"report.list":{}`)).GetReportList().Reports
 }
 
+//muster:race manual idles through an hour or more of virtual time
 func TestReportsExpireAndFreeTheirQuota(t *testing.T) {
 	onDisk(t, 1, Config{Reports: reports.Limits{MaxReports: 2, KeepReports: time.Hour}}, func(c *cluster, d *disk) {
 		e := c.edges[0]

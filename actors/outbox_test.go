@@ -600,6 +600,8 @@ func TestContactsAndNotify(t *testing.T) {
 }
 
 // Over 1,024 ids of one sender the oldest goes, and is refused from then on.
+//
+//muster:race manual idles through an hour or more of virtual time
 func TestOldestID(t *testing.T) {
 	var m movable
 	onDisk(t, 1, Config{Config: shard.Config{Clock: m.now}}, func(c *cluster, d *disk) {

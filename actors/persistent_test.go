@@ -71,6 +71,8 @@ func TestHistoryOfWhatIsNotStoredYet(t *testing.T) {
 }
 
 // What a room does not keep for longer goes, though nobody writes to it any more and nobody holds it in memory.
+//
+//muster:race manual idles through an hour or more of virtual time
 func TestSilentRoomIsTrimmed(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e, room, keep := c.edges[0], "team:a", uint64(time.Hour.Milliseconds())
@@ -107,6 +109,8 @@ func TestSilentRoomIsTrimmed(t *testing.T) {
 }
 
 // Of a room that has ended no row is left after 25 hours, not even of when something there was to end.
+//
+//muster:race manual idles through an hour or more of virtual time
 func TestEndedRoomLeavesNothing(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e, room := c.edges[0], "team:a"

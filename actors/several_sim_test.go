@@ -323,6 +323,9 @@ func defects() (all []simtest.Bug) {
 }
 
 // TestSeveralBugs shows that each broken rule is noticed.
+//
+//muster:tier more
+//muster:race manual repeats a simulator that has the race detector
 func TestSeveralBugs(t *testing.T) { simtest.Found(t, defects()) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -51,6 +51,9 @@ var inside = map[string]bool{
 }
 
 // TestBugs shows that every injected defect turns a checker red.
+//
+//muster:tier more
+//muster:kind pure
 func TestBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

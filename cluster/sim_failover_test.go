@@ -9,6 +9,8 @@ import (
 
 // TestSimFailover measures, in virtual time over many seeds, how long the shards of a leader that goes
 // away are without one: a network of up to 1 ms unless the case says otherwise, no other fault.
+//
+//muster:kind pure
 func TestSimFailover(t *testing.T) {
 	for _, c := range []struct {
 		name     string
@@ -91,6 +93,8 @@ func failover(seed uint64, away func(*sim, *vnode)) (*sim, time.Duration) {
 
 // TestSimDeposed has leaders that are deposed while they still serve clients and devices, and no other fault. So it finds quickly what
 // is told by memory that is out of date.
+//
+//muster:kind pure
 func TestSimDeposed(t *testing.T) {
 	for seed := uint64(1); seed <= 100; seed++ {
 		if s := simulate(seed, simBugs{deposed: true}, false); s.failed() {

@@ -10,6 +10,9 @@ import (
 )
 
 // TestSim runs the seeds. Each 20th runs twice and must leave the same trace.
+//
+//muster:kind pure
+//muster:tier more
 func TestSim(t *testing.T) {
 	options := simtest.Options{Seeds: 2000, RepeatEvery: 20}
 	_, _, replay := simtest.Seeds(t, options.Seeds)

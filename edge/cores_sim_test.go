@@ -327,6 +327,9 @@ var defects = append([]simtest.Bug{
 }, talkDefects...)
 
 // TestInjectedBugs shows that each turns a checker red.
+//
+//muster:tier more
+//muster:race manual repeats a simulator that has the race detector
 func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -29,6 +29,7 @@ var (
 	}
 )
 
+//muster:race release handles large amounts of data
 func TestFieldsOfClaimsArrive(t *testing.T) {
 	for name, m := range map[string]proto.Message{"status": &wire.Status{}, "claim": &wire.Claim{}} {
 		for _, way := range []string{"socket", "library", "HTTP"} {

@@ -145,6 +145,8 @@ func TestHiddenInEveryMode(t *testing.T) {
 
 // More than a slice of occupants get every message once and in order while seats come and go, and no more of the rest
 // than a frame a tick.
+//
+//muster:race release handles large amounts of data
 func TestCrowdedRoom(t *testing.T) {
 	inHall(t, occupancy.Config{}, func(t *testing.T, w *world) {
 		crowd := w.crowd(0, 400)

@@ -131,6 +131,7 @@ func TestSearchFilters(t *testing.T) {
 	})
 }
 
+//muster:race release handles large amounts of data
 func TestSearchIsCharged(t *testing.T) {
 	withSearch(t, func(t *testing.T, w *world) {
 		for room := range 150 { // each with too little text to be indexed

@@ -105,6 +105,8 @@ func roomOverHTTP(t *testing.T, w *world) string {
 
 // Everyone in a room sees who is in it, but for blocks. Who sees somebody's state and typing elsewhere sees them there,
 // too, and nobody else.
+//
+//muster:race release handles large amounts of data
 func TestRoomShowsWhatMayBeSeen(t *testing.T) {
 	for _, hubs := range []int{1, 4} {
 		inBubble(t, func(t *testing.T, w *world) {

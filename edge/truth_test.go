@@ -99,6 +99,8 @@ func TestInput(t *testing.T) {
 }
 
 // Whoever shows up again by a status is seen as it is then, not as the idle device was.
+//
+//muster:race manual idles through an hour or more of virtual time
 func TestStatusEndsInvisibleAndIdle(t *testing.T) {
 	inBubble(t, func(t *testing.T, w *world) {
 		b, a := user(w, "b", "a"), user(w, "a")
@@ -178,6 +180,8 @@ func TestReconnectIsNoInput(t *testing.T) {
 
 // Hiding looks like a goodbye, whatever came before: watchers, rooms and the application are told the same bytes at the
 // same times.
+//
+//muster:race manual idles through an hour or more of virtual time
 func TestHidingIsAGoodbye(t *testing.T) {
 	for name, before := range map[string]func(a, other *client){
 		"just now": func(*client, *client) {},

@@ -127,6 +127,8 @@ const sicknessTest = `
         exp_samples: [{labels: '{alertname="%[1]s"}', value: 1}]`
 
 // The rules load; each is silent while all is well, fires alone when it is not, and has its row in the manual.
+//
+//muster:needs Prometheus
 func TestAlertRules(t *testing.T) {
 	t.Parallel()
 	promtool(t, "check", "config", deploy+"prometheus.yml")

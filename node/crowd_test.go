@@ -19,6 +19,9 @@ import (
 
 // Large rooms come to the truth by themselves, at clients and by HTTP, when an edge dies, and then the node that leads
 // them. Each takes a fifth of the occupants along.
+//
+//muster:tier more
+//muster:race release handles large amounts of data
 func TestLargeRoomsOutliveNodes(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

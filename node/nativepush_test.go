@@ -274,6 +274,9 @@ func TestBlocksAndErasureReachWaitingPushes(t *testing.T) {
 
 // 1,000 devices get a notification from each of ten rooms. A node dies while it has requests in flight, and one device
 // of each provider is throttled until all others have everything.
+//
+//muster:tier more
+//muster:race release handles large amounts of data
 func TestTenThousandPushesAndAKilledNode(t *testing.T) {
 	t.Parallel()
 	const users, devicesEach, rooms, beforeKill = 100, 10, 10, 3000

@@ -10,6 +10,7 @@ import (
 	"muster/node"
 )
 
+//muster:needs the npm packages in testdata/pusher
 func TestEventSourcePackageResumesBeforeTheFirstEvent(t *testing.T) {
 	t.Parallel()
 	n := start(t, node.Config{Events: true, APIKey: []string{backendKey}})
@@ -26,6 +27,7 @@ func TestEventSourcePackageResumesBeforeTheFirstEvent(t *testing.T) {
 	}
 }
 
+//muster:needs the npm packages in testdata/pusher
 func TestOpenAPIGeneratesUsableTypeScript(t *testing.T) {
 	t.Parallel()
 	document := must(filepath.Abs("../cmd/muster/testdata/openapi.json"))

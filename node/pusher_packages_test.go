@@ -77,11 +77,13 @@ func channelOfEachShard() (names [link.Shards]string) {
 	return names
 }
 
+//muster:needs the npm packages in testdata/pusher
 func TestPusherPackages(t *testing.T) {
 	t.Parallel()
 	runScript(t, "features.js", func(cfg node.Config) node.Cluster { return node.Cluster{start(t, cfg)} })
 }
 
+//muster:needs the npm packages in testdata/pusher
 func TestPusherPackagesOutliveACore(t *testing.T) {
 	t.Parallel() // it waits
 	runScript(t, "failover.js", func(cfg node.Config) node.Cluster {
@@ -90,6 +92,8 @@ func TestPusherPackagesOutliveACore(t *testing.T) {
 }
 
 // The examples of docs/reference/pusher.md: the first triggers what each of the others prints.
+//
+//muster:needs the npm packages in testdata/pusher
 func TestPusherGuide(t *testing.T) {
 	t.Parallel()
 	n := start(t, node.Config{Dev: true, Pusher: true})

@@ -21,6 +21,9 @@ import (
 // Exactly as many get a seat as there are, and they are those who were told so; all others are told FULL.
 //
 // The test is not parallel, because it keeps every processor busy by itself.
+//
+//muster:tier more
+//muster:race release handles large amounts of data
 func TestStormOfJoins(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

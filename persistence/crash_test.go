@@ -76,6 +76,8 @@ func survives(fs vfs.FS, want []model, lo, hi int64) (int64, error) {
 
 // TestCrash takes the power away before every change to a file or directory, keeping
 // none, half or all of what was not synced. MUSTER_SEEDS=n varies which half, n times.
+//
+//muster:race manual reopens the store hundreds of times
 func TestCrash(t *testing.T) {
 	steps := script(t)
 	want := models(steps)

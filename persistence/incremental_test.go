@@ -126,6 +126,8 @@ func replaceGroup(t *testing.T, s, from *Store, group uint32) {
 }
 
 // Each increment holds exactly the store's rows at its start, whatever happened before it or during it.
+//
+//muster:race release handles large amounts of data
 func TestIncrementsFollowRandomChanges(t *testing.T) {
 	const rows = 500
 	fs, rng := vfs.NewMem(), randSource()

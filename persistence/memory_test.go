@@ -8,6 +8,8 @@ import (
 )
 
 // A small cache caches, beside memtables of the usual size.
+//
+//muster:race release handles large amounts of data
 func TestSmallCacheCaches(t *testing.T) {
 	s, err := Open("d", Options{
 		FS: vfs.NewMem(), Create: &Identity{Node: 1, Name: "n", Cluster: "c"}, Cache: 8 << 20, Ballast: -1,

@@ -235,6 +235,8 @@ func TestLogCutOff(t *testing.T) {
 
 // TestDamagedFiles flips a byte in every file of Pebble, at many places: Open, Check or
 // a read says so, or the data is what it was.
+//
+//muster:race manual reopens the store hundreds of times
 func TestDamagedFiles(t *testing.T) {
 	mem := memdisk.New()
 	s := openOn(t, mem, "data")

@@ -130,6 +130,7 @@ func (c *chatStore) rewriteAll(ctx context.Context) error {
 	return c.db.Compact(ctx, allKeys.from, allKeys.to, false)
 }
 
+//muster:race release handles large amounts of data
 func TestPurgeRewritesOnlyWhatHoldsDeadData(t *testing.T) {
 	const table = 128 << 10
 	o := small(vfs.NewMem())

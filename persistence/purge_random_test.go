@@ -224,6 +224,7 @@ func (m *purgeModel) purgeAndCheck() {
 	}
 }
 
+//muster:race release handles large amounts of data
 func TestPurgeRandomHistory(t *testing.T) {
 	for seed := range uint64(*purgeSeeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

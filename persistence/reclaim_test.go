@@ -115,6 +115,7 @@ func (h *history) expectUse(messages int) {
 	}
 }
 
+//muster:race release handles large amounts of data
 func TestReclaim(t *testing.T) {
 	endRoom := func(h *history) { h.write(Update{Group: 2, Ops: []Op{delRange("gone/", "gone0")}}) }
 	for name, remove := range map[string]func(h *history){
@@ -160,6 +161,7 @@ func TestReclaim(t *testing.T) {
 	}
 }
 
+//muster:race release handles large amounts of data
 func TestReclaimManySmallRooms(t *testing.T) {
 	maintained(t, func(h *history) {
 		const rooms, length = 100, 80
@@ -177,6 +179,8 @@ func TestReclaimManySmallRooms(t *testing.T) {
 }
 
 // Steady trimming keeps the store small, at a cost that depends on how much is trimmed and not on how often.
+//
+//muster:race release handles large amounts of data
 func TestReclaimUnderSteadyTrimming(t *testing.T) {
 	maintained(t, func(h *history) {
 		const kept, trimmed, step = 2 * roomLength, roomLength, 4
@@ -211,6 +215,7 @@ func TestNoReclaimForABusyRaftLog(t *testing.T) {
 	})
 }
 
+//muster:race release handles large amounts of data
 func TestReclaimOnALowDisk(t *testing.T) {
 	maintained(t, func(h *history) {
 		h.set(1, "room", 0, 2*roomLength, h.noise)

@@ -44,6 +44,7 @@ func (h *history) expectDamaged(want int, when string) {
 	}
 }
 
+//muster:race release handles large amounts of data
 func TestScrubFindsDamage(t *testing.T) {
 	maintained(t, func(h *history) {
 		table := h.addRooms(3)
@@ -89,6 +90,7 @@ func TestDamageThatAReadFindsIsRemembered(t *testing.T) {
 	})
 }
 
+//muster:race release handles large amounts of data
 func TestScrubIsSlowAndResumes(t *testing.T) {
 	maintained(t, func(h *history) {
 		const tables, uptime = 6, 600 * time.Millisecond // enough for two

@@ -237,6 +237,8 @@ func TestReaderFails(t *testing.T) {
 }
 
 // TestLargeSnapshot passes through several staged files and many chunks.
+//
+//muster:race release handles large amounts of data
 func TestLargeSnapshot(t *testing.T) {
 	src, dst := openOn(t, vfs.NewMem(), "a"), openOn(t, vfs.NewMem(), "b")
 	row, rng := make([]byte, 512<<10), uint64(1)

@@ -266,6 +266,7 @@ var bugs = []simtest.Bug{
 	}}),
 }
 
+//muster:tier more
 func TestInjectedBugs(t *testing.T) { simtest.Found(t, bugs) }
 
 func TestVerification(t *testing.T) { simtest.Table(t, bugs) }

@@ -136,6 +136,8 @@ var defects = []simtest.Bug{
 }
 
 // TestBugs shows that each turns its checker red.
+//
+//muster:tier more
 func TestBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -149,6 +149,7 @@ func TestScheduledMessageKeepsItsFiles(t *testing.T) {
 	}
 }
 
+//muster:tier more
 func TestRetentionAndTheEndOfARoomDeleteManyFiles(t *testing.T) {
 	for _, command := range []string{`"room.end":{}`, `"room.set":{"settings":{"keep_ms":60000}}`} {
 		w := newWorld(1)

@@ -233,6 +233,7 @@ func loseMessages(lost func(*files.Message) bool) func(*kernel.Input, *kernel.Ou
 	}
 }
 
+//muster:tier more
 func TestInjectedBugs(t *testing.T) {
 	for name, bug := range map[string]func(*kernel.Input, *kernel.Output){
 		"a sent upload still expires": func(_ *kernel.Input, out *kernel.Output) {

@@ -81,6 +81,8 @@ var lobbyDefects = append([]simtest.Bug{
 }, hostDefects...)
 
 // TestBugs shows that each injected bug turns its checker red.
+//
+//muster:tier more
 func TestBugs(t *testing.T) { simtest.Found(t, lobbyDefects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -286,6 +286,8 @@ var defects = append([]simtest.Bug{
 }, slices.Concat(ticketDefects, roleDefects)...)
 
 // TestBugs shows that each turns its checker red.
+//
+//muster:tier more
 func TestBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -403,6 +403,8 @@ var pushDefects = []simtest.Bug{
 }
 
 // TestBugs shows that each injected bug turns its checker red.
+//
+//muster:tier more
 func TestBugs(t *testing.T) { simtest.Found(t, slices.Concat(pushDefects, tokenDefects)) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -491,6 +491,8 @@ var defects = append([]simtest.Bug{
 }, modeDefects...)
 
 // TestInjectedBugs shows that each turns a checker red.
+//
+//muster:tier more
 func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

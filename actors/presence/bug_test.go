@@ -128,6 +128,8 @@ func defects() (all []simtest.Bug) {
 }
 
 // TestSimTurnsRed shows that each turns a checker red.
+//
+//muster:tier more
 func TestSimTurnsRed(t *testing.T) { simtest.Found(t, defects()) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

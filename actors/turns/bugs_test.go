@@ -110,6 +110,8 @@ var defects = []simtest.Bug{
 }
 
 // TestBugs shows that each injected bug turns its checker red.
+//
+//muster:tier more
 func TestBugs(t *testing.T) { simtest.Found(t, slices.Concat(defects, zoneDefects)) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -73,6 +73,8 @@ func scalar(r *rand.Rand, f protoreflect.FieldDescriptor) protoreflect.Value {
 }
 
 // The JSON codec and the protobuf codec must agree on every message.
+//
+//muster:tier more
 func TestCodecsAgree(t *testing.T) {
 	for seed := range uint64(3000) {
 		r := rand.New(rand.NewPCG(seed, 1))

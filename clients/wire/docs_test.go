@@ -125,6 +125,8 @@ func TestTables(t *testing.T) {
 }
 
 // What is committed is what generate.sh writes.
+//
+//muster:needs protoc
 func TestGeneratedFilesAreCurrent(t *testing.T) {
 	version, err := exec.Command("protoc", "--version").Output()
 	if err != nil {

@@ -73,6 +73,9 @@ var defects = []simtest.Bug{
 }
 
 // TestInjectedBugs: each rule that is broken is found out.
+//
+//muster:tier more
+//muster:kind pure
 func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

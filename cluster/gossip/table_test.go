@@ -93,6 +93,7 @@ func history(seed uint64, bug func(*table)) (trace, failure string) {
 	return trace, failure
 }
 
+//muster:kind pure
 func TestTableHistories(t *testing.T) {
 	options := simtest.Options{Seeds: 100, IgnoreShort: true}
 	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
@@ -122,6 +123,9 @@ var defects = []simtest.Bug{
 }
 
 // TestInjectedBugs shows that each turns a checker red.
+//
+//muster:tier more
+//muster:kind pure
 func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -330,6 +330,7 @@ func injectedBugs() []simtest.Bug {
 	}
 }
 
+//muster:tier more
 func TestInjectedBugs(t *testing.T) { simtest.Found(t, injectedBugs()) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

@@ -375,6 +375,8 @@ func (w *world) settle(nodes int) {
 	w.t.Log(nodes, "nodes after", time.Since(began))
 }
 
+//muster:tier more
+//muster:race release handles large amounts of data
 func TestGrowth(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 64)
@@ -400,6 +402,8 @@ func (w *world) state(id uint64, want NodeState) {
 	})
 }
 
+//muster:tier more
+//muster:race release handles large amounts of data
 func TestToFiveAndBack(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 10)

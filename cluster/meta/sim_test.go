@@ -420,6 +420,7 @@ func (m *model) active() (ids []uint64) {
 // fingerprint stands in for a trace, because the model logs no steps. It draws a random number, so call it last.
 func (m *model) fingerprint() string { return fmt.Sprint(m.r.Uint64(), m.at.UnixMilli(), m.given) }
 
+//muster:kind pure
 func TestHistories(t *testing.T) {
 	simtest.Run(t, simtest.Options{Seeds: 60}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		m := history(seed, "")
@@ -456,6 +457,9 @@ var defects = []simtest.Bug{
 }
 
 // TestInjectedBugs shows that each turns a checker red.
+//
+//muster:tier more
+//muster:kind pure
 func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification compares testdata/bugs.csv with the injected bugs.

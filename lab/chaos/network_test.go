@@ -41,6 +41,8 @@ func within(t *testing.T, ns string, f func() error) {
 
 // TestNetwork needs root and namespaces: what is cut is cut, in the direction and on the port that were named, and
 // nothing is left over.
+//
+//muster:needs root
 func TestNetwork(t *testing.T) {
 	n, err := openNetwork(false)
 	if err != nil {
@@ -157,6 +159,7 @@ func TestNetwork(t *testing.T) {
 	}
 }
 
+//muster:needs root
 func TestADiskOfItsOwn(t *testing.T) {
 	n, err := openNetwork(false)
 	if err != nil {

@@ -7,6 +7,8 @@ import (
 )
 
 // The figures are those of `muster bench match`, which docs/internals/performance.md publishes.
+//
+//muster:tier more
 func TestRankedPoolMeetsItsGoals(t *testing.T) {
 	r, err := Average(WithoutRoles, 2, time.Hour)
 	if err != nil {

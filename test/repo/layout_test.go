@@ -48,6 +48,7 @@ var rules = map[string]rule{
 	"test/repo":         {},
 	"internal/progress": {},
 	"tools/limitsgen":   {module: []string{"node/config"}},
+	"tools/testrun":     {module: []string{"test/testkit/flake"}},
 	"actors/core":       {thirdParty: []string{"google.golang.org/protobuf"}},
 	"actors/kernel": {
 		module:     []string{"actors/core", "clients/wire"},

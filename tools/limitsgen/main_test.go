@@ -1,3 +1,4 @@
+//muster:kind pure
 package main
 
 import (

@@ -298,6 +298,8 @@ func (g gen) record() presence.Record {
 
 // What is read back is what the records, folded, say: after each proposal, whatever was
 // proposed together, and of nobody else.
+//
+//muster:tier more
 func TestReadBack(t *testing.T) {
 	kinds := map[string]bool{}
 	for seed := range uint64(200) {

@@ -177,6 +177,8 @@ func interrupt(text string, middle func() error) io.Reader {
 		readerFunc(func([]byte) (int, error) { return 0, middle() }), strings.NewReader(text[len(text)/2:]))
 }
 
+//muster:tier more
+//muster:race release handles large amounts of data
 func TestRoundTripThroughAFailover(t *testing.T) {
 	t.Parallel()
 	source, direct := startServer(t), wire.DirectRoom("ann", "bob")

@@ -17,6 +17,8 @@ import (
 
 // TestDemoCluster presses each button of `muster demo-cluster`, and ends it with kill -9 while a node is silenced.
 // It is not parallel, because three nodes that share the processors with several browsers keep losing their leaders.
+//
+//muster:tier release drives a cluster and a browser for a demo
 func TestDemoCluster(t *testing.T) {
 	demo := testkit.Start(t, "demo-cluster", "--listen", "127.0.0.1:0")
 	demo.Timeout = testkit.LongTimeout

@@ -2,6 +2,9 @@
 //
 // A test with many parallel subtests is not parallel itself. Otherwise all such tests would start their browsers and
 // servers at once, and leave them running while their subtests wait for a turn.
+//
+//muster:kind system
+//muster:tier more
 package browser
 
 import (

@@ -42,6 +42,8 @@ func TestPortsOpenLate(t *testing.T) {
 }
 
 // Three empty nodes become one cluster; it loses one in each way there is, and gets it back.
+//
+//muster:tier quick
 func TestClusterOfProcesses(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, "n1", "n2", "n3")

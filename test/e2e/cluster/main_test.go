@@ -1,4 +1,7 @@
 // Package cluster tests clusters of processes: failover, upgrades, backups and the rotation of secrets.
+//
+//muster:kind system
+//muster:tier more
 package cluster
 
 import (

@@ -111,6 +111,8 @@ func TestRollingUpgrade(t *testing.T) {
 
 // A release that is too old for a rolling upgrade refuses this build, which leaves the data as it was. Once all its
 // nodes are stopped, the cluster starts on this build.
+//
+//muster:tier release builds releases before the last one
 func TestUpgradeFromOlderReleases(t *testing.T) {
 	t.Parallel()
 	for _, from := range []string{"0.1", "0.2", "0.3"} {
@@ -153,6 +155,8 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 
 // A core node that went down during the upgrade to 0.4 keeps the level at 0.3. This build joins such a cluster, and
 // the features of 0.4 then work on all nodes. The node that was down can return on 0.4, but not on 0.3.
+//
+//muster:tier release builds releases before the last one
 func TestJoiningAClusterWhoseLevelWasNeverRaised(t *testing.T) {
 	t.Parallel()
 	v03, v04 := testkit.ReleaseBinary(t, "0.3"), testkit.ReleaseBinary(t, "0.4")

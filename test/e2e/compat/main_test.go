@@ -1,4 +1,7 @@
 // Package compat tests that the data and the public names of earlier releases still work.
+//
+//muster:kind system
+//muster:tier more
 package compat
 
 import (

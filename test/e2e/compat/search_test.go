@@ -14,6 +14,8 @@ import (
 )
 
 // An index of release 0.3 has no phrases, symbols or filters. Results are right before and after it is rebuilt.
+//
+//muster:tier release builds releases before the last one
 func TestSearchIndexOfThePreviousRelease(t *testing.T) {
 	t.Parallel()
 	flags := []string{"--data", t.TempDir(), "--search", "team"}

@@ -1,5 +1,8 @@
 // Package dart tests the Dart client with the SDK in bin/dart: its analysis, format and unit tests, the code in its
 // docs, and its web example in Chromium. Package conformance tests it too.
+//
+//muster:kind system
+//muster:tier more
 package dart
 
 import (

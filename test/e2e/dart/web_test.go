@@ -11,6 +11,7 @@ import (
 	"muster/test/testkit/chrome"
 )
 
+//muster:tier release compiles an example for the web
 func TestDartWebExample(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -1,4 +1,7 @@
 // Package deploy tests the files in deploy/ and the hosting guide, with real proxies.
+//
+//muster:kind system
+//muster:tier more
 package deploy
 
 import (

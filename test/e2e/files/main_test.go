@@ -1,4 +1,7 @@
 // Package files tests attachments through real servers: in a data directory, and in a bucket of SeaweedFS.
+//
+//muster:kind system
+//muster:tier more
 package files
 
 import (

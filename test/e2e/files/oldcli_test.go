@@ -10,6 +10,8 @@ import (
 )
 
 // The CLI of an earlier release saves a complete chain, attachments included, but leaves restoring it to this release.
+//
+//muster:tier release builds releases before the last one
 func TestBackupWithAnEarlierCLI(t *testing.T) {
 	t.Parallel()
 	for _, release := range []string{"0.3", "0.4"} {

@@ -1,4 +1,7 @@
 // Package lab tests that the benchmarks and a chaos campaign run and produce readable reports.
+//
+//muster:kind system
+//muster:tier more
 package lab
 
 import (

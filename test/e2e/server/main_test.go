@@ -1,4 +1,7 @@
 // Package server tests a single server from outside: admission, presence, the HTTP API, signals and logs.
+//
+//muster:kind system
+//muster:tier more
 package server
 
 import (

@@ -1,4 +1,7 @@
 // Package storage tests what a server stores: restarts, kills, torn writes, backups and damaged or full disks.
+//
+//muster:kind system
+//muster:tier more
 package storage
 
 import (

@@ -207,6 +207,8 @@ func TestFilters(t *testing.T) {
 }
 
 // Whatever the characters are, a text finds itself, and the index proposes every match.
+//
+//muster:tier more
 func TestIndexProposesEveryMatch(t *testing.T) {
 	pieces := strings.Split(`a|b|v|n|t|ü|1|0|000| | | |.|,|-|_|'|"|+|#|>|€|?|&|*|`+
 		`上|サ|ー|・|🎉|ال|كت|و|ה|ספ|न्|द|`+"\u200c|\x00", "|")

@@ -1,0 +1,2 @@
+//muster:kind pure
+package files_test

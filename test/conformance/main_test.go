@@ -1,0 +1,2 @@
+//muster:kind system
+package conformance
