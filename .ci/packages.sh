@@ -103,7 +103,7 @@ if [ "$extra" = browsers ] || [ "$extra" = expo ]; then
 fi
 conda seaweedfs seaweedfs weed # the S3 server for the tests of attachments
 # One minor version, because each formats and analyzes a little differently.
-conda "python=3.11 ruff=0.16 mypy=2.3 pip pytest httpx pyjwt django" python ruff
+conda "python=3.11 ruff=0.16 mypy=2.3 pip pytest httpx pyjwt django gunicorn" python gunicorn
 conda dart-sdk=3.12 dart dart
 # conda-forge's package lacks this file, without which `dart analyze` crashes.
 [ -s bin/dart/version ] || bin/dart/bin/dart --version | cut -d' ' -f4 >bin/dart/version

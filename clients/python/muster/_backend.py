@@ -7,21 +7,20 @@ import time
 from abc import abstractmethod
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Generic, Self
 from uuid import UUID
 
 import httpx
 
 from muster._call import ApiError, Call, decode, id_text
 from muster._operations import AsyncOperations, Operations
-from muster._pools import LIMITS, LoopPools
+from muster._pools import LIMITS, LoopPools, PerProcess
+from muster._supplied import Http, Supplied
 
 # In seconds. An attempt lasts just longer than the server's own timeout, so a frozen node leaves time for the next.
 ATTEMPT_TIMEOUT = 12.0
 FIRST_PAUSE = 0.05
 LAST_PAUSE = 2.0
-
-Http = TypeVar("Http", httpx.Client, httpx.AsyncClient)
 
 
 @dataclass
@@ -134,22 +133,26 @@ class _Attempts:
 
 
 class Backend(_Client[httpx.Client], Operations):
-    """A client of Muster's HTTP API, which threads can share. It retries temporary failures on the next address."""
+    """A client of Muster's HTTP API. It retries temporary failures on the next address.
+
+    Threads can share it. After a fork, each process opens its own connections.
+    """
 
     def _set_http(self, http: httpx.Client | None) -> None:
-        self._http = http or httpx.Client(limits=LIMITS)
+        self._http = Supplied(http) if http else PerProcess(lambda: httpx.Client(limits=LIMITS))
 
     def _run(self, call: Call) -> Any:
         attempts = _Attempts(self, call)
+        http = self._http.current()
         while True:
             try:
-                return decode(self._http.send(attempts.next_request(self._http)))
+                return decode(http.send(attempts.next_request(http)))
             except (ApiError, httpx.RequestError) as error:
                 time.sleep(attempts.pause_after(error))
 
     def close(self) -> None:
-        """Closes the connections, which this client shares with those derived from it."""
-        self._http.close()
+        """Closes this process's connections, which this client shares with those derived from it."""
+        self._http.current().close()
 
     def __enter__(self) -> Self:
         return self
@@ -162,12 +165,12 @@ class AsyncBackend(_Client[httpx.AsyncClient], AsyncOperations):
     """Backend for asyncio. Event loops can share it, unless you pass your own `http`."""
 
     def _set_http(self, http: httpx.AsyncClient | None) -> None:
-        self._http = http
-        self._pools = LoopPools()
+        self._http = Supplied(http) if http else None
+        self._pools = PerProcess(LoopPools)
 
     async def _run(self, call: Call) -> Any:
         attempts = _Attempts(self, call)
-        http = self._http or await self._pools.current()
+        http = self._http.current() if self._http else await self._pools.current().for_running_loop()
         while True:
             try:
                 return decode(await http.send(attempts.next_request(http)))
@@ -176,7 +179,7 @@ class AsyncBackend(_Client[httpx.AsyncClient], AsyncOperations):
 
     async def aclose(self) -> None:
         """Closes this loop's connections, which this client shares with those derived from it."""
-        await (self._http.aclose() if self._http else self._pools.close_current())
+        await (self._http.current().aclose() if self._http else self._pools.current().close_for_running_loop())
 
     async def __aenter__(self) -> Self:
         return self

@@ -63,7 +63,10 @@ def start_node(*flags: str, binary: str | None = None) -> Iterator[Node]:
     # MUSTER_ variables are settings, which could point the node at real data or a real webhook.
     env = {name: value for name, value in os.environ.items() if not name.startswith("MUSTER_")}
     try:
-        process = subprocess.Popen(command, env=env, stderr=subprocess.PIPE, encoding="utf-8", errors="replace")
+        # A buffer has a lock, which the log's reader would hold in a forked child forever.
+        process = subprocess.Popen(
+            command, bufsize=0, env=env, stderr=subprocess.PIPE, encoding="utf-8", errors="replace"
+        )
     except OSError as error:
         raise RuntimeError(f"cannot start Muster ({error}): put it on the PATH or set TEST_MUSTER_BINARY") from error
     with process:
