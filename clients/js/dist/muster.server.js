@@ -1311,9 +1311,10 @@ var Caller = class extends Operations {
 		try {
 			const { fetch: send = fetch } = this.#options;
 			const signal = call.stream ? outer : own.signal;
+			const headers = new Headers(this.#headers);
 			const response = await send(url, {
 				method: call.method,
-				headers: this.#headers,
+				headers,
 				body,
 				signal,
 				redirect: "manual"

@@ -250,3 +250,16 @@ test("only a strict backend asks for strictness", async () => {
   }
   assert.deepEqual(headers, ["true", null, null]);
 });
+
+test("a fetch that names the app of one call does not change that of another", async () => {
+  const apps = [];
+  const fetch = async (url, { headers }) => {
+    if (url.includes("globex")) headers.set("x-muster-app", "globex");
+    apps.push(headers.get("x-muster-app"));
+    return new Response("{}");
+  };
+  const api = new Backend({ urls: ["http://a"], key: "k", app: "acme", fetch });
+  await api.history("team:globex");
+  await api.history("team:general");
+  assert.deepEqual(apps, ["globex", "acme"]);
+});

@@ -136,7 +136,8 @@ export class Caller extends Operations {
     try {
       const { fetch: send = fetch } = this.#options;
       const signal = call.stream ? outer : own.signal;
-      const init: RequestInit = { method: call.method, headers: this.#headers, body, signal, redirect: "manual" };
+      const headers = new Headers(this.#headers); // the caller's fetch may change them
+      const init: RequestInit = { method: call.method, headers, body, signal, redirect: "manual" };
       const response = await send(url, init);
       return call.stream && response.ok ? response : await decode(response);
     } finally {
