@@ -107,6 +107,9 @@ var defects = []simtest.Bug{
 		effects(out).Awake = new(true)
 	})),
 	defect("hands outlive their lobby", "nothing left", loseWrites(turns.OfSecrets, true)),
+	defect("leaver keeps their claim", "fair endings", changeSettings(func(s *wire.LobbySettings) {
+		s.RotateFirst = new(true) // has no other effect on a first game
+	})),
 }
 
 // TestBugs shows that each injected bug turns its checker red.

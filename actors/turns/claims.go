@@ -6,7 +6,7 @@ import (
 	"muster/clients/wire"
 )
 
-// A claim says that the rules have ended the game. It stands until its author makes another move or resigns. Muster
+// A claim says that the rules have ended the game. It stands until its author makes another move or concedes. Muster
 // cannot tell a true claim from a false one, so whenever a claim would lose to the clock or to a standoff, the game
 // ends as disputed and nobody wins.
 
@@ -67,7 +67,7 @@ func (s *Step) trackClaims(moves []*wire.GameMove) {
 
 // registerClaim records the claim of a move, if it has one and its player has none yet.
 func (s *Step) registerClaim(m *wire.GameMove) {
-	if s.Legacy || !s.isClaim(m) || s.claimOf(m.Seat) != nil {
+	if !s.isClaim(m) || s.claimOf(m.Seat) != nil {
 		return
 	}
 	status := s.head.Status
@@ -80,6 +80,21 @@ func (s *Step) registerClaim(m *wire.GameMove) {
 	default:
 		status.Claims = append(status.Claims, &wire.GameClaim{Seats: []uint64{m.Seat}, Result: m.Result})
 	}
+}
+
+// concedes reports whether a player who misses a turn for a reason gives up their claim. Leaving does so in a game that
+// could have been written for 0.4, in which whoever quits loses.
+func (s *Step) concedes(reason string) bool {
+	return reason == resigned || reason == left && !hasSettingOf05(s.Settings)
+}
+
+// hasSettingOf05 reports whether a lobby uses a setting that release 0.5 has added. Later ones don't belong here.
+func hasSettingOf05(s *wire.LobbySettings) bool {
+	hasRoles := slices.ContainsFunc(s.Piles, func(p *wire.Pile) bool { return p.Reveal || len(p.Allies) > 0 })
+	return s.GetStrictResults() || hasRoles || len(s.Zones) > 0 || len(s.Transfers) > 0 ||
+		s.GetLateJoin() || s.GetAlternateTeams() || s.GetRotateFirst() || s.GetPushPerGame() ||
+		s.GetCalls() > 0 || s.GetFreshTurns() > 0 || s.GetAbortMs() > 0 || s.GetLagMs() > 0 ||
+		s.GetResultMs() > 0 || s.GetRematchMs() > 0 || s.GetOwnerBackgroundMs() > 0
 }
 
 func (s *Step) withdrawClaim(seat uint64) {

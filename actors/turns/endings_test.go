@@ -63,7 +63,10 @@ func TestEndings(t *testing.T) {
 		{"a standoff in a kept turn", "", []step{claim, {"bob", `"next":[2]`}, {"bob", `"next":[2]`}}, "disputed []"},
 		{"the claimant's time ends", "", []step{claim, {"bob", ""}, timeout}, "disputed []"},
 		{"silence does not confirm a counterclaim", "", []step{claim, {"bob", bobWins}, timeout}, "disputed []"},
-		{"the claimant leaves at once", "", []step{claim, {"ann", leaves}}, "disputed []"},
+		{"the claimant leaves at once", "", []step{claim, {"ann", leaves}}, "forfeit [2]"},
+		{"the claimant leaves a strict game at once", strict, []step{claim, {"ann", leaves}}, "disputed []"},
+		{"the author of a counterclaim leaves", "", []step{claim, {"bob", bobWins}, {"bob", leaves}}, "forfeit [1]"},
+		{"the loser objects and leaves", "", []step{claim, {"bob", ""}, {"bob", leaves}}, "forfeit [1]"},
 		{"a rejected stalemate", "", []step{stalemate, {"bob", ""}, timeout}, "disputed []"},
 		{"the claimant resigns", "", []step{claim, {"bob", ""}, {"ann", `"resign":true`}}, "forfeit [2]"},
 		{"the claimant plays on", "", []step{claim, {"bob", ""}, {"ann", ""}, {"bob", ""}, timeout}, "forfeit [2]"},
@@ -73,7 +76,8 @@ func TestEndings(t *testing.T) {
 		{"ignoring a claim", strict + skip, []step{claim, timeout, claim, timeout, claim, timeout}, "disputed []"},
 		{"a claim, and then silence", strict + skip, []step{claim, timeout, timeout, timeout, timeout, timeout},
 			"disputed []"},
-		{"the author of a sealed claim leaves", together, []step{claim, {"ann", leaves}}, "disputed []"},
+		{"the author of a sealed claim leaves", together, []step{claim, {"ann", leaves}}, "forfeit [2]"},
+		{"a strict game keeps that sealed claim", together + strict, []step{claim, {"ann", leaves}}, "disputed []"},
 		{"the author of a sealed claim resigns", together, []step{claim, {"ann", `"resign":true`}}, "forfeit [2]"},
 		{"an accepted offer", "", []step{offerDraw, {"bob", `"result":{}`}}, "agreed []"},
 		{"declined offers", "", []step{offerDraw, {"bob", ""}, offerDraw, {"bob", ""}, timeout}, "forfeit [2]"},
@@ -107,13 +111,6 @@ func TestEndings(t *testing.T) {
 	}
 }
 
-func TestNoDisputeBeforeAllNodesKnowClaims(t *testing.T) {
-	m := newMatch(t, minute, "ann", "bob")
-	m.bug.in = func(in *kernel.Input) { envOf(in).Turns.Legacy = true }
-	m.move("ann", annWins)
-	m.equal("the claims", m.stored("").Claims, "[]")
-}
-
 func TestBackendRulesOnADispute(t *testing.T) {
 	m := newMatch(t, minute, "ann", "bob")
 	o, start := m.watchOutcomes(), m.stored("").Start
@@ -132,7 +129,6 @@ func TestBackendRulesOnADispute(t *testing.T) {
 	m.pass(day - hour)
 	log := m.want(core.OK, "", `"history":{"after":%d}`, start).GetHistory().Messages
 	m.equal("the first move", log[1].Move.GetBody(), `"mate"`)
-	m.want(core.Ended, "", `"lobby.move":{"turn":3,%s}`, annWins) // it may have been meant for the running game
 	m.want(core.BadRequest, "", `"lobby.move":{"turn":3,"result":{"winners":[7]},"correct":true}`)
 	m.want(core.OK, "", `"lobby.move":{"turn":3,%s,"correct":true}`, annWins)
 	m.is("backend [1]")

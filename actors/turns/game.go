@@ -93,7 +93,6 @@ func (h *Head) indexOfSeat(seat uint64) int {
 type World struct {
 	Downtime int64         // see the message Downtime
 	Random   func() uint64 // must be cryptographically secure
-	Legacy   bool          // a node that would not update the claims can become the leader
 }
 
 // Step is a Game while it handles one input. A method that returns a rejection has changed nothing.

@@ -117,12 +117,30 @@ func (g *Game) LogStart() uint64 {
 	return 0
 }
 
+// hasTurn reports whether a turn belongs to this game.
+func (h *Head) hasTurn(turn uint64) bool {
+	return h.Status != nil && h.Status.FirstTurn <= turn && turn <= h.Status.Turn
+}
+
+// indexOfKept returns the position of the kept game that a turn belongs to, or -1.
+func (h *Head) indexOfKept(turn uint64) int {
+	return slices.IndexFunc(h.Kept, func(k *Kept) bool { return k.FirstTurn <= turn && turn <= k.LastTurn })
+}
+
+// isDisputed reports whether a turn belongs to a game that has ended in a dispute, which the backend has not settled.
+func (s *Step) isDisputed(turn uint64) bool {
+	if s.head.hasTurn(turn) {
+		return s.head.Status.Cause == disputed
+	}
+	kept := s.head.indexOfKept(turn)
+	return kept >= 0 && s.readKept(s.head.Kept[kept]).Status.Cause == disputed
+}
+
 // correct replaces the result of the finished game that a turn belongs to.
 func (s *Step) correct(turn uint64, result *wire.GameResult) kernel.Reply {
 	var record *Head
-	status := s.head.Status
-	isLast := status != nil && status.FirstTurn <= turn && turn <= status.Turn
-	kept := slices.IndexFunc(s.head.Kept, func(k *Kept) bool { return k.FirstTurn <= turn && turn <= k.LastTurn })
+	isLast := s.head.hasTurn(turn)
+	kept := s.head.indexOfKept(turn)
 	switch {
 	case isLast && s.Running():
 		return s.rejectConflict("lobby.move.correct: the game is still running")

@@ -43,7 +43,7 @@ type referee struct {
 	clocks      map[uint64]int64
 	repeats     uint32 // the fresh turns in a row
 
-	last       map[uint64]*wire.GameMove // each seat's last move that used a turn, unless they have resigned
+	last       map[uint64]*wire.GameMove // each seat's last move that used a turn, unless they have conceded
 	rejections map[uint64]int            // each seat's moves against another's claim, while one stands
 }
 
@@ -389,6 +389,11 @@ func (r *referee) claimed(seat uint64) *wire.GameResult {
 	return nil
 }
 
+// concedes reports whether a reason to be out gives up a claim. Only the games with zones have settings of 0.5.
+func (r *referee) concedes(reason string) bool {
+	return reason == "resigned" || reason == "left" && len(r.settings.Zones) == 0
+}
+
 // checkStandoff follows the claims through a step's entries, and requires that nobody plays on against one for long.
 func (r *referee) checkStandoff(entries []*wire.RoomMessage) {
 	before, claims := maps.Clone(r.last), map[uint64]*wire.GameResult{}
@@ -397,7 +402,7 @@ func (r *referee) checkStandoff(entries []*wire.RoomMessage) {
 	}
 	for _, e := range entries {
 		switch m := e.Move; {
-		case m.GetMissed() == "resigned" && r.last[m.Seat] != nil:
+		case r.concedes(m.GetMissed()) && r.last[m.Seat] != nil:
 			r.last[m.Seat] = &wire.GameMove{}
 		case m.GetSeat() != 0 && m.Missed == "" && !m.Call:
 			r.last[m.Seat] = proto.CloneOf(m)
@@ -424,9 +429,17 @@ func (r *referee) checkStandoff(entries []*wire.RoomMessage) {
 	}
 }
 
-// checkEnding requires that no claim loses to time, and that with strict_results everyone has sent the agreed result.
+// checkEnding requires that no claim loses to time, that a player who has conceded causes no dispute, and that with
+// strict_results everyone has sent the agreed result.
 func (r *referee) checkEnding() {
+	if r.game.Cause == "disputed" && len(r.game.Claims) == 0 {
+		simtest.Fail("a dispute without a claim is unfair")
+	}
 	for _, p := range r.game.Players {
+		isOwn := func(c *wire.GameClaim) bool { return slices.Contains(c.Seats, p.Seat) }
+		if r.concedes(p.Out) && slices.ContainsFunc(r.game.Claims, isOwn) {
+			simtest.Fail("it is unfair that seat %d has conceded and keeps its claim", p.Seat)
+		}
 		claim, cause := r.claimed(p.Seat), r.game.Cause
 		overruled := claim != nil && !slices.Equal(claim.Winners, r.game.Result.GetWinners())
 		if overruled && (cause == "forfeit" && p.Out != "" || cause == "agreed" && p.Out == "") {

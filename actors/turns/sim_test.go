@@ -136,6 +136,9 @@ func (s *sim) act() {
 	default:
 		s.dropOut(pick(s, s.players...))
 	}
+	if claims := s.referee.game.Claims; s.auditor == nil && len(claims) > 0 && s.chance(5) {
+		s.dropOut(s.referee.users[claims[0].Seats[0]])
+	}
 }
 
 // move sends a move that is usually valid.

@@ -17,7 +17,7 @@ func (s *Step) Move(user string, m *wire.LobbyMove) kernel.Reply {
 	status, i := s.head.Status, s.head.indexOfUser(user)
 	outOfTurn := m.Resign || user == ""
 	switch {
-	case m.Correct:
+	case m.Correct, user == "" && s.isDisputed(m.Turn): // a dispute has no result that a ruling could replace
 		return s.correct(m.Turn, sortedResult(m.Result))
 	case !s.Running():
 		return kernel.Reject(core.Ended, "no game is running")

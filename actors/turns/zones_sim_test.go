@@ -223,7 +223,14 @@ var zoneDefects = []simtest.Bug{
 			rule.Max = 0
 		}
 	})),
-	zoneDefect("claims are ignored", "fair endings", bug{in: func(in *kernel.Input) { envOf(in).Turns.Legacy = true }}),
+	zoneDefect("claims are ignored", "fair endings", bug{out: func(in *kernel.Input, out *kernel.Output) {
+		changeHead(func(h *turns.Head) { h.Status.Claims = nil }).out(in, out)
+		for _, e := range effects(out).Entries {
+			if e.Game != nil && e.Game.Cause == "" {
+				e.Game.Claims = nil
+			}
+		}
+	}}),
 	zoneDefect("silence confirms a strict result", "fair endings", changeSettings(func(s *wire.LobbySettings) {
 		s.StrictResults = nil
 	})),

@@ -25,7 +25,6 @@ import (
 	"muster/actors/shard"
 	"muster/actors/turns"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 type host struct {
@@ -51,8 +50,7 @@ func Register(s *shard.Shard, rooms *roomhost.Host) {
 }
 
 func (h *host) prepare(step *roomhost.Step, now time.Time) {
-	legacy := h.shard.Config.Level() < release.V05
-	step.Env.Turns = turns.World{Downtime: h.downtime.total(now), Random: h.random, Legacy: legacy}
+	step.Env.Turns = turns.World{Downtime: h.downtime.total(now), Random: h.random}
 }
 
 func indexOf(user core.Key) core.Actor { return core.Actor{Kind: turns.ShardKind, Key: user} }
