@@ -11,6 +11,9 @@ import (
 // An unknown field is normally ignored. That would make a send with "private": true public, so a command that others
 // can see is rejected if such a field asks for secrecy. Released programs send stray fields too, so the command is
 // accepted if ignoring the field reveals nothing.
+//
+// Only the few names in this file count, in any case. Adding one would break the programs that send it, and a strict
+// request already catches every other name and every typo.
 
 // secrecy is what an unknown field asks for.
 type secrecy int
@@ -21,33 +24,6 @@ const (
 	private            // that the target is not public
 	recipients         // that only certain users see it
 	accessRule         // a setting or privacy rule that no default replaces
-)
-
-// The names of such fields, in the form that normalize returns.
-var (
-	hidingNames = strings.Fields(`private hidden hide invisible incognito anonymous whisper confidential`)
-	// In connect, only these hiding names count, because others can describe a browser's tab.
-	invisibleNames = strings.Fields(`private invisible incognito`)
-	// Rooms have no passwords, so one would not keep anybody out.
-	passwordNames = strings.Fields(`password passcode passphrase`)
-	// These ask for secrecy if they are false.
-	showingNames = strings.Fields(`public visible visibility discoverable searchable`)
-	scopeNames   = strings.Fields(`visibility privacy`)
-	// These ask for secrecy if their value is one of hidingValues.
-	modeNames      = strings.Fields(`type kind mode scope access state status`)
-	hidingValues   = strings.Fields(`private hidden invisible secret unlisted whisper`)
-	recipientNames = strings.Fields(`only onlyto onlyfor visibleto audience except exclude`)
-	addressNames   = strings.Fields(`to touser tousers recipient recipients`)
-	// The fields of these objects count as if they were not nested.
-	groupNames = strings.Fields(`settings lobby options opts params config flags`)
-
-	publicValues  = strings.Fields(`everyone everybody all public open visible`)
-	narrowValues  = strings.Fields(`contacts contactsexcept only nobody none friends invite ask members moderators`)
-	audienceNames = strings.Fields(`state lastseen status devices activity typing receipts add`)
-
-	// Typos of these names are recognized. Others have real words as neighbors, such as excerpt.
-	typoProneNames = strings.Fields(`only private hidden invisible listed unlisted audience recipients settings
-		history lastseen devices activity typing receipts`)
 )
 
 // checkSecrecy rejects a command that would reveal what one of its fields asks to hide. If that depends on the room, it
@@ -61,7 +37,7 @@ func (l *Command) checkSecrecy(from Caller, c *wire.Command) *Fault {
 	for _, field := range from.Unknown {
 		var value any
 		_ = json.Unmarshal([]byte(field.Value), &value) // the decoder has validated it
-		switch asked := l.secrecyOf(c, field.Path, normalize(field.Name), value); {
+		switch asked := l.secrecyOf(c, field.Path, field.Name, value); {
 		case asked == noSecrecy, asked <= private && hasRecipients(c):
 		case !roomDecides(c, asked):
 			return Bad("%s: unknown field, which asks for secrecy; ignoring it would reveal too much", pathOf(field))
@@ -116,61 +92,44 @@ func roomDecides(c *wire.Command, asked secrecy) bool {
 
 // secrecyOf returns what an unknown field of the object at path asks for.
 func (l *Command) secrecyOf(c *wire.Command, path, name string, value any) (asked secrecy) {
+	name = strings.ToLower(name)
 	object, isObject := value.(map[string]any)
-	if isObject && slices.Contains(groupNames, name) {
+	switch {
+	case isObject && (name == "settings" || name == "lobby"): // a room's settings in the wrong place
 		for inner, value := range object {
-			asked = max(asked, l.secrecyOf(c, path, normalize(inner), value))
+			asked = max(asked, l.secrecyOf(c, path, inner, value))
 		}
 		return asked
-	}
-	restricts := isSet(value) && !isOneOf(value, publicValues) && !isOneOf(object["rule"], publicValues)
-	switch {
-	case isOneOf(object["rule"], narrowValues):
+	case c.GetAudience() != nil && (isNarrowRule(value) || isNarrowRule(object["rule"])):
 		return accessRule
-	case c.GetConnect() != nil && path != "connect.rooms": // here, hidden and visible describe a browser's tab
-		asksToHide := slices.Contains(invisibleNames, name) && restricts
-		return secrecyIf(private, asksToHide || value == "invisible")
-	case c.GetAudience() != nil && (restricts || isFalse(value)) && misspellsRule(path, name, value):
-		return accessRule
+	case c.GetConnect() != nil && path != "connect.rooms": // here, hidden describes a browser's tab
+		return secrecyIf(private, (name == "private" || name == "invisible") && restricts(value))
 	case strings.HasSuffix(path, ".document"), strings.HasSuffix(path, ".data"):
 		// Content in an unknown part is dropped.
-		return secrecyIf(private, value == true && slices.Contains(hidingNames, name))
-	case name == "listed" && isFalse(value), name == "unlisted" && restricts:
-		return unlisted
-	case slices.Contains(hidingNames, name) && restricts,
-		slices.Contains(scopeNames, name) && restricts,
-		slices.Contains(showingNames, name) && isFalse(value),
-		slices.Contains(modeNames, name) && isOneOf(value, hidingValues),
-		name == "secret" && value == true: // a string would be a password
-		return private
-	case slices.Contains(recipientNames, name), name == "users" && isMessage(c):
-		return secrecyIf(recipients, restricts)
-	case slices.Contains(addressNames, name):
-		return secrecyIf(recipients, restricts && l.Spec.Exposure == wire.CommandSpec_CONTENT)
-	case hasSettings(c):
-		return secrecyOfSetting(name, value)
+		return secrecyIf(private, (name == "private" || name == "hidden") && value == true)
 	}
-	return noSecrecy
+	return l.secrecyOfName(c, name, value)
 }
 
-// misspellsRule reports whether an unknown field of the command audience stands for a rule, or for a rule's users.
-func misspellsRule(path, name string, value any) bool {
-	object, _ := value.(map[string]any)
-	_, isList := value.([]any)
-	inRule := strings.HasPrefix(path, "audience.") && path != "audience.grant"
-	return object["rule"] != nil || isOneOf(value, narrowValues) || slices.Contains(audienceNames, name) ||
-		inRule && (isList || name == "user")
-}
-
-// secrecyOfSetting returns what a misplaced or misspelled setting of a room asks for.
-func secrecyOfSetting(name string, value any) secrecy {
-	switch {
-	case isOneOf(value, []string{"sincejoin"}), isTypo(name, "enter") && value == "moderators":
-		return accessRule
-	case slices.Contains(passwordNames, name):
-		return secrecyIf(private, isSet(value))
-	case isTypo(name, "join"), isTypo(name, "enter"):
-		return secrecyIf(private, isOneOf(value, narrowValues))
+// secrecyOfName is the list of names that ask for secrecy.
+func (l *Command) secrecyOfName(c *wire.Command, name string, value any) secrecy {
+	switch name {
+	case "private", "hidden", "invisible":
+		return secrecyIf(private, restricts(value))
+	case "public":
+		return secrecyIf(private, isFalse(value))
+	case "listed":
+		return secrecyIf(unlisted, isFalse(value))
+	case "only", "except", "visible_to":
+		return secrecyIf(recipients, restricts(value))
+	case "to", "recipients":
+		return secrecyIf(recipients, restricts(value) && l.Spec.Exposure == wire.CommandSpec_CONTENT)
+	case "password": // rooms have none, so it would not keep anybody out
+		return secrecyIf(private, hasSettings(c) && isSet(value))
+	case "join":
+		return secrecyIf(private, hasSettings(c) && value == "invite")
+	case "history":
+		return secrecyIf(accessRule, hasSettings(c) && value == "since_join")
 	}
 	return noSecrecy
 }
@@ -182,56 +141,35 @@ func secrecyIf(asked secrecy, applies bool) secrecy {
 	return noSecrecy
 }
 
-func isMessage(c *wire.Command) bool {
-	return c.GetSend() != nil || c.GetCast() != nil || c.GetTyping() != nil
-}
-
 func hasSettings(c *wire.Command) bool {
 	return c.GetRoomCreate() != nil || c.GetRoomSet() != nil || c.GetRoomJoin().GetQuick().GetCreate() != nil
 }
 
-var separators = strings.NewReplacer("_", "", "-", "", " ", "")
-
-// fold returns a word in lower case and without separators.
-func fold(word string) string { return separators.Replace(strings.ToLower(word)) }
-
-// normalize folds a field's name, removes a prefix as in is_private, and corrects a typo.
-func normalize(name string) string {
-	name = strings.TrimPrefix(fold(name), "is")
-	if slices.Contains(typoProneNames, name) {
-		return name
-	}
-	for _, known := range typoProneNames {
-		if isTypo(name, known) {
-			return known
-		}
-	}
-	return name
+// isNarrowRule reports whether a JSON value names a privacy rule other than everyone.
+func isNarrowRule(value any) bool {
+	return value == "contacts" || value == "contacts_except" || value == "only" || value == "nobody"
 }
 
-// isTypo reports whether name is word, with at most one letter added, missing, replaced or swapped with the next.
-// Replacing the last letter does not count, because that often gives another word, such as listen.
-func isTypo(name, word string) bool {
-	for name != "" && word != "" && name[0] == word[0] {
-		name = name[1:]
-		word = word[1:]
-	}
-	if name == "" || word == "" {
-		return len(name)+len(word) <= 1
-	}
-	replaced := len(word) > 1 && name[1:] == word[1:]
-	swapped := len(name) > 1 && len(word) > 1 && name[0] == word[1] && name[1] == word[0] && name[2:] == word[2:]
-	return name[1:] == word || name == word[1:] || replaced || swapped
+// restricts reports whether a JSON value is set, and does not stand for everyone as in "to": "all".
+func restricts(value any) bool {
+	object, _ := value.(map[string]any)
+	return isSet(value) && !isEveryone(value) && !isEveryone(object["rule"])
 }
 
-// isOneOf reports whether a JSON value is a string that folds to one of the words.
-func isOneOf(value any, words []string) bool {
-	text, isText := value.(string)
-	return isText && slices.Contains(words, fold(text))
+func isEveryone(value any) bool {
+	return isOneOf(value, "everyone", "everybody", "all", "public", "open", "visible")
 }
 
 func isFalse(value any) bool {
-	return value == false || value == 0.0 || isOneOf(value, []string{"false", "no", "off", "0"})
+	return value == false || value == 0.0 || isOneOf(value, "false", "no", "off", "0")
+}
+
+var separators = strings.NewReplacer("_", "", "-", "", " ", "")
+
+// isOneOf reports whether a JSON value is one of the words, apart from its case and separators.
+func isOneOf(value any, words ...string) bool {
+	text, isText := value.(string)
+	return isText && slices.Contains(words, separators.Replace(strings.ToLower(text)))
 }
 
 // isSet reports whether a JSON value is neither false nor empty.
