@@ -17,6 +17,7 @@
 //	lobbies.ts, tickets.ts, host.ts    the ways into a lobby; what they need from the client
 //	lobby.ts, seats.ts                 one lobby; how an entry changes it
 //	device.ts, tab.ts, storage.ts      which device this is; what the browser keeps
+//	identity.ts, identitystore.ts      the app and user that the client acts for; where their data is stored
 //	page.ts, input.ts                  what the browser tells; whether the user is there
 //	push.ts                            the browser's subscription to Web Push
 //	pace.ts, retry.ts                  the server's rate; back-off

@@ -41,12 +41,32 @@
       const read = reply_to ? undefined : offset; // a reply reads its thread, and must not read the room
       return this.call("send", { ...this.message(text), room, client_id, reply_to, read });
     },
+    /** Resolves to what the page has saved about the subscription, unless it has ended or is not Muster's. */
+    async subscriber() {
+      const saved = await caches.match(self.registration.scope, { cacheName: "muster-push" });
+      return saved?.json();
+    },
+    /** Resolves to whether a token is the subscriber's, if that is known. The cookies may be another's by now. */
+    async isSubscriber(token) {
+      try {
+        const { app, user } = await this.subscriber();
+        const payload = atob(token.split(".")[1].replaceAll("-", "+").replaceAll("_", "/"));
+        const claims = JSON.parse(new TextDecoder().decode(Uint8Array.from(payload, (c) => c.charCodeAt(0))));
+        if (app && app !== (claims.app ?? "default")) return false;
+        return Object.values(claims).some((value) => String(value) === user); // the server chooses the user's claim
+      } catch {
+        return undefined; // nothing is saved, or the token is opaque
+      }
+    },
   };
 
   const post = async (body, device) => {
+    const token = await self.muster.token();
+    if ((await self.muster.isSubscriber(token)) === false)
+      return { name: "WRONG_USER", message: "the token is not the subscriber's" };
     const url = new URL(self.muster.url, self.location.href);
     if (device) url.searchParams.set("device_id", device);
-    const headers = { Authorization: `Bearer ${await self.muster.token()}` };
+    const headers = { Authorization: `Bearer ${token}` };
     return (await fetch(url.href, { method: "POST", headers, body })).json();
   };
 }
@@ -80,20 +100,14 @@ self.addEventListener("push", (event) => {
 
 // The browser has replaced or dropped the subscription. Without a new one, pushes stop until the page is opened again.
 self.addEventListener("pushsubscriptionchange", (event) => {
-  const { pushManager, scope } = self.registration;
-  /** The cookies may belong to another user by now. The server chooses which claim holds the user ID. */
-  const isSignedIn = async (user) => {
-    const payload = (await self.muster.token()).split(".")[1].replaceAll("-", "+").replaceAll("_", "/");
-    const claims = JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(payload), (c) => c.charCodeAt(0))));
-    return Object.values(claims).some((value) => String(value) === user);
-  };
+  const { pushManager } = self.registration;
   const renew = async () => {
-    const saved = await caches.match(scope, { cacheName: "muster-push" }); // written by the page
-    if (!saved) return; // the subscription is not Muster's, or the user has ended it
-    const { user, device, vapid, url } = await saved.json();
+    const saved = await self.muster.subscriber();
+    if (!saved) return;
+    const { device, vapid, url } = saved;
     for (const page of await self.clients.matchAll({ type: "window", includeUncontrolled: true }))
       page.postMessage({ musterPush: "changed" });
-    if (!self.muster.token || !(await isSignedIn(user))) return;
+    if (!self.muster.token || !(await self.muster.isSubscriber(await self.muster.token()))) return;
     const subscription =
       (await pushManager.getSubscription()) ??
       (await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: vapid }));

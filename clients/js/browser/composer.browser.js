@@ -445,3 +445,26 @@ test("after a restore, nothing refers to the message that has taken a lost one's
   await until(texts, "Cancel?|Queued|Threaded\nDrafted");
   assert.ok((await stored()).every(({ reply_to }) => !reply_to));
 });
+
+test("with a tab for each of two apps, a restart posts each message only in its own", async (t) => {
+  const { page: first, user, room } = await openRoom(t, { query: "cache" });
+  const texts = async (app = "default") => {
+    const { messages } = await site.api(`rooms/${room}/messages?app=${app}`);
+    return messages.flatMap(({ body }) => body?.text ?? []).join("|");
+  };
+  await site.api("rooms?app=globex", { room, members: [user] });
+  const second = await first.context().newPage();
+  await second.goto(`${first.url()}&app=globex`);
+  await second.waitForFunction(() => window.muster?.connected);
+  await say(second, "Hello");
+  await until(() => texts("globex"), "Hello");
+  await site.stopMuster();
+  await say(first, "For the first");
+  await see(row(first, "For the first"));
+  await say(second, "For Globex");
+  await see(row(second, "For Globex"));
+  await site.startMuster();
+  for (const page of [first, second]) await say(page, "End"); // follows all that the tab has queued
+  await until(async () => (await texts()).includes("End") && (await texts("globex")).includes("End"));
+  assert.deepEqual([await texts(), await texts("globex")], ["For the first|End", "Hello|For Globex|End"]);
+});

@@ -155,7 +155,8 @@ export class Site {
     if (pathname === "/token") {
       const caps = searchParams.get("caps")?.split(",") ?? CAPS;
       const only = searchParams.get("only")?.split(",");
-      return response.end(await new Signer("muster-dev").sign(searchParams.get("as"), { caps, only }));
+      const app = searchParams.get("app") ?? undefined;
+      return response.end(await new Signer("muster-dev").sign(searchParams.get("as"), { app, caps, only }));
     }
     const { body, headers } = this.pages.get(pathname) ?? {};
     if (body) return response.writeHead(200, { "Content-Type": "text/html", ...headers }).end(html("", body));

@@ -1385,10 +1385,143 @@ var Lobby = class extends Target {
 		this.dispatchEvent(new CustomEvent(type, { detail }));
 	}
 };
+// src/identity.ts
+const DEFAULT_APP = "default";
+const NOBODY = {
+	app: "",
+	user: ""
+};
+function isSameIdentity(a, b) {
+	return a.app === b.app && a.user === b.user && a.usesUnowned === b.usesUnowned;
+}
+function changeBetween(a, b) {
+	if (a.app && b.app && a.app !== b.app) return "otherApp";
+	if (a.user && b.user && a.user !== b.user) return "otherUser";
+}
+// src/identitystore.ts
+const ownKey = (app, name) => `app:${app}:${name}`;
+const ownerKey = (name) => `owner:${name}`;
+const queueName = ({ user }) => `writes.${user}`;
+function mayClaim({ app }, { own, plain, owner }, isWrite) {
+	if (!app || own || owner) return false;
+	return !!plain || isWrite && app === "default";
+}
+function keyOf$1({ app, usesUnowned }, name, owner) {
+	if (app) return owner === app ? name : ownKey(app, name);
+	return usesUnowned && !owner ? name : void 0;
+}
+var IdentityStore = class {
+	#store;
+	#identity;
+	#opened = /* @__PURE__ */ new Set();
+	constructor(store, identity) {
+		this.#store = store;
+		this.#identity = identity;
+	}
+	getItem(name) {
+		const key = this.#locate(name, false);
+		return key ? this.#store.getItem(key) : null;
+	}
+	setItem(name, value) {
+		const key = this.#locate(name, true);
+		if (key) this.#store.setItem(key, value);
+	}
+	keep(name, value) {
+		const key = this.#locate(name, true);
+		return !!key && this.#store.keep(key, value);
+	}
+	removeItem(name) {
+		const key = this.#locate(name, false);
+		if (key) this.#store.removeItem(key);
+	}
+	forget(name) {
+		const key = this.#locate(name, false);
+		if (key) this.#store.removeItem(key);
+		if (key === name) this.#store.removeItem(ownerKey(name));
+	}
+	#locate(name, isWrite) {
+		const identity = this.#identity();
+		const own = ownKey(identity.app, name);
+		const read = (key) => this.#store.getItem(key);
+		if (identity.app === "default" || !this.#opened.has(own)) {
+			if (mayClaim(identity, {
+				own: read(own),
+				plain: read(name),
+				owner: read(ownerKey(name))
+			}, isWrite)) this.#store.keep(ownerKey(name), identity.app);
+		}
+		this.#opened.add(own);
+		return keyOf$1(identity, name, read(ownerKey(name)));
+	}
+};
+var IdentityCacheStore = class {
+	#store;
+	#prefix;
+	#queues;
+	constructor(store, prefix, queues) {
+		this.#store = store;
+		this.#prefix = prefix;
+		this.#queues = queues;
+	}
+	async open(identity, name) {
+		const key = await this.#locate(identity, name);
+		return {
+			load: () => key && this.#read(key),
+			save: async (value) => {
+				if (!key || !identity.app) return;
+				await Promise.all([key === name && this.#write(ownerKey(name), identity.app), this.#write(key, value)]);
+			}
+		};
+	}
+	async forget(identity, name) {
+		const key = await this.#locate(identity, name);
+		if (key) await this.#write(key, "");
+		if (key === name) await this.#write(ownerKey(name), "");
+	}
+	async appsOf(user) {
+		return (await this.#read(`apps:${user}`))?.split(" ") ?? [];
+	}
+	async setSignedIn({ app, user }, isSignedIn) {
+		const before = await this.appsOf(user);
+		if (!app || before.includes(app) === isSignedIn) return before;
+		const after = isSignedIn ? [...before, app] : before.filter((other) => other !== app);
+		await this.#write(`apps:${user}`, after.join(" "));
+		return after;
+	}
+	async #locate(identity, name) {
+		const item = {
+			own: await this.#read(ownKey(identity.app, name)),
+			plain: await this.#read(name),
+			owner: await this.#read(ownerKey(name))
+		};
+		if (!mayClaim(identity, item, true)) return keyOf$1(identity, name, item.owner);
+		if (!item.plain) return name;
+		const heir = this.#queues.getItem(ownerKey(queueName(identity))) ?? identity.app;
+		const claim = async () => await this.#read(ownerKey(name)) || this.#write(ownerKey(name), heir);
+		await (globalThis.navigator?.locks?.request(this.#prefix + ownerKey(name), claim) ?? claim());
+		return keyOf$1(identity, name, await this.#read(ownerKey(name)));
+	}
+	#read(key) {
+		return this.#store.getItem(this.#prefix + key);
+	}
+	#write(key, value) {
+		return value ? this.#store.setItem(this.#prefix + key, value) : this.#store.removeItem(this.#prefix + key);
+	}
+};
+const fileKey = (id, app) => app ? `file.${id} ${app}` : `file.${id}`;
+function parseFileKey(key) {
+	const [, id = "", app = ""] = /^file\.([^ ]+)(?: (.+))?$/.exec(key) ?? [];
+	return {
+		id,
+		app
+	};
+}
 // src/cache.ts
 const FORMAT = 1;
 const SAVE_MS = 500;
 const LAST_USER = "cache";
+const nameOf = ({ user }) => `cache.${user}`;
+const evaluate = (option) => (typeof option === "function" ? option() : option) ?? "";
 function parse$1(text) {
 	try {
 		const { format, conversations, blocked, claims = [], windows } = JSON.parse(text ?? "");
@@ -1408,24 +1541,28 @@ function parse$1(text) {
 }
 var DeviceCache = class {
 	#store;
-	#named;
+	#own;
+	#user;
+	#app;
 	#prefix;
 	#host;
 	#open;
 	#tasks = Promise.resolve();
 	#timer;
 	#reported = false;
-	constructor({ store, user }, prefix, host) {
+	constructor({ store, user, app }, prefix, host) {
 		this.#store = store;
-		this.#named = user;
+		this.#own = new IdentityCacheStore(store, prefix, host.store);
+		this.#user = user;
+		this.#app = app;
 		this.#prefix = prefix;
 		this.#host = host;
 	}
 	get named() {
-		return (typeof this.#named === "function" ? this.#named() : this.#named) ?? "";
-	}
-	#key(user) {
-		return `${this.#prefix}cache.${user}`;
+		return {
+			app: evaluate(this.#app),
+			user: evaluate(this.#user)
+		};
 	}
 	#enqueue(task) {
 		this.#tasks = this.#tasks.then(task).catch((error) => {
@@ -1437,18 +1574,35 @@ var DeviceCache = class {
 			this.#reported = true;
 		});
 	}
-	open(user) {
-		if (!user || user === this.#open?.user) return;
-		const open = this.#open = { user };
+	open(identity) {
+		if (!identity.user || this.#open && isSameIdentity(identity, this.#open.identity)) return;
+		const open = this.#open = { identity };
+		if (!identity.app && !identity.usesUnowned) return this.#enqueue(() => this.#guessApp(open));
 		this.#enqueue(async () => {
 			try {
-				open.text = await this.#store.getItem(this.#key(user));
+				open.item = await this.#own.open(identity, nameOf(identity));
+				open.text = await open.item.load();
 				const cached = parse$1(open.text);
-				if (cached && open === this.#open && !this.#host.restore(user, cached)) this.#open = void 0;
+				if (cached && open === this.#open && !this.#host.restore(identity, cached)) this.#open = void 0;
+				if (cached) await this.#own.setSignedIn(identity, true);
 			} finally {
 				open.loaded = true;
 				this.changed();
 			}
+		});
+	}
+	async #guessApp(open) {
+		const { user } = open.identity;
+		const [app, another] = await this.#own.appsOf(user);
+		if (open !== this.#open || another) return;
+		this.#open = void 0;
+		this.#host.appGuessed(app ? {
+			app,
+			user
+		} : {
+			app: "",
+			user,
+			usesUnowned: true
 		});
 	}
 	changed() {
@@ -1465,17 +1619,20 @@ var DeviceCache = class {
 				format: FORMAT,
 				...contents
 			});
-			if (text === open.text || !open.text && !contents.conversations && !contents.windows.length) return;
-			await this.#write(open.user, text);
-			open.text = text;
+			const isEmpty = !open.text && !contents.conversations && !contents.windows.length;
+			if (text !== open.text && !isEmpty) await this.#write(open, text);
+			await this.#own.setSignedIn(open.identity, true);
 		});
 	}
-	async #write(user, text) {
+	async #write(open, text) {
+		const { identity } = open;
 		try {
-			await this.#store.setItem(this.#key(user), text);
-			await this.#store.setItem(this.#prefix + LAST_USER, user);
+			open.item ??= await this.#own.open(identity, nameOf(identity));
+			await open.item.save(text);
+			await this.#store.setItem(this.#prefix + LAST_USER, identity.user);
+			open.text = text;
 		} catch (error) {
-			await this.#store.removeItem(this.#key(user));
+			await this.#own.forget(identity, nameOf(identity));
 			throw error;
 		}
 	}
@@ -1483,17 +1640,30 @@ var DeviceCache = class {
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 	}
-	remove(known) {
-		const given = known || this.named;
+	close() {
 		this.#stopTimer();
 		this.#open = void 0;
-		if (typeof this.#named === "string") this.#named = void 0;
+		if (typeof this.#user === "string") this.#user = void 0;
+	}
+	remove(known, isSignOut) {
+		const given = known.user || this.named.user;
+		this.close();
 		this.#enqueue(async () => {
-			if (given) await this.#store.removeItem(this.#key(given));
 			const last = await this.#store.getItem(this.#prefix + LAST_USER);
-			if (!last || given && last !== given) return;
-			await this.#store.removeItem(this.#key(last));
-			await this.#store.removeItem(this.#prefix + LAST_USER);
+			const user = given || last;
+			if (!user) return;
+			let remaining = [];
+			for (const app of known.app ? [known.app] : ["", ...await this.#own.appsOf(user)]) {
+				const identity = {
+					app,
+					user,
+					usesUnowned: true
+				};
+				if (isSignOut && !known.app) this.#host.signedOut(identity);
+				await this.#own.forget(identity, nameOf(identity));
+				remaining = await this.#own.setSignedIn(identity, false);
+			}
+			if (user === last && !remaining.length) await this.#store.removeItem(this.#prefix + LAST_USER);
 		});
 	}
 };
@@ -2482,8 +2652,8 @@ var Files = class {
 	#running = /* @__PURE__ */ new WeakMap();
 	#reservations = /* @__PURE__ */ new Map();
 	#cache = /* @__PURE__ */ new Map();
-	constructor({ session, store, device }, stallMs = STALL_MS) {
-		this.notes = new UploadNotes(store, session);
+	constructor({ session, ownStore, device }, stallMs = STALL_MS) {
+		this.notes = new UploadNotes(ownStore, session);
 		this.#session = session;
 		this.#device = device;
 		this.#stallMs = stallMs;
@@ -4219,7 +4389,6 @@ var Chat = class {
 		this.blocks.clear();
 		this.saved.clear();
 		this.files.abortUploads(cause);
-		this.files.notes.clear();
 		this.files.forgetUrls();
 		this.logs.clear(false);
 		for (const place of places) this.#showPlace(place);
@@ -4998,9 +5167,14 @@ function claimsOf(token) {
 		return {};
 	}
 }
-function userOf(token) {
-	const { sub } = claimsOf(token);
-	return typeof sub === "string" ? sub : "";
+function identityOf(token) {
+	const claims = claimsOf(token);
+	if (!Object.keys(claims).length) return NOBODY;
+	const { app, sub } = claims;
+	return {
+		app: typeof app === "string" ? app : DEFAULT_APP,
+		user: typeof sub === "string" ? sub : ""
+	};
 }
 const isRestricted = (token) => Array.isArray(claimsOf(token).only);
 function capsOf(token) {
@@ -5208,10 +5382,7 @@ var Session = class {
 		const [wants, take] = this.#owner.declare(conn, this.#plain);
 		try {
 			const onPart = (part) => {
-				if (!conn.openedAt) {
-					this.restricted = isRestricted(token);
-					this.#welcome(conn, part, transport);
-				}
+				if (!conn.openedAt) this.#welcome(conn, part, token, transport);
 				if (conn === this.conn) take(part);
 			};
 			await conn.call("connect", {
@@ -5232,7 +5403,8 @@ var Session = class {
 			if (!MAY_BE_REVOKED.includes(error.code)) conn.end(error.code, error.message);
 		}
 	}
-	#welcome(conn, reply, transport) {
+	#welcome(conn, reply, token, transport) {
+		this.restricted = isRestricted(token);
 		this.transport = transport;
 		const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
 		this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
@@ -5264,7 +5436,11 @@ var Session = class {
 			if (asError(error)?.code === PERMISSION_DENIED$2) this.conn?.end(0, asError(error).message);
 			this.#owner.error(error);
 		});
-		this.#owner.welcome(conn, reply);
+		const app = reply.app || identityOf(token).app || "default";
+		this.#owner.welcome(conn, reply, {
+			app,
+			user: reply.user
+		});
 		for (const { resolve } of this.#waiting.splice(0)) resolve();
 	}
 	serverTime() {
@@ -5456,6 +5632,8 @@ function ownUrl() {
 }
 // src/signouts.ts
 const KEY$1 = "signouts";
+const KEPT = 20;
+const appLine = (id, app) => `${id}0\t${app}`;
 var SignOuts = class {
 	#store;
 	#seen = "";
@@ -5468,14 +5646,24 @@ var SignOuts = class {
 	skip() {
 		this.#seen = this.#read();
 	}
-	add(user, revoked) {
-		this.#store.setItem(KEY$1, [newId() + +revoked + user, ...this.#read().split("\n", 9)].join("\n"));
+	add({ app, user }, revoked) {
+		const id = newId();
+		const lines = [
+			...app ? [appLine(id, app)] : [],
+			id + +revoked + user,
+			...this.#read().split("\n")
+		];
+		this.#store.setItem(KEY$1, lines.slice(0, KEPT).join("\n"));
 		this.skip();
 	}
-	take(user, connected) {
-		const applies = (note) => !this.#seen.includes(note) && [user, ""].includes(note.slice(33)) && !(connected && note[32] === "1");
-		const found = this.#read().split("\n").some(applies);
-		if (user || found) this.skip();
+	take({ app, user }, connected) {
+		const lines = this.#read().split("\n");
+		const found = lines.some((note, i) => {
+			if (this.#seen.includes(note) || connected && note[32] === "1") return false;
+			const id = note.slice(0, 32);
+			return !(lines[i - 1]?.startsWith(id) && lines[i - 1] !== appLine(id, app)) && [user, ""].includes(note.slice(33));
+		});
+		if (app && user || found) this.skip();
 		return found;
 	}
 };
@@ -5519,6 +5707,7 @@ function inheritedInput(seesAllInput, app) {
 	}
 }
 // src/storage.ts
+const DEFAULT_PREFIX = "muster.";
 var SafeStore = class {
 	persistent;
 	#prefix;
@@ -5875,7 +6064,7 @@ var Subscriptions = class {
 const invalid = (action, id, why) => fault("BAD_REQUEST", `cannot ${action} ${String(id)}: ${why}`, BAD_REQUEST$1);
 // src/typing.ts
 const SLACK_MS = 1e3;
-const keyOf$1 = (user = "", room = "") => `${room}\n${user}`;
+const keyOf = (user = "", room = "") => `${room}\n${user}`;
 var Typists = class {
 	#others = /* @__PURE__ */ new Map();
 	#own = /* @__PURE__ */ new Map();
@@ -5884,10 +6073,10 @@ var Typists = class {
 		this.#emit = emit;
 	}
 	has(user, room) {
-		return this.#others.has(keyOf$1(user, room));
+		return this.#others.has(keyOf(user, room));
 	}
 	shouldSend({ user, room, stop }, intervalMs = 3e3) {
-		const key = keyOf$1(user, room);
+		const key = keyOf(user, room);
 		if (stop) return this.#own.delete(key);
 		const now = Date.now();
 		if (Math.abs(now - (this.#own.get(key) ?? 0)) < intervalMs + SLACK_MS) return false;
@@ -5896,7 +6085,7 @@ var Typists = class {
 	}
 	push({ user, room = "", kind = "text", stop, ttl_ms = 6e3 }) {
 		if (stop) return this.end(user, room);
-		const key = keyOf$1(user, room);
+		const key = keyOf(user, room);
 		const was = this.#others.get(key);
 		clearTimeout(was);
 		this.#others.set(key, setTimeout(() => this.end(user, room), ttl_ms));
@@ -5908,7 +6097,7 @@ var Typists = class {
 		});
 	}
 	end(user, room = "") {
-		const key = keyOf$1(user, room);
+		const key = keyOf(user, room);
 		if (!this.#others.has(key)) return;
 		clearTimeout(this.#others.get(key));
 		this.#others.delete(key);
@@ -6089,6 +6278,7 @@ var View = class {
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
 const MINUTE_MS$1 = 6e4;
+const isSignOut = (why) => why !== "otherUser" && why !== "otherApp";
 function abandoned({ tried, method }, { code, name, message }) {
 	return fault(name, message + (tried ? `, and the request may have been ${method === "send" ? "posted" : "applied"}` : ""), code);
 }
@@ -6096,12 +6286,15 @@ var WriteQueue = class {
 	#host;
 	#flushing = [];
 	list = [];
-	user = "";
+	identity = NOBODY;
 	constructor(host) {
 		this.#host = host;
 	}
+	get user() {
+		return this.identity.user;
+	}
 	get owner() {
-		return this.user;
+		return this.identity;
 	}
 	add(method, params) {
 		return new Promise((resolve, reject) => {
@@ -6208,8 +6401,8 @@ var WriteQueue = class {
 		if (error instanceof Error) error.clientId = data.params.client_id;
 		for (const { reject } of callers.splice(0)) reject(error);
 	}
-	start(user) {
-		this.user = user;
+	start(identity) {
+		this.identity = identity;
 		this.pump();
 	}
 	stop(cause) {
@@ -6223,11 +6416,12 @@ var WriteQueue = class {
 		}
 	}
 	clear(why, cause) {
+		const reason = why === "otherApp" ? "the app has changed" : "the user has signed out";
 		for (const write of this.list.splice(0)) {
-			const name = why !== "otherUser" && (!write.data.tried || write.data.method === "send") ? "CANCELLED" : "CLOSED";
-			this.reject(write, abandoned(write.data, cause ?? fault(name, "the user has signed out")));
+			const name = isSignOut(why) && (!write.data.tried || write.data.method === "send") ? "CANCELLED" : "CLOSED";
+			this.reject(write, abandoned(write.data, cause ?? fault(name, reason)));
 		}
-		this.user = "";
+		this.identity = NOBODY;
 	}
 };
 // src/client.ts
@@ -6273,7 +6467,7 @@ var Client = class {
 	}
 	async connect() {
 		if (this.session.begun) return this.session.up(false);
-		if (this.writes.owner) this.followSignOut();
+		if (this.writes.owner.user) this.followSignOut();
 		this.signOuts?.skip();
 		this.expectsAnyUser = true;
 		const { deviceClass, trackActivity, appState } = this.#options;
@@ -6294,13 +6488,13 @@ var Client = class {
 		return this.session.dial();
 	}
 	bye(forget) {
-		if (this.writes.owner || this.session.begun) this.signOuts?.add(this.writes.owner, false);
+		if (this.writes.owner.user || this.session.begun) this.signOuts?.add(this.writes.owner, false);
 		this.writes.flush();
 		if (forget) this.session.conn?.send({ device: { forget: true } });
 		this.signOut("bye");
 	}
-	followSignOut(user = this.writes.owner) {
-		const found = !!this.signOuts?.take(user, !!this.session.conn);
+	followSignOut(identity = this.writes.owner) {
+		const found = !!this.signOuts?.take(identity, !!this.session.conn);
 		if (found) this.signOut("otherTab", "signed out in another tab");
 		return found;
 	}
@@ -6325,6 +6519,20 @@ var Client = class {
 		this.claims.clear();
 		this.view.clear();
 		this.subscriptions.clear();
+	}
+	leaveIdentity(previous, next, isExpected = this.expectsAnyUser) {
+		const why = changeBetween(previous, next);
+		if (!why) return false;
+		const nameOf = ({ app, user }) => why === "otherApp" ? `the app ${app}` : user;
+		const message = `the token is for ${nameOf(next)}, not for ${nameOf(previous)}`;
+		const error = isExpected ? void 0 : fault("WRONG_USER", message);
+		this.forgetUser(why, error);
+		if (error) this.error(error);
+		return true;
+	}
+	showIdentity(identity) {
+		if (!isSameIdentity(this.#facade.identity, identity)) this.#facade.identity = identity;
+		this.#facade.user = identity.user;
 	}
 	typing({ stop, ...target }) {
 		if (!stop) this.input.note();
@@ -6403,34 +6611,36 @@ var Client = class {
 		};
 		return [fields, apply];
 	}
-	welcome(conn, { user, node = "", resumed = false, session_id, self, rooms = [] }) {
-		if (this.followSignOut(this.writes.owner || user)) return;
-		const previous = this.writes.user;
-		if (previous && user !== previous) {
-			const message = `the token is for ${user}, not for ${previous}`;
-			const error = this.expectsAnyUser ? void 0 : fault("WRONG_USER", message);
-			this.forgetUser("otherUser", error);
-			if (error) this.error(error);
-			if (conn !== this.session.conn) return;
-		}
+	welcome(conn, reply, identity) {
+		const { node = "", resumed = false, session_id, self, rooms = [] } = reply;
+		const { app, user } = this.writes.owner;
+		if (this.followSignOut({
+			app: app || identity.app,
+			user: user || identity.user
+		})) return;
+		this.leaveIdentity(this.previousIdentity(identity), identity);
+		if (conn !== this.session.conn) return;
 		this.expectsAnyUser = false;
 		if (!resumed) this.claims.lose();
+		this.showIdentity(identity);
 		Object.assign(this.#facade, {
-			user,
 			node,
 			resumed
 		});
 		this.device.keep(session_id);
 		this.input.declared(conn);
 		this.hasStatusUpdate = !!conn.limits?.info_ms;
-		this.writes.start(user);
+		this.writes.start(identity);
 		this.session.setConnection({ state: "connected" });
 		this.#applySelf(self);
-		for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
+		for (const room of rooms) this.subscriptions.entered(conn, conn.entered.get(room.room), room);
 		this.claims.restore(this.writes, (error) => this.error(error));
 		this.input.catchUp(conn);
 		this.subscriptions.retryRefused();
 		this.subscriptions.sync();
+	}
+	previousIdentity(_confirmed) {
+		return this.writes.identity;
 	}
 	refreshed(conn, denied) {
 		const { restricted } = conn;
@@ -6779,13 +6989,13 @@ var Lobbies = class {
 			...how,
 			client_id
 		}, options);
-		const { user } = this.#muster;
+		const { identity } = this.#muster;
 		try {
 			while (state.place || state.asking) {
 				const { room, asking } = state;
 				onPlace?.(state.place ?? 0);
 				await abortable(new Promise((resolve) => setTimeout(resolve, WAITLIST_POLL_MS)), signal);
-				if (user !== this.#muster.user) throw new MusterError({
+				if (identity !== this.#muster.identity) throw new MusterError({
 					name: "CLOSED",
 					message: "the user has changed"
 				});
@@ -7052,17 +7262,18 @@ var Outbox = class {
 		this.#on = on;
 	}
 	async start() {
-		if (this.#era === 0 && !this.#queued.epoch) {
-			const { epoch = "", offset = 0 } = await this.#load() ?? {};
-			this.#queued = {
-				epoch,
-				offset
-			};
-			this.#anyOffset = !offset;
-			this.#done = this.#acked = offset;
-		}
+		if (this.#era === 0 && !this.#queued.epoch) this.seek(await this.#load());
 		this.#stopped = false;
 		this.#run();
+	}
+	seek(position) {
+		const { epoch = "", offset = 0 } = position ?? {};
+		this.#queued = {
+			epoch,
+			offset
+		};
+		this.#anyOffset = this.#newDevice || !offset;
+		this.#done = this.#acked = offset;
 	}
 	async #load() {
 		try {
@@ -7087,12 +7298,7 @@ var Outbox = class {
 		this.#era++;
 	}
 	forget() {
-		this.#queued = {
-			epoch: "",
-			offset: 0
-		};
-		this.#done = this.#acked = 0;
-		this.#anyOffset = true;
+		this.seek(null);
 		this.#save({ ...this.#queued });
 	}
 	move() {
@@ -7519,6 +7725,7 @@ var Stream = class {
 // src/push.ts
 const CONFIRM_MS = 864e5;
 const SUBSCRIBER = "push";
+const SUBSCRIBER_APP = "push.app";
 const supported = () => !!globalThis.navigator?.serviceWorker && "PushManager" in globalThis && "Notification" in globalThis;
 var Push = class {
 	#options;
@@ -7539,7 +7746,18 @@ var Push = class {
 	get state() {
 		if (!this.#options) return "unsupported";
 		if (Notification.permission === "denied") return "denied";
-		return this.#store.getItem(SUBSCRIBER) === this.#owner.user() && Notification.permission === "granted" ? "on" : "off";
+		const { user } = this.#subscriber;
+		return user && user === this.#owner.identity().user && !this.#isForOtherApp && Notification.permission === "granted" ? "on" : "off";
+	}
+	get #subscriber() {
+		const user = this.#store.getItem(SUBSCRIBER) ?? "";
+		return {
+			app: (user && this.#store.getItem(SUBSCRIBER_APP)) ?? "",
+			user
+		};
+	}
+	get #isForOtherApp() {
+		return changeBetween(this.#subscriber, this.#owner.identity()) === "otherApp";
 	}
 	async subscribe() {
 		if (!this.#options) throw new MusterError({
@@ -7554,11 +7772,14 @@ var Push = class {
 			});
 		}
 		await this.#session.up();
-		await this.#runExclusive(() => this.#register());
+		await this.#runExclusive(async () => {
+			if (this.#isForOtherApp) await this.#end();
+			await this.#register();
+		});
 		this.#confirmIn(CONFIRM_MS);
 	}
 	async unsubscribe() {
-		if (!this.#options) return;
+		if (!this.#options || this.#isForOtherApp) return;
 		await this.#runExclusive(() => this.#end());
 		this.#session.conn?.call("device", {}).catch(() => {});
 	}
@@ -7570,6 +7791,7 @@ var Push = class {
 	listen(signal) {
 		if (!this.#options) return;
 		const receive = ({ data }) => {
+			if (this.#isForOtherApp) return;
 			if (data?.muster) this.#owner.tapped(data.muster);
 			else if (data?.musterPush === "changed") this.confirm();
 		};
@@ -7581,16 +7803,17 @@ var Push = class {
 	seen() {
 		if (!this.#options || hidden()) return;
 		this.#reportState();
-		if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
+		const { app, user } = this.#subscriber;
+		if (user && (!app || app === this.#owner.identity().app)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
 	}
 	confirm(failures = 0) {
 		if (!this.#options || !this.#session.conn) return;
 		this.#confirmIn(CONFIRM_MS);
 		this.#runExclusive(async () => {
-			const subscriber = this.#store.getItem(SUBSCRIBER);
-			if (!subscriber) return;
-			if (subscriber !== this.#owner.user()) await this.#end();
-			else if (Notification.permission === "granted") await this.#register();
+			const { user } = this.#subscriber;
+			if (!user) return;
+			if (user !== this.#owner.identity().user) await this.#end();
+			else if (this.state === "on") await this.#register();
 		}).catch((error) => {
 			if (error.retryable) this.#confirmIn(backoff(failures, error.retryAfterMs), failures + 1);
 			else this.#owner.error(error);
@@ -7601,7 +7824,7 @@ var Push = class {
 		if (this.#session.begun) this.#timer = setTimeout(() => this.confirm(failures), ms);
 	}
 	async #register() {
-		const user = this.#owner.user();
+		const identity = this.#owner.identity();
 		const { key: vapid } = await this.#session.call("webpush.key", {});
 		const key = Uint8Array.from(atob(vapid.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
 		const { pushManager } = await this.#registration();
@@ -7615,7 +7838,7 @@ var Push = class {
 			userVisibleOnly: true,
 			applicationServerKey: key
 		});
-		if (user !== this.#owner.user()) return;
+		if (identity !== this.#owner.identity()) return;
 		const { endpoint, keys } = subscription.toJSON();
 		const url = this.#url();
 		const token = JSON.stringify({
@@ -7628,8 +7851,11 @@ var Push = class {
 			provider: "webpush",
 			token
 		});
+		const { app, user } = identity;
+		this.#store.setItem(SUBSCRIBER_APP, app);
 		this.#store.setItem(SUBSCRIBER, user);
 		await this.#saveForWorker({
+			app,
 			user,
 			device: this.#owner.device(),
 			vapid,
@@ -7646,6 +7872,7 @@ var Push = class {
 	async #end() {
 		await (await (await this.#registration()).pushManager.getSubscription())?.unsubscribe();
 		this.#store.removeItem(SUBSCRIBER);
+		this.#store.removeItem(SUBSCRIBER_APP);
 		await this.#saveForWorker();
 		await this.#closeShown();
 	}
@@ -7834,7 +8061,8 @@ var AutoReader = class {
 			const readable = seen === void 0 ? void 0 : find(seen);
 			if (!readable || isIdle) return;
 			const { offset } = readable;
-			const log = `${this.#client.writes.user} ${readable.log}`;
+			const { app, user } = this.#client.writes.identity;
+			const log = `${app} ${user} ${readable.log}`;
 			const isCovered = () => offset <= done.offset || readable.hasNewsAfter?.(done.offset) === false;
 			if (log === done.log && (upTo ? isCovered() : offset === done.offset) || when?.() === false) return;
 			done = {
@@ -7875,26 +8103,34 @@ var SavedFiles = class {
 	#tasks = Promise.resolve();
 	constructor(store, prefix, report) {
 		this.#store = store;
-		this.#prefix = `${prefix}file.`;
+		this.#prefix = prefix;
 		this.#report = report;
 	}
-	save(id, data) {
-		this.#enqueue((store) => store.set(this.#prefix + id, data));
+	save(id, app, data) {
+		this.#enqueue((store) => store.set(this.#prefix + fileKey(id, app), data));
 	}
-	load(id) {
-		return this.#enqueue(async (store) => await store.get(this.#prefix + id) ?? void 0);
-	}
-	remove(id) {
-		this.#enqueue((store) => store.remove(this.#prefix + id));
-	}
-	clear(inUse) {
-		this.#enqueue(async (store) => {
-			const keys = (await store.keys()).filter((key) => key.startsWith(this.#prefix));
-			for (const key of keys) if (!inUse(key.slice(this.#prefix.length))) await store.remove(key);
+	load(id, app) {
+		return this.#enqueue(async (store) => {
+			return await store.get(this.#prefix + fileKey(id, app)) ?? await store.get(this.#prefix + fileKey(id, "")) ?? void 0;
 		});
 	}
-	removeOrphans(inUse) {
-		this.clear((id) => inUse(id) || Date.now() - localIdTime(id) < ORPHAN_MS);
+	remove(id) {
+		this.#removeIf((file) => file.id === id);
+	}
+	clear(app, inUse) {
+		this.#removeIf((file) => (!app || file.app === app) && !inUse(file.id));
+	}
+	removeOrphans(app, inUse) {
+		const isOrphan = (id) => !inUse(id) && Date.now() - localIdTime(id) >= ORPHAN_MS;
+		this.#removeIf((file) => (!file.app || file.app === app) && isOrphan(file.id));
+	}
+	#removeIf(matches) {
+		this.#enqueue(async (store) => {
+			for (const key of await store.keys()) {
+				const file = parseFileKey(key.slice(this.#prefix.length));
+				if (key.startsWith(this.#prefix) && file.id && matches(file)) await store.remove(key);
+			}
+		});
 	}
 	#enqueue(task) {
 		const store = this.#store;
@@ -8158,7 +8394,6 @@ const followsUploads = ({ method, params }) => AFTER_MESSAGES.includes(method) |
 const canBeOvertaken = ({ method, params }) => method === "send" && !params.forward;
 // src/savedwrites.ts
 const LEGACY_KEY = "unsent";
-const keyOf = (user) => `writes.${user}`;
 function parse(text) {
 	try {
 		return JSON.parse(text ?? "null") ?? void 0;
@@ -8168,17 +8403,23 @@ function parse(text) {
 }
 const listOf = (value) => Array.isArray(value) ? value.filter(Boolean) : [];
 var SavedWrites = class {
+	owner;
 	#store;
+	#own;
+	#name;
 	#text = null;
 	#parsed = {
 		writes: [],
 		notes: []
 	};
-	constructor(store) {
+	constructor(store, owner = NOBODY) {
+		this.owner = owner;
 		this.#store = store;
+		this.#own = new IdentityStore(store, () => owner);
+		this.#name = queueName(owner);
 	}
-	read(user) {
-		const text = this.#store.getItem(keyOf(user));
+	read() {
+		const text = this.#own.getItem(this.#name);
 		if (text !== this.#text) {
 			const saved = parse(text);
 			const writes = listOf(saved?.writes).filter((w) => w.key && typeof w.method === "string" && w.params);
@@ -8189,12 +8430,23 @@ var SavedWrites = class {
 		}
 		return this.#parsed;
 	}
-	write(user, saved) {
-		if (saved.writes.length || saved.notes.length) return this.#store.keep(keyOf(user), JSON.stringify(saved));
-		this.#store.removeItem(keyOf(user));
+	write(saved) {
+		if (saved.writes.length || saved.notes.length) return this.#own.keep(this.#name, JSON.stringify(saved));
+		this.#own.removeItem(this.#name);
 		return true;
 	}
-	takeLegacy(user, device) {
+	forget(stays) {
+		this.takeLegacy("");
+		const writes = this.read().writes.filter(stays);
+		if (writes.length) this.write({
+			writes,
+			notes: []
+		});
+		else this.#own.forget(this.#name);
+	}
+	takeLegacy(device) {
+		const { app, user } = this.owner;
+		if (!app) return [];
 		const all = listOf(parse(this.#store.getItem(LEGACY_KEY)));
 		const others = all.filter((unsent) => unsent.user !== user);
 		if (others.length === all.length) return [];
@@ -8239,7 +8491,6 @@ var DurableQueue = class extends WriteQueue {
 	#host;
 	#saved;
 	#shared;
-	#owner = "";
 	#nextUser;
 	#merged;
 	#finished = /* @__PURE__ */ new Set();
@@ -8255,11 +8506,11 @@ var DurableQueue = class extends WriteQueue {
 		this.#shared = shared;
 	}
 	get owner() {
-		return this.#owner;
+		return this.#saved.owner;
 	}
 	get #signedOut() {
 		const { begun, connection } = this.#host.session;
-		return !begun && !!connection.reason && !this.#owner;
+		return !begun && !!connection.reason && !this.owner.user;
 	}
 	add(method, params, how = {}) {
 		const { signal, ...options } = how;
@@ -8471,15 +8722,16 @@ var DurableQueue = class extends WriteQueue {
 		this.list.pop();
 		this.list.splice(this.list.indexOf(write) + 1, 0, undo);
 	}
-	expect(user) {
-		if (!user || this.user && !this.#nextUser) return;
-		if (this.user && this.user !== user) this.#nextUser = "other";
-		else this.#setOwner(user);
+	expect(guess) {
+		const confirmsNext = this.#nextUser && guess.user;
+		if (guess === NOBODY || this.owner.user && !confirmsNext) return;
+		if (changeBetween(this.identity, guess)) this.#nextUser = "other";
+		else this.#setOwner(guess);
 	}
-	start(user) {
-		this.user = user;
-		this.#setOwner(user);
-		const legacy = this.#saved.takeLegacy(user, this.#host.device.id);
+	start(identity) {
+		this.identity = identity;
+		this.#setOwner(identity);
+		const legacy = this.#saved.takeLegacy(this.#host.device.id);
 		this.list.unshift(...legacy.map((data) => ({
 			...adopt(data),
 			storage: "new",
@@ -8490,28 +8742,34 @@ var DurableQueue = class extends WriteQueue {
 		if (this.#shared && this.user) this.#poll ??= setInterval(() => this.pump(), POLL_MS);
 		this.pump();
 	}
-	#setOwner(user) {
-		if (this.#nextUser && this.#owner !== user) {
-			const connected = this.user;
-			this.clear("otherUser");
-			this.user = connected;
+	#setOwner(owner) {
+		const change = changeBetween(this.owner, owner);
+		if (this.#nextUser && change) {
+			const connected = this.identity;
+			this.clear(change);
+			this.identity = connected;
 		}
 		this.#nextUser = void 0;
 		for (const write of this.list) write.unconfirmed = void 0;
-		if (this.#owner && this.#owner !== user) {
-			const { writes, notes } = this.#saved.read(this.#owner);
-			const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
-			this.#saved.write(this.#owner, {
+		if (!isSameIdentity(this.owner, owner)) this.#correctOwner(owner);
+		this.#merged = void 0;
+		this.#save();
+	}
+	#correctOwner(owner) {
+		const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
+		if (own.some((w) => w.storage === "saved")) {
+			const { writes, notes } = this.#saved.read();
+			this.#saved.write({
 				writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)),
 				notes
 			});
-			for (const write of own) write.storage = "new";
-			this.list = own;
-			for (const { data } of adopted) this.#host.queueChanged(data);
 		}
-		this.#owner = user;
-		this.#merged = void 0;
+		for (const write of own) write.storage = "new";
+		for (const write of adopted) write.parked = true;
+		this.list = own;
+		this.#saved = new SavedWrites(this.#host.store, owner);
 		this.#save();
+		for (const { data } of adopted) this.#host.queueChanged(data);
 	}
 	stop(cause) {
 		clearInterval(this.#poll);
@@ -8519,24 +8777,14 @@ var DurableQueue = class extends WriteQueue {
 		super.stop(cause);
 		const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
 		this.list = this.list.filter((w) => !removed.includes(w));
-		this.#nextUser = this.#owner ? "unknown" : void 0;
+		this.#nextUser = this.owner === NOBODY ? void 0 : "unknown";
 		for (const { data } of removed) this.#host.queueChanged(data);
 	}
 	clear(why, cause) {
-		const kept = this.list.filter((w) => why === "otherUser" && w.unconfirmed === "connecting" && w.callers.length);
+		const kept = this.list.filter((w) => !isSignOut(why) && w.unconfirmed === "connecting" && w.callers.length);
 		const removed = this.list.filter((w) => !kept.includes(w));
-		if (this.#owner) {
-			const failed = removed.filter((w) => w.callers.length || why === "otherTab" && !w.adopted);
-			const everything = why === "bye" || why === "revoked";
-			const stays = (data) => why !== "revoked" && retractsMessage(data) || !everything && !failed.some((w) => w.data.key === data.key);
-			const { writes, notes } = this.#saved.read(this.#owner);
-			if (everything) this.#saved.takeLegacy(this.#owner, "");
-			this.#saved.write(this.#owner, {
-				writes: writes.filter(stays),
-				notes: everything ? [] : notes
-			});
-		}
-		this.#owner = "";
+		if (this.owner.user) this.#clearStorage(why, removed);
+		this.#saved = new SavedWrites(this.#host.store);
 		this.#nextUser = void 0;
 		this.#replacedIds.clear();
 		this.#posted.clear();
@@ -8545,8 +8793,23 @@ var DurableQueue = class extends WriteQueue {
 		this.list = kept;
 		for (const { data } of removed) this.#host.queueChanged(data);
 	}
+	#clearStorage(why, removed) {
+		if (why === "bye") return this.#saved.forget(retractsMessage);
+		if (why === "revoked") return this.#saved.forget(() => false);
+		const failed = removed.filter((w) => w.callers.length || why === "otherTab" && !w.adopted);
+		const stays = (data) => retractsMessage(data) || !failed.some((w) => w.data.key === data.key);
+		const { writes, notes } = this.#saved.read();
+		this.#saved.write({
+			writes: writes.filter(stays),
+			notes
+		});
+		if (why === "otherApp") for (const write of removed) write.parked = stays(write.data);
+	}
+	forgetSaved(identity) {
+		new SavedWrites(this.#host.store, identity).forget(retractsMessage);
+	}
 	#pull() {
-		const saved = this.#owner && this.#host.store.persistent ? this.#saved.read(this.#owner) : void 0;
+		const saved = this.owner.user && this.#host.store.persistent ? this.#saved.read() : void 0;
 		if (!saved || saved === this.#merged) return;
 		this.#merged = saved;
 		const byKey = new Map(saved.writes.map((data) => [data.key, data]));
@@ -8585,6 +8848,7 @@ var DurableQueue = class extends WriteQueue {
 		const note = notes.find(({ key }) => key === data.key);
 		if (note?.outcome === "cancelled") this.reject(write, cancelledError());
 		if (note?.outcome === "applied") for (const { resolve } of write.callers.splice(0)) resolve({});
+		write.parked = !!write.adopted && !note && !write.callers.length;
 		if (note?.outcome || !write.callers.length && (note || write.adopted)) super.remove(write);
 		else {
 			write.storage = "gone";
@@ -8595,7 +8859,7 @@ var DurableQueue = class extends WriteQueue {
 	}
 	#save() {
 		this.#pull();
-		if (!this.#merged || !this.#owner) return;
+		if (!this.#merged || !this.owner.user) return;
 		const now = this.#host.session.serverTime();
 		const own = new Map(this.list.map((w) => [w.data.key, w.data]));
 		const writes = this.#merged.writes.flatMap((data) => own.get(data.key) ?? (this.#finished.has(data.key) || isObsolete(data, now) ? [] : data));
@@ -8611,12 +8875,12 @@ var DurableQueue = class extends WriteQueue {
 			added.push(write);
 		}
 		const notes = [...this.#merged.notes, ...this.#notes.splice(0)].slice(-500);
-		if (!this.#saved.write(this.#owner, {
+		if (!this.#saved.write({
 			writes,
 			notes
 		})) return;
 		for (const write of added) write.storage = "saved";
-		this.#merged = this.#saved.read(this.#owner);
+		this.#merged = this.#saved.read();
 	}
 };
 function adopt(data) {
@@ -8719,13 +8983,16 @@ var UploadQueue = class extends DurableQueue {
 		super.pump();
 		this.updateJobs();
 	}
-	start(user) {
-		super.start(user);
-		this.#saved.removeOrphans(this.#isInUse);
+	start(identity) {
+		super.start(identity);
+		if (identity.app) this.#saved.removeOrphans(identity.app, this.#isInUse);
 	}
 	clear(why, cause) {
+		if (why === "otherApp") return super.clear(why, cause);
+		const { app } = this.owner;
+		this.#host.chat.files.notes.clear();
 		super.clear(why, cause);
-		if (why !== "otherTab") this.#saved.clear(this.#isInUse);
+		if (why !== "otherTab") this.#saved.clear(app, this.#isInUse);
 	}
 	#isInUse = (id) => this.list.some(({ data }) => data.localIds?.includes(id));
 	updateJobs() {
@@ -8733,6 +9000,7 @@ var UploadQueue = class extends DurableQueue {
 			if (this.list.includes(write)) continue;
 			this.#jobs.delete(write);
 			controller.abort();
+			if (write.parked) continue;
 			for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#forget(id);
 		}
 		for (const write of this.list) if (write.data.localIds && !this.#jobs.has(write)) this.#startJob(write);
@@ -8751,7 +9019,7 @@ var UploadQueue = class extends DurableQueue {
 			progress: isLocalId(id) ? 0 : 1
 		}));
 		if (!blobs) return void this.#load(write);
-		for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], data);
+		for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], this.owner.app, data);
 		if (!awaitsUploads(write.data)) return;
 		this.#lock(write, job);
 		this.#run(write, job, () => this.#uploadAll(write, job));
@@ -8762,7 +9030,7 @@ var UploadQueue = class extends DurableQueue {
 	}
 	async #load(write) {
 		for (const [i, id] of fileIdsOf(write).entries()) {
-			const data = isLocalId(id) && !write.uploads?.[i]?.data && await this.#saved.load(id);
+			const data = isLocalId(id) && !write.uploads?.[i]?.data && await this.#saved.load(id, this.owner.app);
 			if (data) this.#show(write, i, { data });
 		}
 	}
@@ -8859,6 +9127,11 @@ var FullClient = class extends Client {
 	#ack = { at: 0 };
 	#token = "";
 	#userClaims;
+	#ownerToken = "";
+	#guess;
+	#dialed = NOBODY;
+	#position = positionIn(new IdentityStore(this.store, () => this.#dialed), "outbox");
+	ownStore = new IdentityStore(this.store, () => this.writes.owner);
 	recentRooms = [];
 	endedWith;
 	entryListeners = /* @__PURE__ */ new Set();
@@ -8887,7 +9160,7 @@ var FullClient = class extends Client {
 		this.reader = new AutoReader(this, this.chat);
 		this.lobbies = new Lobbies(facade, this);
 		this.webPush = new Push(options.push, this.session, this.openStore(() => options.push && globalThis.localStorage), {
-			user: () => facade.user,
+			identity: () => facade.identity,
 			device: () => this.device.id,
 			changed: (state) => this.emit("push", { state }),
 			tapped: (about) => this.emit("notification", about),
@@ -8897,7 +9170,7 @@ var FullClient = class extends Client {
 			this.#cache = new DeviceCache(options.cache, prefix, this);
 			this.signOuts ??= globalThis.document && new SignOuts(this.openStore(() => globalThis.localStorage));
 		}
-		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(this.store, "outbox"), {
+		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? this.#position, {
 			ack: () => this.ack(false),
 			error: (error) => this.error(error)
 		});
@@ -9086,37 +9359,90 @@ var FullClient = class extends Client {
 			claims: this.#userClaims
 		};
 	}
-	restore(user, cached) {
-		if (this.session.begun) this.#assumeUser(user);
-		if (user !== this.writes.user) return false;
+	restore(identity, cached) {
+		if (this.session.begun && !this.writes.user) this.#assume(identity);
+		if (!this.writes.user || changeBetween(identity, this.writes.identity)) return false;
 		this.#userClaims ??= cached.claims;
-		if (this.#leaveForOtherUser()) return false;
+		if (this.#leaveForToken()) return false;
 		this.chat.restore(cached);
 		return true;
 	}
-	#leaveForOtherUser() {
-		const { user } = this.writes;
-		const other = user && !this.session.conn && otherUserOf(this.#token, user, this.#userClaims ?? []);
-		if (!other) return false;
-		this.chat.logs.clear(true);
-		const error = this.expectsAnyUser ? void 0 : fault("WRONG_USER", `the token is for ${other}, not for ${user}`);
-		this.forgetUser("otherUser", error);
-		if (error) this.error(error);
-		return true;
+	appGuessed(identity) {
+		if (!this.session.begun) return;
+		this.#guess = identity;
+		this.#assume(identity);
 	}
-	#assumeUser(user) {
-		if (!user || this.writes.user) return;
-		this.#facade.user = user;
+	signedOut(identity) {
+		this.writes.forgetSaved(identity);
+	}
+	get #named() {
+		const { token } = this.#options;
+		const { app, user } = this.#cache?.named ?? NOBODY;
+		return {
+			app: app || (typeof token === "string" ? identityOf(token).app : ""),
+			user
+		};
+	}
+	#assume(identity) {
+		this.showIdentity(identity);
 		this.expectsAnyUser = false;
-		this.writes.start(user);
+		this.#cache?.open(identity);
+		this.writes.start(identity);
+	}
+	#leaveForToken() {
+		if (this.session.conn) return false;
+		const { user, owner } = this.writes;
+		const other = user && otherUserOf(this.#token, user, this.#userClaims ?? []);
+		return this.leaveIdentity(owner, {
+			app: identityOf(this.#token).app,
+			user: other
+		});
+	}
+	leaveIdentity(previous, next) {
+		const isOtherApp = changeBetween(previous, next) === "otherApp";
+		const isWrongGuess = isOtherApp && this.writes.identity === this.#guess;
+		const { user } = this.#facade;
+		if (isOtherApp && user) this.showIdentity({
+			app: next.app,
+			user: next.user || user
+		});
+		return super.leaveIdentity(previous, next, this.expectsAnyUser || isWrongGuess);
+	}
+	previousIdentity({ user }) {
+		if (this.writes.user) return this.writes.identity;
+		return {
+			app: this.writes.owner.app,
+			user: otherUserOf(this.#ownerToken, user, claimsNaming(this.#token, user))
+		};
+	}
+	showIdentity(identity) {
+		const previous = this.#facade.identity;
+		if (previous.app && !identity.app || changeBetween(previous, identity)) this.chat.logs.clear(true);
+		super.showIdentity(identity);
+		if (identity.app !== previous.app) this.webPush.seen();
+	}
+	browserStore(area) {
+		const { storagePrefix = DEFAULT_PREFIX } = this.#options;
+		const shown = this.#facade.identity;
+		const app = shown.app || (this.endedWith ? this.#dialed.app || "default" : "");
+		const scope = app && storagePrefix !== "muster." ? `${app}/${encodeURIComponent(storagePrefix)}` : app;
+		return new IdentityStore(new SafeStore(() => globalThis[area], DEFAULT_PREFIX, () => {}), () => ({
+			...shown,
+			app: scope
+		}));
 	}
 	connect() {
 		const starts = !this.session.begun;
 		const connected = super.connect();
-		const user = starts ? this.#cache?.named ?? "" : "";
-		if (user && this.writes.user && user !== this.writes.user) this.forgetUser("otherUser");
-		this.#assumeUser(user);
-		this.#cache?.open(user);
+		const named = starts ? this.#named : NOBODY;
+		if (!named.user) return connected;
+		this.leaveIdentity(this.writes.identity, named);
+		const { identity, owner } = this.writes;
+		if (identity.user) this.#cache?.open(identity);
+		else this.#assume({
+			app: named.app || owner.app,
+			user: named.user
+		});
 		return connected;
 	}
 	async dial() {
@@ -9134,25 +9460,46 @@ var FullClient = class extends Client {
 	}
 	dialing(token) {
 		this.#token = token;
-		this.writes.expect(userOf(token));
-		if (this.#leaveForOtherUser()) {
-			if (!this.session.begun) return;
-			this.writes.expect(userOf(token));
-		}
+		const hint = identityOf(token);
+		if (this.#leaveForToken() && !this.session.begun) return;
+		if (hint.app) this.#guess = void 0;
+		const { identity, owner } = this.writes;
+		if (identity.user && !identity.app && hint.app) this.#assume({
+			app: hint.app,
+			user: identity.user
+		});
+		this.writes.expect(hint);
+		if (this.writes.owner !== owner) this.#ownerToken = token;
+		this.#openOutbox(hint.app || "default");
 		if (!this.followSignOut()) this.#cache?.open(this.writes.owner);
+	}
+	#openOutbox(app) {
+		if (this.session.conn || app === this.#dialed.app) return;
+		this.#dialed = {
+			app,
+			user: ""
+		};
+		if (!this.#options.outbox?.position) this.#outbox?.seek(this.#position.load());
 	}
 	bye(forget) {
 		this.ack();
 		this.webPush.bye();
-		this.writes.expect(this.writes.owner ? "" : this.#cache?.named ?? "");
+		const { owner } = this.writes;
+		const { app, user } = this.#named;
+		if (!owner.user) this.writes.expect({
+			app: owner.app || app || this.#facade.identity.app,
+			user
+		});
 		super.bye(forget);
 	}
 	forgetUser(why, cause) {
-		this.#cache?.remove(this.writes.owner);
+		if (why === "otherApp") this.#cache?.close();
+		else this.#cache?.remove(this.writes.owner, isSignOut(why));
+		this.#ownerToken = "";
 		this.#userClaims = void 0;
 		super.forgetUser(why, cause);
 		if (why === "otherTab" || why === "revoked") this.webPush.bye();
-		if (why !== "otherUser") this.profiles.prune();
+		if (isSignOut(why)) this.profiles.prune();
 		if (cause) abandonRequests(this.session, cause);
 		this.#outbox?.discard();
 		this.casts.clear();
@@ -9163,6 +9510,7 @@ var FullClient = class extends Client {
 		this.#refusals.clear();
 		for (const watch of this.fileWatches) watch.clear();
 		this.#statuses.checkAll();
+		this.#facade.dispatchEvent(new CustomEvent("departure", { detail: why }));
 	}
 	deviceChanged(named) {
 		this.#outbox?.move();
@@ -9222,14 +9570,13 @@ var FullClient = class extends Client {
 			if (part.outbox) this.#outbox?.take(part.outbox, conn);
 		}];
 	}
-	welcome(conn, reply) {
+	welcome(conn, reply, identity) {
 		const outbox = this.#outbox;
 		if (outbox && !reply.outbox) this.session.redial(REGISTER_AGAIN_MS, () => outbox.hears(conn));
-		if (this.#facade.user && reply.user !== this.#facade.user) this.chat.logs.clear(true);
-		super.welcome(conn, reply);
+		super.welcome(conn, reply, identity);
 		if (conn !== this.session.conn) return;
 		this.#userClaims = claimsNaming(this.#token, reply.user);
-		this.#cache?.open(reply.user);
+		this.#cache?.open(identity);
 		this.chat.blocks.load(conn);
 		this.profiles.connected(conn);
 		this.chat.conversations.load(conn, reply.conversations);
@@ -9373,6 +9720,7 @@ var PresenceClient = class extends Target {
 	#client;
 	me = null;
 	user = "";
+	identity = NOBODY;
 	node = "";
 	sessionId = "";
 	resumed = false;
@@ -9585,6 +9933,9 @@ var Muster = class extends PresenceClient {
 	}
 	get caps() {
 		return this.#client.session.caps;
+	}
+	browserStore(area) {
+		return this.#client.browserStore(area);
 	}
 	get push() {
 		return this.#client.webPush;

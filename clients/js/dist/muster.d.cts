@@ -3447,6 +3447,12 @@ export declare function portions<T>(ids: Iterable<T>, limit?: {
   ids: number;
   bytes: number;
 }): T[][];
+/** A synchronous string store, such as localStorage. */
+interface Store {
+  getItem(key: string): string | null;
+  setItem(key: string, value: string): void;
+  removeItem(key: string): void;
+}
 /** A string store whose methods can be async, such as {@link indexedDbStore} or React Native's AsyncStorage. */
 interface CacheStore {
   getItem(key: string): string | null | undefined | Promise<string | null | undefined>;
@@ -3461,15 +3467,6 @@ interface BlobStore {
   set(key: string, value: Blob): Promise<unknown>;
   remove(key: string): Promise<unknown>;
   keys(): Promise<string[]>;
-}
-/** The `cache` option. */
-interface CacheOptions {
-  store: CacheStore;
-  /**
-   * The ID of the signed-in user, or a function that returns it. Without it, the cache opens only once a token names
-   * the user, so not while the token function fails offline.
-   */
-  user?: string | (() => string | undefined);
 }
 /** Returns a store for the `cache` option that uses IndexedDB. It opens the database on first use. */
 export declare function indexedDbStore(database?: string): CacheStore;
@@ -3541,7 +3538,7 @@ interface Notified {
   /** The number of unread messages in that room. */
   unread: number;
 }
-/** Manages Web Push notifications. A browser has one subscription for all its tabs, and it belongs to one user. */
+/** Manages Web Push notifications. A browser has one subscription for all its tabs, for one user of one app. */
 declare class Push {
   #private;
   /**
@@ -3592,12 +3589,6 @@ type ViewName = "conversations" | "tickets" | "messages" | "occupants" | "lobby"
 interface StatusChange extends ViewState {
   view: ViewName;
   room?: string | undefined;
-}
-/** A synchronous string store, such as localStorage. */
-interface Store {
-  getItem(key: string): string | null;
-  setItem(key: string, value: string): void;
-  removeItem(key: string): void;
 }
 /** A position in an outbox or in a room's log. */
 interface Position {
@@ -3964,6 +3955,20 @@ export declare class TurnGame {
   /** Forfeits the game, even out of turn. The user keeps their seat. With `abort_ms`, it can abort instead. */
   resign(): Promise<void>;
 }
+/** The `cache` option. */
+interface CacheOptions {
+  store: CacheStore;
+  /**
+   * The ID of the signed-in user, or a function that returns it. Without it, the cache opens only once a token names
+   * the user, so not while the token function fails offline.
+   */
+  user?: string | (() => string | undefined);
+  /**
+   * The app that `user` is signed in to, or a function that returns it. Set it if your users can be in several apps.
+   * Default: the user's only app on this device. If they have several, the cache opens only once a token names one.
+   */
+  app?: string | (() => string | undefined);
+}
 /** The subset of React Native's AppState that the client uses. */
 interface AppState {
   readonly currentState: string | null | undefined;
@@ -4035,7 +4040,7 @@ interface MusterOptions {
   cache?: CacheOptions;
   /** How long an upload may make no progress before the client tries again, in milliseconds. Default: 60,000. */
   uploadStallMs?: number;
-  /** The prefix of the client's storage keys. Default: "muster." */
+  /** The prefix of the client's storage keys. Give each server that shares a storage its own. Default: "muster." */
   storagePrefix?: string;
   /** The WebSocket class. Default: the global one, or the `ws` package if there is none. */
   WebSocket?: SocketClass;
@@ -5113,4 +5118,4 @@ export declare function verdict(code: number, canRefresh: boolean): "retry" | "r
 export declare function applied(state: RoomState, entry: RoomMessage, user: string): RoomState;
 /** Returns a new UUIDv7 for a time in Unix milliseconds. */
 export declare function messageId(ms: number): string;
-export type { BlobStore, CacheOptions, CacheStore, CastOptions, Commands, Connection, Contact, Conversation, CreateOptions, Delivery, Ending, Entry, FileListener, FileUrl, JoinOptions, ListView, Lobbies, LobbyEvents, LobbyQuery, Message, MessageUpload, MoveOptions, MusterEvent, MusterEvents, MusterOptions, Notified, OnceOptions, PlayedMove, Position, PositionStore, Presence, PresenceChange, PresenceEvents, PresenceOptions, ProfileListener, PublishOptions, Push, PushOptions, PushState, ReadOptions, ReportOptions, RoomEvent, RoomOptions, RoomPage, RoomQuery, SearchOptions, SearchPage, SendOptions, Stale, StatusChange, StreamOptions, ThreadEvents, ThreadOptions, ThreadState, Ticks, Transport, TurnList, UnreadThreadList, UploadOptions, ViewName, ViewState, ViewStatus, wire_d_exports as wire };
+export type { CacheOptions, CastOptions, Commands, Connection, Contact, Conversation, CreateOptions, Delivery, Ending, Entry, FileListener, FileUrl, JoinOptions, ListView, Lobbies, LobbyEvents, LobbyQuery, Message, MessageUpload, MoveOptions, MusterEvent, MusterEvents, MusterOptions, Notified, OnceOptions, PlayedMove, Position, PositionStore, Presence, PresenceChange, PresenceEvents, PresenceOptions, ProfileListener, PublishOptions, Push, PushOptions, PushState, ReadOptions, ReportOptions, RoomEvent, RoomOptions, RoomPage, RoomQuery, SearchOptions, SearchPage, SendOptions, Stale, StatusChange, StreamOptions, ThreadEvents, ThreadOptions, ThreadState, Ticks, Transport, TurnList, UnreadThreadList, UploadOptions, ViewName, ViewState, ViewStatus, wire_d_exports as wire };

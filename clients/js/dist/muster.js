@@ -1542,10 +1542,165 @@ var Lobby = class extends Target {
 		this.dispatchEvent(new CustomEvent(type, { detail }));
 	}
 };
+// src/identity.ts
+/** @internal The app of a token without the `app` claim. */
+const DEFAULT_APP = "default";
+/** @internal */
+const NOBODY = {
+	app: "",
+	user: ""
+};
+/** @internal */
+function isSameIdentity(a, b) {
+	return a.app === b.app && a.user === b.user && a.usesUnowned === b.usesUnowned;
+}
+/** @internal Returns how two identities are known to differ. Learning an unknown part is not a change. */
+function changeBetween(a, b) {
+	if (a.app && b.app && a.app !== b.app) return "otherApp";
+	if (a.user && b.user && a.user !== b.user) return "otherUser";
+}
+// src/identitystore.ts
+const ownKey = (app, name) => `app:${app}:${name}`;
+const ownerKey = (name) => `owner:${name}`;
+/** @internal Returns the name of a write queue. */
+const queueName = ({ user }) => `writes.${user}`;
+function mayClaim({ app }, { own, plain, owner }, isWrite) {
+	if (!app || own || owner) return false;
+	return !!plain || isWrite && app === "default";
+}
+/** Returns the key of an identity's item, or undefined if it can have none until its app is known. */
+function keyOf$1({ app, usesUnowned }, name, owner) {
+	if (app) return owner === app ? name : ownKey(app, name);
+	return usesUnowned && !owner ? name : void 0;
+}
+/** @internal The part of a synchronous storage that belongs to the current identity. */
+var IdentityStore = class {
+	#store;
+	#identity;
+	#opened = /* @__PURE__ */ new Set();
+	constructor(store, identity) {
+		this.#store = store;
+		this.#identity = identity;
+	}
+	getItem(name) {
+		const key = this.#locate(name, false);
+		return key ? this.#store.getItem(key) : null;
+	}
+	setItem(name, value) {
+		const key = this.#locate(name, true);
+		if (key) this.#store.setItem(key, value);
+	}
+	/** See {@link SafeStore#keep}. */
+	keep(name, value) {
+		const key = this.#locate(name, true);
+		return !!key && this.#store.keep(key, value);
+	}
+	/** Removes a value but not its owner, because another tab may be writing the next value. */
+	removeItem(name) {
+		const key = this.#locate(name, false);
+		if (key) this.#store.removeItem(key);
+	}
+	/** Removes a value and its owner. */
+	forget(name) {
+		const key = this.#locate(name, false);
+		if (key) this.#store.removeItem(key);
+		if (key === name) this.#store.removeItem(ownerKey(name));
+	}
+	#locate(name, isWrite) {
+		const identity = this.#identity();
+		const own = ownKey(identity.app, name);
+		const read = (key) => this.#store.getItem(key);
+		if (identity.app === "default" || !this.#opened.has(own)) {
+			if (mayClaim(identity, {
+				own: read(own),
+				plain: read(name),
+				owner: read(ownerKey(name))
+			}, isWrite)) this.#store.keep(ownerKey(name), identity.app);
+		}
+		this.#opened.add(own);
+		return keyOf$1(identity, name, read(ownerKey(name)));
+	}
+};
+/** @internal Divides the asynchronous store of the `cache` option among identities, and lists each user's apps. */
+var IdentityCacheStore = class {
+	#store;
+	#prefix;
+	#queues;
+	/** @param queues The storage of the write queues. An item without an owner goes to the app that has the queue. */
+	constructor(store, prefix, queues) {
+		this.#store = store;
+		this.#prefix = prefix;
+		this.#queues = queues;
+	}
+	/** Finds an identity's item once, so that saving it needs no read. A page that is unloading has no time for one. */
+	async open(identity, name) {
+		const key = await this.#locate(identity, name);
+		return {
+			load: () => key && this.#read(key),
+			save: async (value) => {
+				if (!key || !identity.app) return;
+				await Promise.all([key === name && this.#write(ownerKey(name), identity.app), this.#write(key, value)]);
+			}
+		};
+	}
+	/** Removes a value and its owner. */
+	async forget(identity, name) {
+		const key = await this.#locate(identity, name);
+		if (key) await this.#write(key, "");
+		if (key === name) await this.#write(ownerKey(name), "");
+	}
+	/** Returns the apps in which a user is signed in on this device. */
+	async appsOf(user) {
+		return (await this.#read(`apps:${user}`))?.split(" ") ?? [];
+	}
+	/** Adds an app to its user's list, or removes it, and returns the new list. */
+	async setSignedIn({ app, user }, isSignedIn) {
+		const before = await this.appsOf(user);
+		if (!app || before.includes(app) === isSignedIn) return before;
+		const after = isSignedIn ? [...before, app] : before.filter((other) => other !== app);
+		await this.#write(`apps:${user}`, after.join(" "));
+		return after;
+	}
+	async #locate(identity, name) {
+		const item = {
+			own: await this.#read(ownKey(identity.app, name)),
+			plain: await this.#read(name),
+			owner: await this.#read(ownerKey(name))
+		};
+		if (!mayClaim(identity, item, true)) return keyOf$1(identity, name, item.owner);
+		if (!item.plain) return name;
+		const heir = this.#queues.getItem(ownerKey(queueName(identity))) ?? identity.app;
+		const claim = async () => await this.#read(ownerKey(name)) || this.#write(ownerKey(name), heir);
+		await (globalThis.navigator?.locks?.request(this.#prefix + ownerKey(name), claim) ?? claim());
+		return keyOf$1(identity, name, await this.#read(ownerKey(name)));
+	}
+	#read(key) {
+		return this.#store.getItem(this.#prefix + key);
+	}
+	/** Sets a value, or removes an empty one. */
+	#write(key, value) {
+		return value ? this.#store.setItem(this.#prefix + key, value) : this.#store.removeItem(this.#prefix + key);
+	}
+};
+/**
+* @internal Returns the key of a saved file. Its ID is random, so only the queue that names it can read it. The app, if
+* it is known when the file is saved, decides whose sign-out removes it.
+*/
+const fileKey = (id, app) => app ? `file.${id} ${app}` : `file.${id}`;
+/** @internal The reverse of {@link fileKey}. The ID is empty for any other key. */
+function parseFileKey(key) {
+	const [, id = "", app = ""] = /^file\.([^ ]+)(?: (.+))?$/.exec(key) ?? [];
+	return {
+		id,
+		app
+	};
+}
 // src/cache.ts
 const FORMAT = 1;
 const SAVE_MS = 500;
 const LAST_USER = "cache";
+const nameOf = ({ user }) => `cache.${user}`;
+const evaluate = (option) => (typeof option === "function" ? option() : option) ?? "";
 function parse$1(text) {
 	try {
 		const { format, conversations, blocked, claims = [], windows } = JSON.parse(text ?? "");
@@ -1565,30 +1720,34 @@ function parse$1(text) {
 }
 /**
 * @internal
-* Keeps one user's conversations and recent messages on the device. They are one value in the store, which is replaced
-* as a whole, so nothing that the client has discarded stays behind. Store operations run one at a time.
+* Keeps one identity's conversations and recent messages on the device. They are one value in the store, which is
+* replaced as a whole, so nothing that the client has discarded stays behind. Store operations run one at a time.
 */
 var DeviceCache = class {
 	#store;
-	#named;
+	#own;
+	#user;
+	#app;
 	#prefix;
 	#host;
 	#open;
 	#tasks = Promise.resolve();
 	#timer;
 	#reported = false;
-	constructor({ store, user }, prefix, host) {
+	constructor({ store, user, app }, prefix, host) {
 		this.#store = store;
-		this.#named = user;
+		this.#own = new IdentityCacheStore(store, prefix, host.store);
+		this.#user = user;
+		this.#app = app;
 		this.#prefix = prefix;
 		this.#host = host;
 	}
-	/** The user whom the application names, or "". */
+	/** Whom the application names. */
 	get named() {
-		return (typeof this.#named === "function" ? this.#named() : this.#named) ?? "";
-	}
-	#key(user) {
-		return `${this.#prefix}cache.${user}`;
+		return {
+			app: evaluate(this.#app),
+			user: evaluate(this.#user)
+		};
 	}
 	#enqueue(task) {
 		this.#tasks = this.#tasks.then(task).catch((error) => {
@@ -1600,19 +1759,36 @@ var DeviceCache = class {
 			this.#reported = true;
 		});
 	}
-	/** Restores a user's data, unless that has been done, and saves theirs from then on. */
-	open(user) {
-		if (!user || user === this.#open?.user) return;
-		const open = this.#open = { user };
+	/** Restores an identity's data, unless that has been done, and saves its data from then on. */
+	open(identity) {
+		if (!identity.user || this.#open && isSameIdentity(identity, this.#open.identity)) return;
+		const open = this.#open = { identity };
+		if (!identity.app && !identity.usesUnowned) return this.#enqueue(() => this.#guessApp(open));
 		this.#enqueue(async () => {
 			try {
-				open.text = await this.#store.getItem(this.#key(user));
+				open.item = await this.#own.open(identity, nameOf(identity));
+				open.text = await open.item.load();
 				const cached = parse$1(open.text);
-				if (cached && open === this.#open && !this.#host.restore(user, cached)) this.#open = void 0;
+				if (cached && open === this.#open && !this.#host.restore(identity, cached)) this.#open = void 0;
+				if (cached) await this.#own.setSignedIn(identity, true);
 			} finally {
 				open.loaded = true;
 				this.changed();
 			}
+		});
+	}
+	async #guessApp(open) {
+		const { user } = open.identity;
+		const [app, another] = await this.#own.appsOf(user);
+		if (open !== this.#open || another) return;
+		this.#open = void 0;
+		this.#host.appGuessed(app ? {
+			app,
+			user
+		} : {
+			app: "",
+			user,
+			usesUnowned: true
 		});
 	}
 	changed() {
@@ -1630,17 +1806,20 @@ var DeviceCache = class {
 				format: FORMAT,
 				...contents
 			});
-			if (text === open.text || !open.text && !contents.conversations && !contents.windows.length) return;
-			await this.#write(open.user, text);
-			open.text = text;
+			const isEmpty = !open.text && !contents.conversations && !contents.windows.length;
+			if (text !== open.text && !isEmpty) await this.#write(open, text);
+			await this.#own.setSignedIn(open.identity, true);
 		});
 	}
-	async #write(user, text) {
+	async #write(open, text) {
+		const { identity } = open;
 		try {
-			await this.#store.setItem(this.#key(user), text);
-			await this.#store.setItem(this.#prefix + LAST_USER, user);
+			open.item ??= await this.#own.open(identity, nameOf(identity));
+			await open.item.save(text);
+			await this.#store.setItem(this.#prefix + LAST_USER, identity.user);
+			open.text = text;
 		} catch (error) {
-			await this.#store.removeItem(this.#key(user));
+			await this.#own.forget(identity, nameOf(identity));
 			throw error;
 		}
 	}
@@ -1648,18 +1827,32 @@ var DeviceCache = class {
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 	}
-	/** Removes the data of a user who has gone. If they are unknown, it removes those of the last user. */
-	remove(known) {
-		const given = known || this.named;
+	/** Stops saving, because the identity has gone. */
+	close() {
 		this.#stopTimer();
 		this.#open = void 0;
-		if (typeof this.#named === "string") this.#named = void 0;
+		if (typeof this.#user === "string") this.#user = void 0;
+	}
+	/** Removes an identity's data. An unknown user stands for the last one, and an unknown app for all of theirs. */
+	remove(known, isSignOut) {
+		const given = known.user || this.named.user;
+		this.close();
 		this.#enqueue(async () => {
-			if (given) await this.#store.removeItem(this.#key(given));
 			const last = await this.#store.getItem(this.#prefix + LAST_USER);
-			if (!last || given && last !== given) return;
-			await this.#store.removeItem(this.#key(last));
-			await this.#store.removeItem(this.#prefix + LAST_USER);
+			const user = given || last;
+			if (!user) return;
+			let remaining = [];
+			for (const app of known.app ? [known.app] : ["", ...await this.#own.appsOf(user)]) {
+				const identity = {
+					app,
+					user,
+					usesUnowned: true
+				};
+				if (isSignOut && !known.app) this.#host.signedOut(identity);
+				await this.#own.forget(identity, nameOf(identity));
+				remaining = await this.#own.setSignedIn(identity, false);
+			}
+			if (user === last && !remaining.length) await this.#store.removeItem(this.#prefix + LAST_USER);
 		});
 	}
 };
@@ -2742,8 +2935,8 @@ var Files = class {
 	#running = /* @__PURE__ */ new WeakMap();
 	#reservations = /* @__PURE__ */ new Map();
 	#cache = /* @__PURE__ */ new Map();
-	constructor({ session, store, device }, stallMs = STALL_MS) {
-		this.notes = new UploadNotes(store, session);
+	constructor({ session, ownStore, device }, stallMs = STALL_MS) {
+		this.notes = new UploadNotes(ownStore, session);
 		this.#session = session;
 		this.#device = device;
 		this.#stallMs = stallMs;
@@ -4632,7 +4825,6 @@ var Chat = class {
 		this.blocks.clear();
 		this.saved.clear();
 		this.files.abortUploads(cause);
-		this.files.notes.clear();
 		this.files.forgetUrls();
 		this.logs.clear(false);
 		for (const place of places) this.#showPlace(place);
@@ -5514,10 +5706,15 @@ function claimsOf(token) {
 		return {};
 	}
 }
-/** @internal Returns the `sub` claim of a token, or "". */
-function userOf(token) {
-	const { sub } = claimsOf(token);
-	return typeof sub === "string" ? sub : "";
+/** @internal Returns whom a token names. Its app is certain, but the server may take the user from another claim. */
+function identityOf(token) {
+	const claims = claimsOf(token);
+	if (!Object.keys(claims).length) return NOBODY;
+	const { app, sub } = claims;
+	return {
+		app: typeof app === "string" ? app : DEFAULT_APP,
+		user: typeof sub === "string" ? sub : ""
+	};
 }
 /** @internal Returns whether a token is restricted to some rooms. */
 const isRestricted = (token) => Array.isArray(claimsOf(token).only);
@@ -5752,10 +5949,7 @@ var Session = class {
 		const [wants, take] = this.#owner.declare(conn, this.#plain);
 		try {
 			const onPart = (part) => {
-				if (!conn.openedAt) {
-					this.restricted = isRestricted(token);
-					this.#welcome(conn, part, transport);
-				}
+				if (!conn.openedAt) this.#welcome(conn, part, token, transport);
 				if (conn === this.conn) take(part);
 			};
 			await conn.call("connect", {
@@ -5776,7 +5970,8 @@ var Session = class {
 			if (!MAY_BE_REVOKED.includes(error.code)) conn.end(error.code, error.message);
 		}
 	}
-	#welcome(conn, reply, transport) {
+	#welcome(conn, reply, token, transport) {
+		this.restricted = isRestricted(token);
 		this.transport = transport;
 		const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
 		this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
@@ -5808,7 +6003,11 @@ var Session = class {
 			if (asError(error)?.code === PERMISSION_DENIED$2) this.conn?.end(0, asError(error).message);
 			this.#owner.error(error);
 		});
-		this.#owner.welcome(conn, reply);
+		const app = reply.app || identityOf(token).app || "default";
+		this.#owner.welcome(conn, reply, {
+			app,
+			user: reply.user
+		});
 		for (const { resolve } of this.#waiting.splice(0)) resolve();
 	}
 	serverTime() {
@@ -6011,10 +6210,15 @@ function ownUrl() {
 }
 // src/signouts.ts
 const KEY$1 = "signouts";
+const KEPT = 20;
+const appLine = (id, app) => `${id}0\t${app}`;
 /**
 * @internal
 * Passes sign-outs between the clients that share a storage. Each note is a line with a random ID of 32 characters, the
 * digit 1 if the server has ended the session or else 0, and the user's ID. A note without a user applies to everyone.
+*
+* The line before a note has its ID and its app, in a form that older releases take for another user's note. A note
+* without an app applies to all apps.
 */
 var SignOuts = class {
 	#store;
@@ -6029,15 +6233,25 @@ var SignOuts = class {
 	skip() {
 		this.#seen = this.#read();
 	}
-	add(user, revoked) {
-		this.#store.setItem(KEY$1, [newId() + +revoked + user, ...this.#read().split("\n", 9)].join("\n"));
+	add({ app, user }, revoked) {
+		const id = newId();
+		const lines = [
+			...app ? [appLine(id, app)] : [],
+			id + +revoked + user,
+			...this.#read().split("\n")
+		];
+		this.#store.setItem(KEY$1, lines.slice(0, KEPT).join("\n"));
 		this.skip();
 	}
 	/** Returns whether a new note signs a user out. A connected client learns of a revocation from the server instead. */
-	take(user, connected) {
-		const applies = (note) => !this.#seen.includes(note) && [user, ""].includes(note.slice(33)) && !(connected && note[32] === "1");
-		const found = this.#read().split("\n").some(applies);
-		if (user || found) this.skip();
+	take({ app, user }, connected) {
+		const lines = this.#read().split("\n");
+		const found = lines.some((note, i) => {
+			if (this.#seen.includes(note) || connected && note[32] === "1") return false;
+			const id = note.slice(0, 32);
+			return !(lines[i - 1]?.startsWith(id) && lines[i - 1] !== appLine(id, app)) && [user, ""].includes(note.slice(33));
+		});
+		if (app && user || found) this.skip();
 		return found;
 	}
 };
@@ -6084,6 +6298,8 @@ function inheritedInput(seesAllInput, app) {
 	}
 }
 // src/storage.ts
+/** @internal The default of the `storagePrefix` option. */
+const DEFAULT_PREFIX = "muster.";
 /** @internal Wraps a store that may be full, blocked or missing. Values that it cannot save stay in memory. */
 var SafeStore = class {
 	/** It is undefined if no value can outlive the client. */
@@ -6478,7 +6694,7 @@ var Subscriptions = class {
 const invalid = (action, id, why) => fault("BAD_REQUEST", `cannot ${action} ${String(id)}: ${why}`, BAD_REQUEST$1);
 // src/typing.ts
 const SLACK_MS = 1e3;
-const keyOf$1 = (user = "", room = "") => `${room}\n${user}`;
+const keyOf = (user = "", room = "") => `${room}\n${user}`;
 /** @internal Tracks other users' typing indicators, and throttles this user's own. */
 var Typists = class {
 	#others = /* @__PURE__ */ new Map();
@@ -6488,11 +6704,11 @@ var Typists = class {
 		this.#emit = emit;
 	}
 	has(user, room) {
-		return this.#others.has(keyOf$1(user, room));
+		return this.#others.has(keyOf(user, room));
 	}
 	/** Records that this user is typing or has stopped, and returns whether to send that to the server. */
 	shouldSend({ user, room, stop }, intervalMs = 3e3) {
-		const key = keyOf$1(user, room);
+		const key = keyOf(user, room);
 		if (stop) return this.#own.delete(key);
 		const now = Date.now();
 		if (Math.abs(now - (this.#own.get(key) ?? 0)) < intervalMs + SLACK_MS) return false;
@@ -6501,7 +6717,7 @@ var Typists = class {
 	}
 	push({ user, room = "", kind = "text", stop, ttl_ms = 6e3 }) {
 		if (stop) return this.end(user, room);
-		const key = keyOf$1(user, room);
+		const key = keyOf(user, room);
 		const was = this.#others.get(key);
 		clearTimeout(was);
 		this.#others.set(key, setTimeout(() => this.end(user, room), ttl_ms));
@@ -6513,7 +6729,7 @@ var Typists = class {
 		});
 	}
 	end(user, room = "") {
-		const key = keyOf$1(user, room);
+		const key = keyOf(user, room);
 		if (!this.#others.has(key)) return;
 		clearTimeout(this.#others.get(key));
 		this.#others.delete(key);
@@ -6708,6 +6924,8 @@ var View = class {
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
 const MINUTE_MS$1 = 6e4;
+/** @internal */
+const isSignOut = (why) => why !== "otherUser" && why !== "otherApp";
 /** Returns the error for a write that ends without a result from the server. */
 function abandoned({ tried, method }, { code, name, message }) {
 	return fault(name, message + (tried ? `, and the request may have been ${method === "send" ? "posted" : "applied"}` : ""), code);
@@ -6722,14 +6940,17 @@ var WriteQueue = class {
 	#flushing = [];
 	/** The writes without a final result, oldest first. */
 	list = [];
-	/** Whose writes these are. It is empty before the first connection and after `bye`. */
-	user = "";
+	/** Whose writes these are. It is nobody before the first connection and after `bye`. */
+	identity = NOBODY;
 	constructor(host) {
 		this.#host = host;
 	}
-	/** The user, or before the first connection the best guess. */
+	get user() {
+		return this.identity.user;
+	}
+	/** The identity, or before the first connection the best guess. */
 	get owner() {
-		return this.user;
+		return this.identity;
 	}
 	/** Enqueues a command, and resolves to its reply. */
 	add(method, params) {
@@ -6846,9 +7067,9 @@ var WriteQueue = class {
 		if (error instanceof Error) error.clientId = data.params.client_id;
 		for (const { reject } of callers.splice(0)) reject(error);
 	}
-	/** A user has connected. The caller has already removed the writes of any other user. */
-	start(user) {
-		this.user = user;
+	/** A user has connected. The caller has already removed the writes of any other identity. */
+	start(identity) {
+		this.identity = identity;
 		this.pump();
 	}
 	/**
@@ -6867,11 +7088,12 @@ var WriteQueue = class {
 	}
 	/** Forgets the writes of a user who has gone. Their callers fail with `cause`, if it is set. */
 	clear(why, cause) {
+		const reason = why === "otherApp" ? "the app has changed" : "the user has signed out";
 		for (const write of this.list.splice(0)) {
-			const name = why !== "otherUser" && (!write.data.tried || write.data.method === "send") ? "CANCELLED" : "CLOSED";
-			this.reject(write, abandoned(write.data, cause ?? fault(name, "the user has signed out")));
+			const name = isSignOut(why) && (!write.data.tried || write.data.method === "send") ? "CANCELLED" : "CLOSED";
+			this.reject(write, abandoned(write.data, cause ?? fault(name, reason)));
 		}
-		this.user = "";
+		this.identity = NOBODY;
 	}
 };
 // src/client.ts
@@ -6890,6 +7112,7 @@ var Client = class {
 	expectsAnyUser = false;
 	/** Set if other clients may share the storage. */
 	signOuts;
+	/** The whole storage. What belongs to an identity goes through an `IdentityStore`. */
 	store;
 	device;
 	session;
@@ -6926,7 +7149,7 @@ var Client = class {
 	}
 	async connect() {
 		if (this.session.begun) return this.session.up(false);
-		if (this.writes.owner) this.followSignOut();
+		if (this.writes.owner.user) this.followSignOut();
 		this.signOuts?.skip();
 		this.expectsAnyUser = true;
 		const { deviceClass, trackActivity, appState } = this.#options;
@@ -6947,13 +7170,13 @@ var Client = class {
 		return this.session.dial();
 	}
 	bye(forget) {
-		if (this.writes.owner || this.session.begun) this.signOuts?.add(this.writes.owner, false);
+		if (this.writes.owner.user || this.session.begun) this.signOuts?.add(this.writes.owner, false);
 		this.writes.flush();
 		if (forget) this.session.conn?.send({ device: { forget: true } });
 		this.signOut("bye");
 	}
-	followSignOut(user = this.writes.owner) {
-		const found = !!this.signOuts?.take(user, !!this.session.conn);
+	followSignOut(identity = this.writes.owner) {
+		const found = !!this.signOuts?.take(identity, !!this.session.conn);
 		if (found) this.signOut("otherTab", "signed out in another tab");
 		return found;
 	}
@@ -6979,6 +7202,22 @@ var Client = class {
 		this.claims.clear();
 		this.view.clear();
 		this.subscriptions.clear();
+	}
+	/** Forgets an identity if another takes its place, and returns whether it did. An unexpected change is an error. */
+	leaveIdentity(previous, next, isExpected = this.expectsAnyUser) {
+		const why = changeBetween(previous, next);
+		if (!why) return false;
+		const nameOf = ({ app, user }) => why === "otherApp" ? `the app ${app}` : user;
+		const message = `the token is for ${nameOf(next)}, not for ${nameOf(previous)}`;
+		const error = isExpected ? void 0 : fault("WRONG_USER", message);
+		this.forgetUser(why, error);
+		if (error) this.error(error);
+		return true;
+	}
+	/** Shows the application whom the client acts for. */
+	showIdentity(identity) {
+		if (!isSameIdentity(this.#facade.identity, identity)) this.#facade.identity = identity;
+		this.#facade.user = identity.user;
 	}
 	typing({ stop, ...target }) {
 		if (!stop) this.input.note();
@@ -7058,34 +7297,37 @@ var Client = class {
 		};
 		return [fields, apply];
 	}
-	welcome(conn, { user, node = "", resumed = false, session_id, self, rooms = [] }) {
-		if (this.followSignOut(this.writes.owner || user)) return;
-		const previous = this.writes.user;
-		if (previous && user !== previous) {
-			const message = `the token is for ${user}, not for ${previous}`;
-			const error = this.expectsAnyUser ? void 0 : fault("WRONG_USER", message);
-			this.forgetUser("otherUser", error);
-			if (error) this.error(error);
-			if (conn !== this.session.conn) return;
-		}
+	welcome(conn, reply, identity) {
+		const { node = "", resumed = false, session_id, self, rooms = [] } = reply;
+		const { app, user } = this.writes.owner;
+		if (this.followSignOut({
+			app: app || identity.app,
+			user: user || identity.user
+		})) return;
+		this.leaveIdentity(this.previousIdentity(identity), identity);
+		if (conn !== this.session.conn) return;
 		this.expectsAnyUser = false;
 		if (!resumed) this.claims.lose();
+		this.showIdentity(identity);
 		Object.assign(this.#facade, {
-			user,
 			node,
 			resumed
 		});
 		this.device.keep(session_id);
 		this.input.declared(conn);
 		this.hasStatusUpdate = !!conn.limits?.info_ms;
-		this.writes.start(user);
+		this.writes.start(identity);
 		this.session.setConnection({ state: "connected" });
 		this.#applySelf(self);
-		for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
+		for (const room of rooms) this.subscriptions.entered(conn, conn.entered.get(room.room), room);
 		this.claims.restore(this.writes, (error) => this.error(error));
 		this.input.catchUp(conn);
 		this.subscriptions.retryRefused();
 		this.subscriptions.sync();
+	}
+	/** Returns whom the client has acted for until the server confirmed an identity. */
+	previousIdentity(_confirmed) {
+		return this.writes.identity;
 	}
 	refreshed(conn, denied) {
 		const { restricted } = conn;
@@ -7458,13 +7700,13 @@ var Lobbies = class {
 			...how,
 			client_id
 		}, options);
-		const { user } = this.#muster;
+		const { identity } = this.#muster;
 		try {
 			while (state.place || state.asking) {
 				const { room, asking } = state;
 				onPlace?.(state.place ?? 0);
 				await abortable(new Promise((resolve) => setTimeout(resolve, WAITLIST_POLL_MS)), signal);
-				if (user !== this.#muster.user) throw new MusterError({
+				if (identity !== this.#muster.identity) throw new MusterError({
 					name: "CLOSED",
 					message: "the user has changed"
 				});
@@ -7767,17 +8009,19 @@ var Outbox = class {
 	}
 	/** Loads the position on the first call, then starts or resumes calling the handler. */
 	async start() {
-		if (this.#era === 0 && !this.#queued.epoch) {
-			const { epoch = "", offset = 0 } = await this.#load() ?? {};
-			this.#queued = {
-				epoch,
-				offset
-			};
-			this.#anyOffset = !offset;
-			this.#done = this.#acked = offset;
-		}
+		if (this.#era === 0 && !this.#queued.epoch) this.seek(await this.#load());
 		this.#stopped = false;
 		this.#run();
+	}
+	/** @internal Continues after a saved position, or without one at the oldest retained entry. */
+	seek(position) {
+		const { epoch = "", offset = 0 } = position ?? {};
+		this.#queued = {
+			epoch,
+			offset
+		};
+		this.#anyOffset = this.#newDevice || !offset;
+		this.#done = this.#acked = offset;
 	}
 	/**
 	* Loads the position. Blocked storage counts as empty. Other errors are thrown, because ignoring a saved position
@@ -7808,12 +8052,7 @@ var Outbox = class {
 	}
 	/** @internal Discards an invalid saved position, and restarts at the oldest retained entry. */
 	forget() {
-		this.#queued = {
-			epoch: "",
-			offset: 0
-		};
-		this.#done = this.#acked = 0;
-		this.#anyOffset = true;
+		this.seek(null);
 		this.#save({ ...this.#queued });
 	}
 	/** Keeps the current position, but treats the next connection as a new device. */
@@ -8272,8 +8511,9 @@ var Stream = class {
 // src/push.ts
 const CONFIRM_MS = 864e5;
 const SUBSCRIBER = "push";
+const SUBSCRIBER_APP = "push.app";
 const supported = () => !!globalThis.navigator?.serviceWorker && "PushManager" in globalThis && "Notification" in globalThis;
-/** Manages Web Push notifications. A browser has one subscription for all its tabs, and it belongs to one user. */
+/** Manages Web Push notifications. A browser has one subscription for all its tabs, for one user of one app. */
 var Push = class {
 	#options;
 	#session;
@@ -8298,7 +8538,19 @@ var Push = class {
 	get state() {
 		if (!this.#options) return "unsupported";
 		if (Notification.permission === "denied") return "denied";
-		return this.#store.getItem(SUBSCRIBER) === this.#owner.user() && Notification.permission === "granted" ? "on" : "off";
+		const { user } = this.#subscriber;
+		return user && user === this.#owner.identity().user && !this.#isForOtherApp && Notification.permission === "granted" ? "on" : "off";
+	}
+	get #subscriber() {
+		const user = this.#store.getItem(SUBSCRIBER) ?? "";
+		return {
+			app: (user && this.#store.getItem(SUBSCRIBER_APP)) ?? "",
+			user
+		};
+	}
+	/** Whether the subscription belongs to another app. */
+	get #isForOtherApp() {
+		return changeBetween(this.#subscriber, this.#owner.identity()) === "otherApp";
 	}
 	/** Asks for permission and subscribes. Call it directly in a click or tap handler, before any `await`. */
 	async subscribe() {
@@ -8314,12 +8566,15 @@ var Push = class {
 			});
 		}
 		await this.#session.up();
-		await this.#runExclusive(() => this.#register());
+		await this.#runExclusive(async () => {
+			if (this.#isForOtherApp) await this.#end();
+			await this.#register();
+		});
 		this.#confirmIn(CONFIRM_MS);
 	}
 	/** Stops pushes to this browser. Works without a connection. */
 	async unsubscribe() {
-		if (!this.#options) return;
+		if (!this.#options || this.#isForOtherApp) return;
 		await this.#runExclusive(() => this.#end());
 		this.#session.conn?.call("device", {}).catch(() => {});
 	}
@@ -8333,6 +8588,7 @@ var Push = class {
 	listen(signal) {
 		if (!this.#options) return;
 		const receive = ({ data }) => {
+			if (this.#isForOtherApp) return;
 			if (data?.muster) this.#owner.tapped(data.muster);
 			else if (data?.musterPush === "changed") this.confirm();
 		};
@@ -8345,7 +8601,8 @@ var Push = class {
 	seen() {
 		if (!this.#options || hidden()) return;
 		this.#reportState();
-		if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
+		const { app, user } = this.#subscriber;
+		if (user && (!app || app === this.#owner.identity().app)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
 	}
 	/**
 	* @internal Registers the subscription again. It runs on each connect, because browsers drop subscriptions and
@@ -8355,10 +8612,10 @@ var Push = class {
 		if (!this.#options || !this.#session.conn) return;
 		this.#confirmIn(CONFIRM_MS);
 		this.#runExclusive(async () => {
-			const subscriber = this.#store.getItem(SUBSCRIBER);
-			if (!subscriber) return;
-			if (subscriber !== this.#owner.user()) await this.#end();
-			else if (Notification.permission === "granted") await this.#register();
+			const { user } = this.#subscriber;
+			if (!user) return;
+			if (user !== this.#owner.identity().user) await this.#end();
+			else if (this.state === "on") await this.#register();
 		}).catch((error) => {
 			if (error.retryable) this.#confirmIn(backoff(failures, error.retryAfterMs), failures + 1);
 			else this.#owner.error(error);
@@ -8369,7 +8626,7 @@ var Push = class {
 		if (this.#session.begun) this.#timer = setTimeout(() => this.confirm(failures), ms);
 	}
 	async #register() {
-		const user = this.#owner.user();
+		const identity = this.#owner.identity();
 		const { key: vapid } = await this.#session.call("webpush.key", {});
 		const key = Uint8Array.from(atob(vapid.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
 		const { pushManager } = await this.#registration();
@@ -8383,7 +8640,7 @@ var Push = class {
 			userVisibleOnly: true,
 			applicationServerKey: key
 		});
-		if (user !== this.#owner.user()) return;
+		if (identity !== this.#owner.identity()) return;
 		const { endpoint, keys } = subscription.toJSON();
 		const url = this.#url();
 		const token = JSON.stringify({
@@ -8396,8 +8653,11 @@ var Push = class {
 			provider: "webpush",
 			token
 		});
+		const { app, user } = identity;
+		this.#store.setItem(SUBSCRIBER_APP, app);
 		this.#store.setItem(SUBSCRIBER, user);
 		await this.#saveForWorker({
+			app,
 			user,
 			device: this.#owner.device(),
 			vapid,
@@ -8416,6 +8676,7 @@ var Push = class {
 	async #end() {
 		await (await (await this.#registration()).pushManager.getSubscription())?.unsubscribe();
 		this.#store.removeItem(SUBSCRIBER);
+		this.#store.removeItem(SUBSCRIBER_APP);
 		await this.#saveForWorker();
 		await this.#closeShown();
 	}
@@ -8615,7 +8876,8 @@ var AutoReader = class {
 			const readable = seen === void 0 ? void 0 : find(seen);
 			if (!readable || isIdle) return;
 			const { offset } = readable;
-			const log = `${this.#client.writes.user} ${readable.log}`;
+			const { app, user } = this.#client.writes.identity;
+			const log = `${app} ${user} ${readable.log}`;
 			const isCovered = () => offset <= done.offset || readable.hasNewsAfter?.(done.offset) === false;
 			if (log === done.log && (upTo ? isCovered() : offset === done.offset) || when?.() === false) return;
 			done = {
@@ -8661,28 +8923,36 @@ var SavedFiles = class {
 	#tasks = Promise.resolve();
 	constructor(store, prefix, report) {
 		this.#store = store;
-		this.#prefix = `${prefix}file.`;
+		this.#prefix = prefix;
 		this.#report = report;
 	}
-	save(id, data) {
-		this.#enqueue((store) => store.set(this.#prefix + id, data));
+	save(id, app, data) {
+		this.#enqueue((store) => store.set(this.#prefix + fileKey(id, app), data));
 	}
-	load(id) {
-		return this.#enqueue(async (store) => await store.get(this.#prefix + id) ?? void 0);
-	}
-	remove(id) {
-		this.#enqueue((store) => store.remove(this.#prefix + id));
-	}
-	/** Removes all files that are not in use. */
-	clear(inUse) {
-		this.#enqueue(async (store) => {
-			const keys = (await store.keys()).filter((key) => key.startsWith(this.#prefix));
-			for (const key of keys) if (!inUse(key.slice(this.#prefix.length))) await store.remove(key);
+	load(id, app) {
+		return this.#enqueue(async (store) => {
+			return await store.get(this.#prefix + fileKey(id, app)) ?? await store.get(this.#prefix + fileKey(id, "")) ?? void 0;
 		});
 	}
-	/** Removes the old files whose queue is gone, such as that of a closed tab. */
-	removeOrphans(inUse) {
-		this.clear((id) => inUse(id) || Date.now() - localIdTime(id) < ORPHAN_MS);
+	remove(id) {
+		this.#removeIf((file) => file.id === id);
+	}
+	/** Removes an app's files that are not in use, or if the app is unknown, those of all apps. */
+	clear(app, inUse) {
+		this.#removeIf((file) => (!app || file.app === app) && !inUse(file.id));
+	}
+	/** Removes the old files whose queue is gone, such as that of a closed tab, unless they are another app's. */
+	removeOrphans(app, inUse) {
+		const isOrphan = (id) => !inUse(id) && Date.now() - localIdTime(id) >= ORPHAN_MS;
+		this.#removeIf((file) => (!file.app || file.app === app) && isOrphan(file.id));
+	}
+	#removeIf(matches) {
+		this.#enqueue(async (store) => {
+			for (const key of await store.keys()) {
+				const file = parseFileKey(key.slice(this.#prefix.length));
+				if (key.startsWith(this.#prefix) && file.id && matches(file)) await store.remove(key);
+			}
+		});
 	}
 	#enqueue(task) {
 		const store = this.#store;
@@ -8980,7 +9250,6 @@ const followsUploads = ({ method, params }) => AFTER_MESSAGES.includes(method) |
 const canBeOvertaken = ({ method, params }) => method === "send" && !params.forward;
 // src/savedwrites.ts
 const LEGACY_KEY = "unsent";
-const keyOf = (user) => `writes.${user}`;
 function parse(text) {
 	try {
 		return JSON.parse(text ?? "null") ?? void 0;
@@ -8989,20 +9258,26 @@ function parse(text) {
 	}
 }
 const listOf = (value) => Array.isArray(value) ? value.filter(Boolean) : [];
-/** @internal The format of the write queues in storage. Invalid data counts as an empty queue. */
+/** @internal One identity's write queue in storage. Invalid data counts as an empty queue. */
 var SavedWrites = class {
+	owner;
 	#store;
+	#own;
+	#name;
 	#text = null;
 	#parsed = {
 		writes: [],
 		notes: []
 	};
-	constructor(store) {
+	constructor(store, owner = NOBODY) {
+		this.owner = owner;
 		this.#store = store;
+		this.#own = new IdentityStore(store, () => owner);
+		this.#name = queueName(owner);
 	}
-	/** Returns a user's queue. The result is the same object while the storage is unchanged; don't modify it. */
-	read(user) {
-		const text = this.#store.getItem(keyOf(user));
+	/** Returns the queue. The result is the same object while the storage is unchanged; don't modify it. */
+	read() {
+		const text = this.#own.getItem(this.#name);
 		if (text !== this.#text) {
 			const saved = parse(text);
 			const writes = listOf(saved?.writes).filter((w) => w.key && typeof w.method === "string" && w.params);
@@ -9013,14 +9288,26 @@ var SavedWrites = class {
 		}
 		return this.#parsed;
 	}
-	/** Replaces a user's queue, and returns whether the storage has accepted it. */
-	write(user, saved) {
-		if (saved.writes.length || saved.notes.length) return this.#store.keep(keyOf(user), JSON.stringify(saved));
-		this.#store.removeItem(keyOf(user));
+	/** Replaces the queue, and returns whether the storage has accepted it. */
+	write(saved) {
+		if (saved.writes.length || saved.notes.length) return this.#own.keep(this.#name, JSON.stringify(saved));
+		this.#own.removeItem(this.#name);
 		return true;
 	}
-	/** Removes and returns the messages that an earlier release has saved for a user. */
-	takeLegacy(user, device) {
+	/** Deletes the queue of a user who has signed out, except for the writes that must still be sent. */
+	forget(stays) {
+		this.takeLegacy("");
+		const writes = this.read().writes.filter(stays);
+		if (writes.length) this.write({
+			writes,
+			notes: []
+		});
+		else this.#own.forget(this.#name);
+	}
+	/** Removes and returns the messages that an earlier release has saved for the user. */
+	takeLegacy(device) {
+		const { app, user } = this.owner;
+		if (!app) return [];
 		const all = listOf(parse(this.#store.getItem(LEGACY_KEY)));
 		const others = all.filter((unsent) => unsent.user !== user);
 		if (others.length === all.length) return [];
@@ -9065,14 +9352,13 @@ function retractsMessage({ key, method, cancelled }) {
 /**
 * @internal
 * Adds persistence and cancellation to the write queue, and sends unrelated writes in parallel. Tabs that share a
-* storage share one queue for each user, and any of them may send any write, because the server deduplicates. Every
-* change of the list is followed by `#save`.
+* storage share one queue for each identity, and any of them may send any write, because the server deduplicates.
+* Every change of the list is followed by `#save`.
 */
 var DurableQueue = class extends WriteQueue {
 	#host;
 	#saved;
 	#shared;
-	#owner = "";
 	#nextUser;
 	#merged;
 	#finished = /* @__PURE__ */ new Set();
@@ -9089,12 +9375,12 @@ var DurableQueue = class extends WriteQueue {
 		this.#shared = shared;
 	}
 	get owner() {
-		return this.#owner;
+		return this.#saved.owner;
 	}
 	/** Whether the session has ended without the application's doing, and left no user whom a write could belong to. */
 	get #signedOut() {
 		const { begun, connection } = this.#host.session;
-		return !begun && !!connection.reason && !this.#owner;
+		return !begun && !!connection.reason && !this.owner.user;
 	}
 	/** Enqueues a command, and resolves to its reply. Only `send` is accepted before `connect` and after `close`. */
 	add(method, params, how = {}) {
@@ -9315,16 +9601,17 @@ var DurableQueue = class extends WriteQueue {
 		this.list.pop();
 		this.list.splice(this.list.indexOf(write) + 1, 0, undo);
 	}
-	/** Takes a guess at the user, so that writes are saved and restored even before the first connection. */
-	expect(user) {
-		if (!user || this.user && !this.#nextUser) return;
-		if (this.user && this.user !== user) this.#nextUser = "other";
-		else this.#setOwner(user);
+	/** Takes a guess at the identity, so that writes are saved and restored even before the first connection. */
+	expect(guess) {
+		const confirmsNext = this.#nextUser && guess.user;
+		if (guess === NOBODY || this.owner.user && !confirmsNext) return;
+		if (changeBetween(this.identity, guess)) this.#nextUser = "other";
+		else this.#setOwner(guess);
 	}
-	start(user) {
-		this.user = user;
-		this.#setOwner(user);
-		const legacy = this.#saved.takeLegacy(user, this.#host.device.id);
+	start(identity) {
+		this.identity = identity;
+		this.#setOwner(identity);
+		const legacy = this.#saved.takeLegacy(this.#host.device.id);
 		this.list.unshift(...legacy.map((data) => ({
 			...adopt(data),
 			storage: "new",
@@ -9335,28 +9622,35 @@ var DurableQueue = class extends WriteQueue {
 		if (this.#shared && this.user) this.#poll ??= setInterval(() => this.pump(), POLL_MS);
 		this.pump();
 	}
-	#setOwner(user) {
-		if (this.#nextUser && this.#owner !== user) {
-			const connected = this.user;
-			this.clear("otherUser");
-			this.user = connected;
+	#setOwner(owner) {
+		const change = changeBetween(this.owner, owner);
+		if (this.#nextUser && change) {
+			const connected = this.identity;
+			this.clear(change);
+			this.identity = connected;
 		}
 		this.#nextUser = void 0;
 		for (const write of this.list) write.unconfirmed = void 0;
-		if (this.#owner && this.#owner !== user) {
-			const { writes, notes } = this.#saved.read(this.#owner);
-			const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
-			this.#saved.write(this.#owner, {
+		if (!isSameIdentity(this.owner, owner)) this.#correctOwner(owner);
+		this.#merged = void 0;
+		this.#save();
+	}
+	/** Moves this page's writes to the right queue, because the guess at its owner was wrong or incomplete. */
+	#correctOwner(owner) {
+		const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
+		if (own.some((w) => w.storage === "saved")) {
+			const { writes, notes } = this.#saved.read();
+			this.#saved.write({
 				writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)),
 				notes
 			});
-			for (const write of own) write.storage = "new";
-			this.list = own;
-			for (const { data } of adopted) this.#host.queueChanged(data);
 		}
-		this.#owner = user;
-		this.#merged = void 0;
+		for (const write of own) write.storage = "new";
+		for (const write of adopted) write.parked = true;
+		this.list = own;
+		this.#saved = new SavedWrites(this.#host.store, owner);
 		this.#save();
+		for (const { data } of adopted) this.#host.queueChanged(data);
 	}
 	stop(cause) {
 		clearInterval(this.#poll);
@@ -9364,7 +9658,7 @@ var DurableQueue = class extends WriteQueue {
 		super.stop(cause);
 		const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
 		this.list = this.list.filter((w) => !removed.includes(w));
-		this.#nextUser = this.#owner ? "unknown" : void 0;
+		this.#nextUser = this.owner === NOBODY ? void 0 : "unknown";
 		for (const { data } of removed) this.#host.queueChanged(data);
 	}
 	/**
@@ -9372,20 +9666,10 @@ var DurableQueue = class extends WriteQueue {
 	* while the client was closed could belong to either user, so it fails.
 	*/
 	clear(why, cause) {
-		const kept = this.list.filter((w) => why === "otherUser" && w.unconfirmed === "connecting" && w.callers.length);
+		const kept = this.list.filter((w) => !isSignOut(why) && w.unconfirmed === "connecting" && w.callers.length);
 		const removed = this.list.filter((w) => !kept.includes(w));
-		if (this.#owner) {
-			const failed = removed.filter((w) => w.callers.length || why === "otherTab" && !w.adopted);
-			const everything = why === "bye" || why === "revoked";
-			const stays = (data) => why !== "revoked" && retractsMessage(data) || !everything && !failed.some((w) => w.data.key === data.key);
-			const { writes, notes } = this.#saved.read(this.#owner);
-			if (everything) this.#saved.takeLegacy(this.#owner, "");
-			this.#saved.write(this.#owner, {
-				writes: writes.filter(stays),
-				notes: everything ? [] : notes
-			});
-		}
-		this.#owner = "";
+		if (this.owner.user) this.#clearStorage(why, removed);
+		this.#saved = new SavedWrites(this.#host.store);
 		this.#nextUser = void 0;
 		this.#replacedIds.clear();
 		this.#posted.clear();
@@ -9394,9 +9678,25 @@ var DurableQueue = class extends WriteQueue {
 		this.list = kept;
 		for (const { data } of removed) this.#host.queueChanged(data);
 	}
+	#clearStorage(why, removed) {
+		if (why === "bye") return this.#saved.forget(retractsMessage);
+		if (why === "revoked") return this.#saved.forget(() => false);
+		const failed = removed.filter((w) => w.callers.length || why === "otherTab" && !w.adopted);
+		const stays = (data) => retractsMessage(data) || !failed.some((w) => w.data.key === data.key);
+		const { writes, notes } = this.#saved.read();
+		this.#saved.write({
+			writes: writes.filter(stays),
+			notes
+		});
+		if (why === "otherApp") for (const write of removed) write.parked = stays(write.data);
+	}
+	/** Deletes the saved queue of an identity that has signed out without opening it. */
+	forgetSaved(identity) {
+		new SavedWrites(this.#host.store, identity).forget(retractsMessage);
+	}
 	/** Applies what other pages have changed in the storage. */
 	#pull() {
-		const saved = this.#owner && this.#host.store.persistent ? this.#saved.read(this.#owner) : void 0;
+		const saved = this.owner.user && this.#host.store.persistent ? this.#saved.read() : void 0;
 		if (!saved || saved === this.#merged) return;
 		this.#merged = saved;
 		const byKey = new Map(saved.writes.map((data) => [data.key, data]));
@@ -9436,6 +9736,7 @@ var DurableQueue = class extends WriteQueue {
 		const note = notes.find(({ key }) => key === data.key);
 		if (note?.outcome === "cancelled") this.reject(write, cancelledError());
 		if (note?.outcome === "applied") for (const { resolve } of write.callers.splice(0)) resolve({});
+		write.parked = !!write.adopted && !note && !write.callers.length;
 		if (note?.outcome || !write.callers.length && (note || write.adopted)) super.remove(write);
 		else {
 			write.storage = "gone";
@@ -9447,7 +9748,7 @@ var DurableQueue = class extends WriteQueue {
 	/** Writes the list to the storage, and keeps the writes there that belong to other devices. */
 	#save() {
 		this.#pull();
-		if (!this.#merged || !this.#owner) return;
+		if (!this.#merged || !this.owner.user) return;
 		const now = this.#host.session.serverTime();
 		const own = new Map(this.list.map((w) => [w.data.key, w.data]));
 		const writes = this.#merged.writes.flatMap((data) => own.get(data.key) ?? (this.#finished.has(data.key) || isObsolete(data, now) ? [] : data));
@@ -9463,12 +9764,12 @@ var DurableQueue = class extends WriteQueue {
 			added.push(write);
 		}
 		const notes = [...this.#merged.notes, ...this.#notes.splice(0)].slice(-500);
-		if (!this.#saved.write(this.#owner, {
+		if (!this.#saved.write({
 			writes,
 			notes
 		})) return;
 		for (const write of added) write.storage = "saved";
-		this.#merged = this.#saved.read(this.#owner);
+		this.#merged = this.#saved.read();
 	}
 };
 function adopt(data) {
@@ -9581,13 +9882,16 @@ var UploadQueue = class extends DurableQueue {
 		super.pump();
 		this.updateJobs();
 	}
-	start(user) {
-		super.start(user);
-		this.#saved.removeOrphans(this.#isInUse);
+	start(identity) {
+		super.start(identity);
+		if (identity.app) this.#saved.removeOrphans(identity.app, this.#isInUse);
 	}
 	clear(why, cause) {
+		if (why === "otherApp") return super.clear(why, cause);
+		const { app } = this.owner;
+		this.#host.chat.files.notes.clear();
 		super.clear(why, cause);
-		if (why !== "otherTab") this.#saved.clear(this.#isInUse);
+		if (why !== "otherTab") this.#saved.clear(app, this.#isInUse);
 	}
 	#isInUse = (id) => this.list.some(({ data }) => data.localIds?.includes(id));
 	/** Starts a job for each new message with files, and ends those of the messages that have left the queue. */
@@ -9596,6 +9900,7 @@ var UploadQueue = class extends DurableQueue {
 			if (this.list.includes(write)) continue;
 			this.#jobs.delete(write);
 			controller.abort();
+			if (write.parked) continue;
 			for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#forget(id);
 		}
 		for (const write of this.list) if (write.data.localIds && !this.#jobs.has(write)) this.#startJob(write);
@@ -9614,7 +9919,7 @@ var UploadQueue = class extends DurableQueue {
 			progress: isLocalId(id) ? 0 : 1
 		}));
 		if (!blobs) return void this.#load(write);
-		for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], data);
+		for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], this.owner.app, data);
 		if (!awaitsUploads(write.data)) return;
 		this.#lock(write, job);
 		this.#run(write, job, () => this.#uploadAll(write, job));
@@ -9626,7 +9931,7 @@ var UploadQueue = class extends DurableQueue {
 	/** Reads the files that another page has saved. */
 	async #load(write) {
 		for (const [i, id] of fileIdsOf(write).entries()) {
-			const data = isLocalId(id) && !write.uploads?.[i]?.data && await this.#saved.load(id);
+			const data = isLocalId(id) && !write.uploads?.[i]?.data && await this.#saved.load(id, this.owner.app);
 			if (data) this.#show(write, i, { data });
 		}
 	}
@@ -9725,6 +10030,11 @@ var FullClient = class extends Client {
 	#ack = { at: 0 };
 	#token = "";
 	#userClaims;
+	#ownerToken = "";
+	#guess;
+	#dialed = NOBODY;
+	#position = positionIn(new IdentityStore(this.store, () => this.#dialed), "outbox");
+	ownStore = new IdentityStore(this.store, () => this.writes.owner);
 	recentRooms = [];
 	endedWith;
 	/** The application's listeners for the `message` event. */
@@ -9754,7 +10064,7 @@ var FullClient = class extends Client {
 		this.reader = new AutoReader(this, this.chat);
 		this.lobbies = new Lobbies(facade, this);
 		this.webPush = new Push(options.push, this.session, this.openStore(() => options.push && globalThis.localStorage), {
-			user: () => facade.user,
+			identity: () => facade.identity,
 			device: () => this.device.id,
 			changed: (state) => this.emit("push", { state }),
 			tapped: (about) => this.emit("notification", about),
@@ -9764,7 +10074,7 @@ var FullClient = class extends Client {
 			this.#cache = new DeviceCache(options.cache, prefix, this);
 			this.signOuts ??= globalThis.document && new SignOuts(this.openStore(() => globalThis.localStorage));
 		}
-		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(this.store, "outbox"), {
+		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? this.#position, {
 			ack: () => this.ack(false),
 			error: (error) => this.error(error)
 		});
@@ -9957,39 +10267,95 @@ var FullClient = class extends Client {
 			claims: this.#userClaims
 		};
 	}
-	restore(user, cached) {
-		if (this.session.begun) this.#assumeUser(user);
-		if (user !== this.writes.user) return false;
+	restore(identity, cached) {
+		if (this.session.begun && !this.writes.user) this.#assume(identity);
+		if (!this.writes.user || changeBetween(identity, this.writes.identity)) return false;
 		this.#userClaims ??= cached.claims;
-		if (this.#leaveForOtherUser()) return false;
+		if (this.#leaveForToken()) return false;
 		this.chat.restore(cached);
 		return true;
 	}
-	/** Changes the user without waiting for the server if the token is someone else's. Returns whether it is. */
-	#leaveForOtherUser() {
-		const { user } = this.writes;
-		const other = user && !this.session.conn && otherUserOf(this.#token, user, this.#userClaims ?? []);
-		if (!other) return false;
-		this.chat.logs.clear(true);
-		const error = this.expectsAnyUser ? void 0 : fault("WRONG_USER", `the token is for ${other}, not for ${user}`);
-		this.forgetUser("otherUser", error);
-		if (error) this.error(error);
-		return true;
+	appGuessed(identity) {
+		if (!this.session.begun) return;
+		this.#guess = identity;
+		this.#assume(identity);
 	}
-	/** Acts for a user before the server has confirmed them. If it names another one, that is a change of user. */
-	#assumeUser(user) {
-		if (!user || this.writes.user) return;
-		this.#facade.user = user;
+	signedOut(identity) {
+		this.writes.forgetSaved(identity);
+	}
+	/** Whom the options name. */
+	get #named() {
+		const { token } = this.#options;
+		const { app, user } = this.#cache?.named ?? NOBODY;
+		return {
+			app: app || (typeof token === "string" ? identityOf(token).app : ""),
+			user
+		};
+	}
+	/** Acts for an identity before the server has confirmed it. If it names another one, that is a change of identity. */
+	#assume(identity) {
+		this.showIdentity(identity);
 		this.expectsAnyUser = false;
-		this.writes.start(user);
+		this.#cache?.open(identity);
+		this.writes.start(identity);
+	}
+	/** Leaves the identity without waiting for the server if the token is someone else's. Returns whether it is. */
+	#leaveForToken() {
+		if (this.session.conn) return false;
+		const { user, owner } = this.writes;
+		const other = user && otherUserOf(this.#token, user, this.#userClaims ?? []);
+		return this.leaveIdentity(owner, {
+			app: identityOf(this.#token).app,
+			user: other
+		});
+	}
+	leaveIdentity(previous, next) {
+		const isOtherApp = changeBetween(previous, next) === "otherApp";
+		const isWrongGuess = isOtherApp && this.writes.identity === this.#guess;
+		const { user } = this.#facade;
+		if (isOtherApp && user) this.showIdentity({
+			app: next.app,
+			user: next.user || user
+		});
+		return super.leaveIdentity(previous, next, this.expectsAnyUser || isWrongGuess);
+	}
+	/** The server has shown which claims name the user, so an earlier token that it never accepted can be read too. */
+	previousIdentity({ user }) {
+		if (this.writes.user) return this.writes.identity;
+		return {
+			app: this.writes.owner.app,
+			user: otherUserOf(this.#ownerToken, user, claimsNaming(this.#token, user))
+		};
+	}
+	showIdentity(identity) {
+		const previous = this.#facade.identity;
+		if (previous.app && !identity.app || changeBetween(previous, identity)) this.chat.logs.clear(true);
+		super.showIdentity(identity);
+		if (identity.app !== previous.app) this.webPush.seen();
+	}
+	/** Returns the current identity's part of a browser storage, for the stores and the kit. */
+	browserStore(area) {
+		const { storagePrefix = DEFAULT_PREFIX } = this.#options;
+		const shown = this.#facade.identity;
+		const app = shown.app || (this.endedWith ? this.#dialed.app || "default" : "");
+		const scope = app && storagePrefix !== "muster." ? `${app}/${encodeURIComponent(storagePrefix)}` : app;
+		return new IdentityStore(new SafeStore(() => globalThis[area], DEFAULT_PREFIX, () => {}), () => ({
+			...shown,
+			app: scope
+		}));
 	}
 	connect() {
 		const starts = !this.session.begun;
 		const connected = super.connect();
-		const user = starts ? this.#cache?.named ?? "" : "";
-		if (user && this.writes.user && user !== this.writes.user) this.forgetUser("otherUser");
-		this.#assumeUser(user);
-		this.#cache?.open(user);
+		const named = starts ? this.#named : NOBODY;
+		if (!named.user) return connected;
+		this.leaveIdentity(this.writes.identity, named);
+		const { identity, owner } = this.writes;
+		if (identity.user) this.#cache?.open(identity);
+		else this.#assume({
+			app: named.app || owner.app,
+			user: named.user
+		});
 		return connected;
 	}
 	async dial() {
@@ -10007,25 +10373,47 @@ var FullClient = class extends Client {
 	}
 	dialing(token) {
 		this.#token = token;
-		this.writes.expect(userOf(token));
-		if (this.#leaveForOtherUser()) {
-			if (!this.session.begun) return;
-			this.writes.expect(userOf(token));
-		}
+		const hint = identityOf(token);
+		if (this.#leaveForToken() && !this.session.begun) return;
+		if (hint.app) this.#guess = void 0;
+		const { identity, owner } = this.writes;
+		if (identity.user && !identity.app && hint.app) this.#assume({
+			app: hint.app,
+			user: identity.user
+		});
+		this.writes.expect(hint);
+		if (this.writes.owner !== owner) this.#ownerToken = token;
+		this.#openOutbox(hint.app || "default");
 		if (!this.followSignOut()) this.#cache?.open(this.writes.owner);
+	}
+	/** Continues at an app's saved position. The server rejects another user's position, because epochs are random. */
+	#openOutbox(app) {
+		if (this.session.conn || app === this.#dialed.app) return;
+		this.#dialed = {
+			app,
+			user: ""
+		};
+		if (!this.#options.outbox?.position) this.#outbox?.seek(this.#position.load());
 	}
 	bye(forget) {
 		this.ack();
 		this.webPush.bye();
-		this.writes.expect(this.writes.owner ? "" : this.#cache?.named ?? "");
+		const { owner } = this.writes;
+		const { app, user } = this.#named;
+		if (!owner.user) this.writes.expect({
+			app: owner.app || app || this.#facade.identity.app,
+			user
+		});
 		super.bye(forget);
 	}
 	forgetUser(why, cause) {
-		this.#cache?.remove(this.writes.owner);
+		if (why === "otherApp") this.#cache?.close();
+		else this.#cache?.remove(this.writes.owner, isSignOut(why));
+		this.#ownerToken = "";
 		this.#userClaims = void 0;
 		super.forgetUser(why, cause);
 		if (why === "otherTab" || why === "revoked") this.webPush.bye();
-		if (why !== "otherUser") this.profiles.prune();
+		if (isSignOut(why)) this.profiles.prune();
 		if (cause) abandonRequests(this.session, cause);
 		this.#outbox?.discard();
 		this.casts.clear();
@@ -10036,6 +10424,7 @@ var FullClient = class extends Client {
 		this.#refusals.clear();
 		for (const watch of this.fileWatches) watch.clear();
 		this.#statuses.checkAll();
+		this.#facade.dispatchEvent(new CustomEvent("departure", { detail: why }));
 	}
 	deviceChanged(named) {
 		this.#outbox?.move();
@@ -10096,14 +10485,13 @@ var FullClient = class extends Client {
 			if (part.outbox) this.#outbox?.take(part.outbox, conn);
 		}];
 	}
-	welcome(conn, reply) {
+	welcome(conn, reply, identity) {
 		const outbox = this.#outbox;
 		if (outbox && !reply.outbox) this.session.redial(REGISTER_AGAIN_MS, () => outbox.hears(conn));
-		if (this.#facade.user && reply.user !== this.#facade.user) this.chat.logs.clear(true);
-		super.welcome(conn, reply);
+		super.welcome(conn, reply, identity);
 		if (conn !== this.session.conn) return;
 		this.#userClaims = claimsNaming(this.#token, reply.user);
-		this.#cache?.open(reply.user);
+		this.#cache?.open(identity);
 		this.chat.blocks.load(conn);
 		this.profiles.connected(conn);
 		this.chat.conversations.load(conn, reply.conversations);
@@ -10257,6 +10645,8 @@ var PresenceClient = class extends Target {
 	/** The user's own presence, including their claims and whether they are invisible. */
 	me = null;
 	user = "";
+	/** @internal The app and `user`. It is the same object until one of them changes. */
+	identity = NOBODY;
 	node = "";
 	sessionId = "";
 	resumed = false;
@@ -10536,6 +10926,10 @@ var Muster = class extends PresenceClient {
 	/** @internal The `caps` claim of the token in use. */
 	get caps() {
 		return this.#client.session.caps;
+	}
+	/** @internal Returns the current identity's part of a browser storage. */
+	browserStore(area) {
+		return this.#client.browserStore(area);
 	}
 	/** Web Push notifications in this browser. Requires the `push` option. */
 	get push() {

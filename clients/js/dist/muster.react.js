@@ -587,17 +587,15 @@ const LOADING = {
 	loading: true
 };
 function followUser(muster, list, connected = () => {}) {
-	let user = muster.user;
 	const check = () => {
 		const { state } = muster.connection;
-		if (state === "closed" && !muster.me || state === "connected" && user && user !== muster.user) list.reset();
+		if (state === "closed" && !muster.me) list.reset();
 		list.setOffline(state !== "connected", endedError(muster));
-		if (state !== "connected") return;
-		user = muster.user;
-		connected();
+		if (state === "connected") connected();
 	};
 	check();
-	return all(listen(muster, ["state"], check), () => list.stop()).end;
+	const stopResetting = listen(muster, ["departure"], () => list.reset());
+	return all(listen(muster, ["state"], check), stopResetting, () => list.stop()).end;
 }
 function fileUrls(message) {
 	const { room = "", offset, files } = message ?? {};

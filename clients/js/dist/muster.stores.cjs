@@ -679,9 +679,9 @@ var ComposerStore = class {
 		this.cancel();
 		const isChanged = ([name, value]) => JSON.stringify(value) !== JSON.stringify(Object(kept)[name]);
 		if (typed.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
-		const [user, resets] = [this.#muster.user, this.#resets];
+		const [identity, resets] = [this.#muster.identity, this.#resets];
 		const resume = () => {
-			if (this.#draft.editing || user !== this.#muster.user || !this.#muster.me) return;
+			if (this.#draft.editing || identity !== this.#muster.identity || !this.#muster.me) return;
 			this.edit(message);
 			this.#replace(draft);
 		};
@@ -711,154 +711,6 @@ function resend(muster, message) {
 		only
 	};
 	return muster.send(user ? { user } : room, body, options);
-}
-// src/stores/drafts.ts
-var Drafts = class {
-	#muster;
-	#composers = /* @__PURE__ */ new Map();
-	#user = "";
-	#saved = {};
-	constructor(muster) {
-		this.#muster = muster;
-		muster.addEventListener("state", () => this.#followUser());
-		for (const type of ["conversations", "messages"]) muster.addEventListener(type, () => this.#followEpochs());
-		this.#followUser();
-	}
-	composer(place, thread) {
-		const key = JSON.stringify([place, thread]);
-		const known = this.#composers.get(key);
-		if (known) return known;
-		const composer = new ComposerStore(this.#muster, place, thread, {
-			changed: () => this.#save(key, composer),
-			sendFailed: (error) => this.keepFailed(error)
-		});
-		this.#composers.set(key, composer);
-		if (this.#saved[key]) composer.reset(this.#saved[key]);
-		return composer;
-	}
-	composerOf({ room, user, reply_to, in_room }) {
-		const place = user ? { user } : room;
-		return reply_to && !in_room ? this.composer(place, reply_to) : this.#roomComposer(place);
-	}
-	keepFailed(error) {
-		const message = this.#muster.failedMessages.find((one) => one.error === error);
-		if (message && (Object(message.body).text || message.files) && !message.only && !message.forward) this.composerOf(message).keepFailed(message.key);
-		return message;
-	}
-	#roomComposer(place) {
-		const user = this.#muster.conversations.find(({ room }) => room === place)?.user;
-		return this.#composers.get(JSON.stringify([place, void 0])) ?? this.composer(user ? { user } : place);
-	}
-	#followEpochs() {
-		for (const [key, saved] of Object.entries(this.#saved)) {
-			const epoch = saved?.epoch;
-			if (!epoch) continue;
-			const [place, thread] = JSON.parse(key);
-			if ([this.#muster.conversations.find(({ room }) => room === place)?.epoch, this.#muster.epochOf(place)].some((current = "") => current > epoch)) this.composer(place, thread).moveTo(this.#roomComposer(place));
-		}
-	}
-	#followUser() {
-		const { connection, me, user } = this.#muster;
-		const next = connection.state === "closed" && !me ? "" : connection.state === "connected" ? user : this.#user;
-		if (next === this.#user) return;
-		const previous = this.#user;
-		if (previous) this.#withStorage((storage, key) => storage.removeItem(key));
-		this.#user = next;
-		this.#saved = Object(this.#withStorage((storage, key) => JSON.parse(storage.getItem(key) ?? "{}")));
-		for (const [key, composer] of this.#composers) if (previous || this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
-		else this.#save(key, composer);
-		this.#followEpochs();
-	}
-	#save(key, { saved }) {
-		const hasContent = saved.text || saved.lostFiles?.length;
-		if (!hasContent && !this.#saved[key]) return;
-		const [place, thread] = JSON.parse(key);
-		const epoch = thread ? this.#saved[key]?.epoch ?? this.#muster.epochOf(place) : void 0;
-		this.#saved[key] = hasContent ? {
-			...saved,
-			epoch
-		} : void 0;
-		this.#withStorage((storage, key) => storage.setItem(key, JSON.stringify(this.#saved)));
-	}
-	#withStorage(use) {
-		try {
-			return this.#user ? use(sessionStorage, `muster.drafts.${this.#user}`) : void 0;
-		} catch {
-			return;
-		}
-	}
-};
-const draftsByClient = /* @__PURE__ */ new WeakMap();
-function draftsOf(muster) {
-	const drafts = draftsByClient.get(muster) ?? new Drafts(muster);
-	draftsByClient.set(muster, drafts);
-	return drafts;
-}
-function composerStore(muster, place, thread) {
-	return draftsOf(muster).composer(place, thread);
-}
-function composerOf(muster, message) {
-	return draftsOf(muster).composerOf(message);
-}
-function keepFailed(muster, error) {
-	return draftsOf(muster).keepFailed(error);
-}
-// src/entries.ts
-const MAX_PARTICIPANTS = 5;
-const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
-function outdatedBy(entry) {
-	const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
-	return entry.reload ?? (all ? {
-		from: 1,
-		to: entry.offset
-	} : void 0);
-}
-function withFields(message, fields) {
-	const copy = {
-		...message,
-		...fields
-	};
-	for (const [key, value] of Object.entries(fields)) if (value === void 0 || key === "reactions" && !fields.reactions?.length) delete copy[key];
-	return copy;
-}
-function amended(m, entry, pushed) {
-	const { edits, body, preview, text, outcome, deleted, edited_at, reply_to, reply_number = 0 } = entry;
-	if (edits === m.offset) return withFields(m, {
-		body,
-		preview,
-		text,
-		outcome,
-		deleted,
-		edited_at,
-		open: void 0,
-		...deleted && {
-			reactions: void 0,
-			files: void 0
-		}
-	});
-	if (reply_to === m.offset && reply_number > (m.replies ?? 0)) return withReply(m, entry);
-	const now = entry.reacted?.find((r) => r.offset === m.offset);
-	if (!now) return m;
-	const mine = (key) => pushed && m.reactions?.some((r) => r.key === key && r.mine);
-	return withFields(m, { reactions: now.reactions?.map((r) => mine(r.key) ? {
-		...r,
-		mine: true
-	} : r) });
-}
-function withReply(m, reply) {
-	const { reply_number: replies, from, at } = reply;
-	if (!reply.thread_only && !reply.in_room) return {
-		...m,
-		replies
-	};
-	const { participants = [] } = m;
-	const joins = from && !participants.includes(from) && participants.length < MAX_PARTICIPANTS;
-	return {
-		...m,
-		replies,
-		last_reply_at: at,
-		...joins && { participants: [...participants, from] }
-	};
 }
 // src/stores/hub.ts
 const HUB = Symbol.for("muster.hub");
@@ -956,6 +808,163 @@ function part(events, empty, read) {
 			show(read(muster));
 			return { end: listen(muster, events, () => show(read(muster))) };
 		}
+	};
+}
+// src/stores/drafts.ts
+var Drafts = class {
+	#muster;
+	#composers = /* @__PURE__ */ new Map();
+	#user = "";
+	#store;
+	#saved = {};
+	constructor(muster) {
+		this.#muster = muster;
+		muster.addEventListener("state", () => this.#loadIfConnected());
+		listen(muster, ["departure"], (why) => this.#leave(why));
+		for (const type of ["conversations", "messages"]) muster.addEventListener(type, () => this.#followEpochs());
+		this.#loadIfConnected();
+	}
+	composer(place, thread) {
+		const key = JSON.stringify([place, thread]);
+		const known = this.#composers.get(key);
+		if (known) return known;
+		const composer = new ComposerStore(this.#muster, place, thread, {
+			changed: () => this.#save(key, composer),
+			sendFailed: (error) => this.keepFailed(error)
+		});
+		this.#composers.set(key, composer);
+		if (this.#saved[key]) composer.reset(this.#saved[key]);
+		return composer;
+	}
+	composerOf({ room, user, reply_to, in_room }) {
+		const place = user ? { user } : room;
+		return reply_to && !in_room ? this.composer(place, reply_to) : this.#roomComposer(place);
+	}
+	keepFailed(error) {
+		const message = this.#muster.failedMessages.find((one) => one.error === error);
+		if (message && (Object(message.body).text || message.files) && !message.only && !message.forward) this.composerOf(message).keepFailed(message.key);
+		return message;
+	}
+	#roomComposer(place) {
+		const user = this.#muster.conversations.find(({ room }) => room === place)?.user;
+		return this.#composers.get(JSON.stringify([place, void 0])) ?? this.composer(user ? { user } : place);
+	}
+	#followEpochs() {
+		for (const [key, saved] of Object.entries(this.#saved)) {
+			const epoch = saved?.epoch;
+			if (!epoch) continue;
+			const [place, thread] = JSON.parse(key);
+			if ([this.#muster.conversations.find(({ room }) => room === place)?.epoch, this.#muster.epochOf(place)].some((current = "") => current > epoch)) this.composer(place, thread).moveTo(this.#roomComposer(place));
+		}
+	}
+	#leave(why) {
+		if (why !== "otherApp") this.#store?.forget(nameOf(this.#user));
+		this.#user = "";
+		this.#store = void 0;
+		this.#saved = {};
+		for (const composer of this.#composers.values()) composer.reset(void 0);
+	}
+	#loadIfConnected() {
+		const { connection, user } = this.#muster;
+		if (connection.state !== "connected" || user === this.#user) return;
+		if (this.#user) this.#leave("otherUser");
+		this.#user = user;
+		this.#store = this.#muster.browserStore?.("sessionStorage");
+		this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)));
+		for (const [key, composer] of this.#composers) if (this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
+		else this.#save(key, composer);
+		this.#followEpochs();
+	}
+	#save(key, { saved }) {
+		const hasContent = saved.text || saved.lostFiles?.length;
+		if (!hasContent && !this.#saved[key]) return;
+		const [place, thread] = JSON.parse(key);
+		const epoch = thread ? this.#saved[key]?.epoch ?? this.#muster.epochOf(place) : void 0;
+		this.#saved[key] = hasContent ? {
+			...saved,
+			epoch
+		} : void 0;
+		this.#store?.keep(nameOf(this.#user), JSON.stringify(this.#saved));
+	}
+};
+const nameOf = (user) => `drafts.${user}`;
+function parseDrafts(text) {
+	try {
+		return Object(JSON.parse(text ?? "{}"));
+	} catch {
+		return {};
+	}
+}
+const draftsByClient = /* @__PURE__ */ new WeakMap();
+function draftsOf(muster) {
+	const drafts = draftsByClient.get(muster) ?? new Drafts(muster);
+	draftsByClient.set(muster, drafts);
+	return drafts;
+}
+function composerStore(muster, place, thread) {
+	return draftsOf(muster).composer(place, thread);
+}
+function composerOf(muster, message) {
+	return draftsOf(muster).composerOf(message);
+}
+function keepFailed(muster, error) {
+	return draftsOf(muster).keepFailed(error);
+}
+// src/entries.ts
+const MAX_PARTICIPANTS = 5;
+const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
+function outdatedBy(entry) {
+	const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
+	return entry.reload ?? (all ? {
+		from: 1,
+		to: entry.offset
+	} : void 0);
+}
+function withFields(message, fields) {
+	const copy = {
+		...message,
+		...fields
+	};
+	for (const [key, value] of Object.entries(fields)) if (value === void 0 || key === "reactions" && !fields.reactions?.length) delete copy[key];
+	return copy;
+}
+function amended(m, entry, pushed) {
+	const { edits, body, preview, text, outcome, deleted, edited_at, reply_to, reply_number = 0 } = entry;
+	if (edits === m.offset) return withFields(m, {
+		body,
+		preview,
+		text,
+		outcome,
+		deleted,
+		edited_at,
+		open: void 0,
+		...deleted && {
+			reactions: void 0,
+			files: void 0
+		}
+	});
+	if (reply_to === m.offset && reply_number > (m.replies ?? 0)) return withReply(m, entry);
+	const now = entry.reacted?.find((r) => r.offset === m.offset);
+	if (!now) return m;
+	const mine = (key) => pushed && m.reactions?.some((r) => r.key === key && r.mine);
+	return withFields(m, { reactions: now.reactions?.map((r) => mine(r.key) ? {
+		...r,
+		mine: true
+	} : r) });
+}
+function withReply(m, reply) {
+	const { reply_number: replies, from, at } = reply;
+	if (!reply.thread_only && !reply.in_room) return {
+		...m,
+		replies
+	};
+	const { participants = [] } = m;
+	const joins = from && !participants.includes(from) && participants.length < MAX_PARTICIPANTS;
+	return {
+		...m,
+		replies,
+		last_reply_at: at,
+		...joins && { participants: [...participants, from] }
 	};
 }
 // src/stores/sources.ts
@@ -1431,8 +1440,12 @@ function lastMessageStore(muster, room) {
 				};
 				if (entry.edits) update();
 			};
+			const forget = () => {
+				known = void 0;
+				requested = "";
+			};
 			update();
-			return all$1(listen(muster, ["conversations"], update), listen(muster, ["message"], apply));
+			return all$1(listen(muster, ["conversations"], update), listen(muster, ["message"], apply), listen(muster, ["departure"], forget));
 		}
 	});
 }
@@ -1567,17 +1580,15 @@ const LOADING = {
 	loading: true
 };
 function followUser(muster, list, connected = () => {}) {
-	let user = muster.user;
 	const check = () => {
 		const { state } = muster.connection;
-		if (state === "closed" && !muster.me || state === "connected" && user && user !== muster.user) list.reset();
+		if (state === "closed" && !muster.me) list.reset();
 		list.setOffline(state !== "connected", endedError(muster));
-		if (state !== "connected") return;
-		user = muster.user;
-		connected();
+		if (state === "connected") connected();
 	};
 	check();
-	return all$1(listen(muster, ["state"], check), () => list.stop()).end;
+	const stopResetting = listen(muster, ["departure"], () => list.reset());
+	return all$1(listen(muster, ["state"], check), stopResetting, () => list.stop()).end;
 }
 function followChanges(muster, changed) {
 	const headsNow = () => new Map(muster.conversations.map(({ room, head }) => [room, head]));

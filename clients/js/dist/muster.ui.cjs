@@ -52,6 +52,11 @@ let __muster_react_cjs = require("./muster.react.cjs");
 let __muster_stores_cjs = require("./muster.stores.cjs");
 let react_jsx_runtime = require("react/jsx-runtime");
 let virtua = require("virtua");
+// src/identity.ts
+const NOBODY = {
+	app: "",
+	user: ""
+};
 // src/ui/boundary.tsx
 var Boundary = class extends react.Component {
 	state = { failed: false };
@@ -470,7 +475,11 @@ function completeStrings(own) {
 	};
 }
 // src/ui/context.tsx
-const USER_EVENTS = ["state", "status"];
+const USER_EVENTS = [
+	"state",
+	"status",
+	"departure"
+];
 const REVOKED = 4505;
 const DEVICE_LIMIT = 4506;
 const BLOCK_EVENTS = ["stale", "conversations"];
@@ -538,6 +547,7 @@ function useClientValue(events, read, onServer) {
 	return (0, react.useSyncExternalStore)(subscribe, () => read(muster), () => onServer);
 }
 const useMe = () => useClientValue(USER_EVENTS, (muster) => muster.user, "");
+const useIdentity = () => useClientValue(USER_EVENTS, (muster) => muster.identity, NOBODY);
 const useIsBlocked = (user = "") => useClientValue(BLOCK_EVENTS, (muster) => muster.isBlocked(user), false);
 const useListed = (room) => useStoreOf(__muster_stores_cjs.conversationsStore).items.find((one) => one.room === room);
 const useIsOrphaned = (room = "") => useStoreOf(__muster_stores_cjs.conversationsStore).items.some((one) => one.room === room && !one.user && room.startsWith("direct:"));
@@ -4351,7 +4361,7 @@ const ConversationList = /* @__PURE__ */ replaceable("ConversationList", (props)
 const placesByClient = /* @__PURE__ */ new WeakMap();
 const conversationAt = (muster, room) => muster.conversations.find((one) => typeof room === "string" ? one.room === room : one.user === room.user);
 const keyOf = (muster, room) => JSON.stringify([
-	muster.user,
+	muster.identity,
 	room,
 	conversationAt(muster, room)?.epoch
 ]);
@@ -4459,9 +4469,9 @@ const ForwardDialog = /* @__PURE__ */ replaceable("ForwardDialog", ({ message })
 	const offered = [...view.items.filter((one) => chosen.includes(one.room) && !matching.includes(one)), ...matching];
 	const toggle = (room) => setChosen(chosen.includes(room) ? chosen.filter((one) => one !== room) : [...chosen, room]);
 	const forwardTo = async (to) => {
-		const { user } = muster;
+		const { identity } = muster;
 		const copy = await reviewCopy(message, to, beforeSend);
-		if (!copy || user !== muster.user) return "cancelled";
+		if (!copy || identity !== muster.identity) return "cancelled";
 		return muster.forward(copy, to.room).then(() => "sent", (error) => {
 			if (error.kept || error.name === "CANCELLED") throw error;
 			notify(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(NotSent, {
@@ -5042,7 +5052,7 @@ const MAX_MS = 6e5;
 const BITS_PER_SECOND = 48e3;
 const TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/webm;codecs=opus"];
 const MICROPHONE = "M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM5.5 11a6.5 6.5 0 0 0 13 0M12 17.5V21";
-function record(stream, user) {
+function record(stream, identity) {
 	const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
 	const recorder = new MediaRecorder(stream, {
 		mimeType,
@@ -5065,7 +5075,7 @@ function record(stream, user) {
 	};
 	const timer = setTimeout(stop, MAX_MS);
 	const recording = {
-		user,
+		identity,
 		startedAt: Date.now(),
 		stop
 	};
@@ -5098,7 +5108,7 @@ function useRecorder(store) {
 		try {
 			stream = await navigator.mediaDevices.getUserMedia({ audio: true });
 			if (request.current !== current || unfinished.current) return release(stream);
-			unfinished.current = record(stream, muster.me && muster.user);
+			unfinished.current = record(stream, muster.me && muster.identity);
 			setRecording(unfinished.current);
 		} catch (error) {
 			if (stream) release(stream);
@@ -5111,7 +5121,7 @@ function useRecorder(store) {
 		unfinished.current = void 0;
 		setRecording(void 0);
 		const sound = await ending?.stop();
-		const isSameUser = !ending?.user || muster.me && muster.user === ending.user;
+		const isSameUser = !ending?.identity || muster.me && muster.identity === ending.identity;
 		if (!sound?.size || !isSameUser) return void 0;
 		const extension = sound.type.replace("audio/", "").replace("mp4", "m4a");
 		return new File([sound], `${strings.voiceMessage}.${extension}`, { type: sound.type });
@@ -7171,18 +7181,17 @@ const JoinLobby = /* @__PURE__ */ replaceable("JoinLobby", ({ onJoin }) => {
 	});
 });
 // src/ui/saved.ts
-function loadJson(area, key) {
+function loadJson(muster, area, name) {
 	try {
-		return JSON.parse(globalThis[area].getItem(key) ?? "null") ?? void 0;
+		return JSON.parse(muster.browserStore(area).getItem(name) ?? "null") ?? void 0;
 	} catch {
 		return;
 	}
 }
-function saveJson(area, key, value) {
-	try {
-		if (value === void 0) globalThis[area].removeItem(key);
-		else globalThis[area].setItem(key, JSON.stringify(value));
-	} catch {}
+function saveJson(muster, area, name, value) {
+	const store = muster.browserStore(area);
+	if (value === void 0) store.forget(name);
+	else store.keep(name, JSON.stringify(value));
 }
 // src/ui/transcript.tsx
 const MAX_AGE_MS = 864e5;
@@ -7228,19 +7237,25 @@ function useWithoutErased(transcript, isOpen) {
 }
 function useTranscript(kind, openRoom, only) {
 	const muster = (0, __muster_react_cjs.useMuster)();
-	const me = useMe();
+	const identity = useIdentity();
 	const signedOut = (0, __muster_react_cjs.useConnection)().state === "closed" && !muster.me;
-	const [transcript, setTranscript] = (0, react.useState)();
-	const key = `muster.transcript.${kind}`;
+	const [latest, setTranscript] = (0, react.useState)();
+	const transcript = latest?.app === identity.app && latest.user === identity.user ? latest : void 0;
+	const key = `transcript.${kind}`;
 	(0, react.useEffect)(() => {
-		if (only || !(me || signedOut)) return;
-		const saved = loadJson("sessionStorage", key);
-		if (!signedOut && saved?.user === me && Array.isArray(saved.messages) && Date.now() - saved.at < MAX_AGE_MS) setTranscript((current) => current?.user === me ? current : saved);
-		else saveJson("sessionStorage", key, void 0);
+		const { app, user } = identity;
+		if (only || !(user || signedOut) || identity !== muster.identity) return;
+		const saved = loadJson(muster, "sessionStorage", key);
+		if (!signedOut && saved?.user === user && Array.isArray(saved.messages) && Date.now() - saved.at < MAX_AGE_MS) setTranscript((shown) => shown?.app === app && shown.user === user ? shown : {
+			...saved,
+			app
+		});
+		else saveJson(muster, "sessionStorage", key, void 0);
 	}, [
+		muster,
 		key,
 		only,
-		me,
+		identity,
 		signedOut
 	]);
 	(0, __muster_react_cjs.useEvent)(muster, "messages", ({ room, messages: entries }) => {
@@ -7251,6 +7266,7 @@ function useTranscript(kind, openRoom, only) {
 		const seat = muster.lobbies.get(room)?.me;
 		const isCustomer = seat ? seat.type === "customer" : !!transcript?.isCustomer;
 		setTranscript({
+			app: muster.identity.app,
 			user: muster.user,
 			room,
 			messages,
@@ -7258,12 +7274,13 @@ function useTranscript(kind, openRoom, only) {
 			at: Date.now()
 		});
 	});
-	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
+	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut ? transcript : void 0;
 	const current = useWithoutErased(own, own?.room === openRoom);
 	if (current !== own) setTranscript(current);
 	useBeforePaint(() => {
-		if (current && !only) saveJson("sessionStorage", key, current);
+		if (current?.app === muster.identity.app && !only) saveJson(muster, "sessionStorage", key, current);
 	}, [
+		muster,
 		key,
 		only,
 		current
@@ -7470,6 +7487,15 @@ function SetupWarning() {
 	(0, react.useEffect)(() => void (problem && console.warn(`Muster: ${problem}`)), [problem]);
 	return null;
 }
+function DialogGuard({ kit }) {
+	const muster = (0, __muster_react_cjs.useMuster)();
+	(0, react.useEffect)(() => {
+		const close = () => kit.showDialog(void 0);
+		muster.addEventListener("departure", close);
+		return () => muster.removeEventListener("departure", close);
+	}, [muster, kit]);
+	return null;
+}
 function FailedDialog({ kit }) {
 	(0, react.useEffect)(() => {
 		kit.showDialog(void 0);
@@ -7537,30 +7563,34 @@ function ChatProvider(props) {
 	}
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(__muster_react_cjs.MusterProvider, {
 		client,
-		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(SetupWarning, {}), /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(KitContext.Provider, {
-			value: kit,
-			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(QueuedFailures, {}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Replacements.Provider, {
-				value: components ?? NO_REPLACEMENTS,
-				children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
-					className: "mu",
-					"data-theme": theme,
-					lang: locale,
-					dir,
-					children: [
-						children,
-						/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Boundary, {
-							fallback: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(FailedDialog, { kit }),
-							children: dialog.node
-						}, dialog.key),
-						/* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
-							className: "mu-toast",
-							role: "alert",
-							children: notice && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", { children: notice.text })
-						})
-					]
-				})
-			})]
-		})]
+		children: [
+			/* @__PURE__ */ (0, react_jsx_runtime.jsx)(SetupWarning, {}),
+			/* @__PURE__ */ (0, react_jsx_runtime.jsx)(DialogGuard, { kit }),
+			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)(KitContext.Provider, {
+				value: kit,
+				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(QueuedFailures, {}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Replacements.Provider, {
+					value: components ?? NO_REPLACEMENTS,
+					children: /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
+						className: "mu",
+						"data-theme": theme,
+						lang: locale,
+						dir,
+						children: [
+							children,
+							/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Boundary, {
+								fallback: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(FailedDialog, { kit }),
+								children: dialog.node
+							}, dialog.key),
+							/* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", {
+								className: "mu-toast",
+								role: "alert",
+								children: notice && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", { children: notice.text })
+							})
+						]
+					})
+				})]
+			})
+		]
 	});
 }
 exports.Attachment = Attachment;

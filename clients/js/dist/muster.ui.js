@@ -5,6 +5,11 @@ import { allows, composerOf, composerStore, conversationsStore, isMarkdown, keep
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
 import { Lexer, Tokenizer } from "marked";
 import { Virtualizer } from "virtua";
+// src/identity.ts
+const NOBODY = {
+	app: "",
+	user: ""
+};
 // src/ui/boundary.tsx
 var Boundary = class extends Component {
 	state = { failed: false };
@@ -423,7 +428,11 @@ function completeStrings(own) {
 	};
 }
 // src/ui/context.tsx
-const USER_EVENTS = ["state", "status"];
+const USER_EVENTS = [
+	"state",
+	"status",
+	"departure"
+];
 const REVOKED = 4505;
 const DEVICE_LIMIT = 4506;
 const BLOCK_EVENTS = ["stale", "conversations"];
@@ -491,6 +500,7 @@ function useClientValue(events, read, onServer) {
 	return useSyncExternalStore(subscribe, () => read(muster), () => onServer);
 }
 const useMe = () => useClientValue(USER_EVENTS, (muster) => muster.user, "");
+const useIdentity = () => useClientValue(USER_EVENTS, (muster) => muster.identity, NOBODY);
 const useIsBlocked = (user = "") => useClientValue(BLOCK_EVENTS, (muster) => muster.isBlocked(user), false);
 const useListed = (room) => useStoreOf(conversationsStore).items.find((one) => one.room === room);
 const useIsOrphaned = (room = "") => useStoreOf(conversationsStore).items.some((one) => one.room === room && !one.user && room.startsWith("direct:"));
@@ -1930,7 +1940,7 @@ const ConversationList = /* @__PURE__ */ replaceable("ConversationList", (props)
 const placesByClient = /* @__PURE__ */ new WeakMap();
 const conversationAt = (muster, room) => muster.conversations.find((one) => typeof room === "string" ? one.room === room : one.user === room.user);
 const keyOf = (muster, room) => JSON.stringify([
-	muster.user,
+	muster.identity,
 	room,
 	conversationAt(muster, room)?.epoch
 ]);
@@ -2038,9 +2048,9 @@ const ForwardDialog = /* @__PURE__ */ replaceable("ForwardDialog", ({ message })
 	const offered = [...view.items.filter((one) => chosen.includes(one.room) && !matching.includes(one)), ...matching];
 	const toggle = (room) => setChosen(chosen.includes(room) ? chosen.filter((one) => one !== room) : [...chosen, room]);
 	const forwardTo = async (to) => {
-		const { user } = muster;
+		const { identity } = muster;
 		const copy = await reviewCopy(message, to, beforeSend);
-		if (!copy || user !== muster.user) return "cancelled";
+		if (!copy || identity !== muster.identity) return "cancelled";
 		return muster.forward(copy, to.room).then(() => "sent", (error) => {
 			if (error.kept || error.name === "CANCELLED") throw error;
 			notify(/* @__PURE__ */ jsx(NotSent, {
@@ -2621,7 +2631,7 @@ const MAX_MS = 6e5;
 const BITS_PER_SECOND = 48e3;
 const TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/webm;codecs=opus"];
 const MICROPHONE = "M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM5.5 11a6.5 6.5 0 0 0 13 0M12 17.5V21";
-function record(stream, user) {
+function record(stream, identity) {
 	const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
 	const recorder = new MediaRecorder(stream, {
 		mimeType,
@@ -2644,7 +2654,7 @@ function record(stream, user) {
 	};
 	const timer = setTimeout(stop, MAX_MS);
 	const recording = {
-		user,
+		identity,
 		startedAt: Date.now(),
 		stop
 	};
@@ -2677,7 +2687,7 @@ function useRecorder(store) {
 		try {
 			stream = await navigator.mediaDevices.getUserMedia({ audio: true });
 			if (request.current !== current || unfinished.current) return release(stream);
-			unfinished.current = record(stream, muster.me && muster.user);
+			unfinished.current = record(stream, muster.me && muster.identity);
 			setRecording(unfinished.current);
 		} catch (error) {
 			if (stream) release(stream);
@@ -2690,7 +2700,7 @@ function useRecorder(store) {
 		unfinished.current = void 0;
 		setRecording(void 0);
 		const sound = await ending?.stop();
-		const isSameUser = !ending?.user || muster.me && muster.user === ending.user;
+		const isSameUser = !ending?.identity || muster.me && muster.identity === ending.identity;
 		if (!sound?.size || !isSameUser) return void 0;
 		const extension = sound.type.replace("audio/", "").replace("mp4", "m4a");
 		return new File([sound], `${strings.voiceMessage}.${extension}`, { type: sound.type });
@@ -4750,18 +4760,17 @@ const JoinLobby = /* @__PURE__ */ replaceable("JoinLobby", ({ onJoin }) => {
 	});
 });
 // src/ui/saved.ts
-function loadJson(area, key) {
+function loadJson(muster, area, name) {
 	try {
-		return JSON.parse(globalThis[area].getItem(key) ?? "null") ?? void 0;
+		return JSON.parse(muster.browserStore(area).getItem(name) ?? "null") ?? void 0;
 	} catch {
 		return;
 	}
 }
-function saveJson(area, key, value) {
-	try {
-		if (value === void 0) globalThis[area].removeItem(key);
-		else globalThis[area].setItem(key, JSON.stringify(value));
-	} catch {}
+function saveJson(muster, area, name, value) {
+	const store = muster.browserStore(area);
+	if (value === void 0) store.forget(name);
+	else store.keep(name, JSON.stringify(value));
 }
 // src/ui/transcript.tsx
 const MAX_AGE_MS = 864e5;
@@ -4807,19 +4816,25 @@ function useWithoutErased(transcript, isOpen) {
 }
 function useTranscript(kind, openRoom, only) {
 	const muster = useMuster();
-	const me = useMe();
+	const identity = useIdentity();
 	const signedOut = useConnection().state === "closed" && !muster.me;
-	const [transcript, setTranscript] = useState();
-	const key = `muster.transcript.${kind}`;
+	const [latest, setTranscript] = useState();
+	const transcript = latest?.app === identity.app && latest.user === identity.user ? latest : void 0;
+	const key = `transcript.${kind}`;
 	useEffect(() => {
-		if (only || !(me || signedOut)) return;
-		const saved = loadJson("sessionStorage", key);
-		if (!signedOut && saved?.user === me && Array.isArray(saved.messages) && Date.now() - saved.at < MAX_AGE_MS) setTranscript((current) => current?.user === me ? current : saved);
-		else saveJson("sessionStorage", key, void 0);
+		const { app, user } = identity;
+		if (only || !(user || signedOut) || identity !== muster.identity) return;
+		const saved = loadJson(muster, "sessionStorage", key);
+		if (!signedOut && saved?.user === user && Array.isArray(saved.messages) && Date.now() - saved.at < MAX_AGE_MS) setTranscript((shown) => shown?.app === app && shown.user === user ? shown : {
+			...saved,
+			app
+		});
+		else saveJson(muster, "sessionStorage", key, void 0);
 	}, [
+		muster,
 		key,
 		only,
-		me,
+		identity,
 		signedOut
 	]);
 	useEvent(muster, "messages", ({ room, messages: entries }) => {
@@ -4830,6 +4845,7 @@ function useTranscript(kind, openRoom, only) {
 		const seat = muster.lobbies.get(room)?.me;
 		const isCustomer = seat ? seat.type === "customer" : !!transcript?.isCustomer;
 		setTranscript({
+			app: muster.identity.app,
 			user: muster.user,
 			room,
 			messages,
@@ -4837,12 +4853,13 @@ function useTranscript(kind, openRoom, only) {
 			at: Date.now()
 		});
 	});
-	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut && transcript?.user === me ? transcript : void 0;
+	const own = (only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`)) && !signedOut ? transcript : void 0;
 	const current = useWithoutErased(own, own?.room === openRoom);
 	if (current !== own) setTranscript(current);
 	useBeforePaint(() => {
-		if (current && !only) saveJson("sessionStorage", key, current);
+		if (current?.app === muster.identity.app && !only) saveJson(muster, "sessionStorage", key, current);
 	}, [
+		muster,
 		key,
 		only,
 		current
@@ -5049,6 +5066,15 @@ function SetupWarning() {
 	useEffect(() => void (problem && console.warn(`Muster: ${problem}`)), [problem]);
 	return null;
 }
+function DialogGuard({ kit }) {
+	const muster = useMuster();
+	useEffect(() => {
+		const close = () => kit.showDialog(void 0);
+		muster.addEventListener("departure", close);
+		return () => muster.removeEventListener("departure", close);
+	}, [muster, kit]);
+	return null;
+}
 function FailedDialog({ kit }) {
 	useEffect(() => {
 		kit.showDialog(void 0);
@@ -5116,30 +5142,34 @@ function ChatProvider(props) {
 	}
 	return /* @__PURE__ */ jsxs(MusterProvider, {
 		client,
-		children: [/* @__PURE__ */ jsx(SetupWarning, {}), /* @__PURE__ */ jsxs(KitContext.Provider, {
-			value: kit,
-			children: [/* @__PURE__ */ jsx(QueuedFailures, {}), /* @__PURE__ */ jsx(Replacements.Provider, {
-				value: components ?? NO_REPLACEMENTS,
-				children: /* @__PURE__ */ jsxs("div", {
-					className: "mu",
-					"data-theme": theme,
-					lang: locale,
-					dir,
-					children: [
-						children,
-						/* @__PURE__ */ jsx(Boundary, {
-							fallback: /* @__PURE__ */ jsx(FailedDialog, { kit }),
-							children: dialog.node
-						}, dialog.key),
-						/* @__PURE__ */ jsx("div", {
-							className: "mu-toast",
-							role: "alert",
-							children: notice && /* @__PURE__ */ jsx("p", { children: notice.text })
-						})
-					]
-				})
-			})]
-		})]
+		children: [
+			/* @__PURE__ */ jsx(SetupWarning, {}),
+			/* @__PURE__ */ jsx(DialogGuard, { kit }),
+			/* @__PURE__ */ jsxs(KitContext.Provider, {
+				value: kit,
+				children: [/* @__PURE__ */ jsx(QueuedFailures, {}), /* @__PURE__ */ jsx(Replacements.Provider, {
+					value: components ?? NO_REPLACEMENTS,
+					children: /* @__PURE__ */ jsxs("div", {
+						className: "mu",
+						"data-theme": theme,
+						lang: locale,
+						dir,
+						children: [
+							children,
+							/* @__PURE__ */ jsx(Boundary, {
+								fallback: /* @__PURE__ */ jsx(FailedDialog, { kit }),
+								children: dialog.node
+							}, dialog.key),
+							/* @__PURE__ */ jsx("div", {
+								className: "mu-toast",
+								role: "alert",
+								children: notice && /* @__PURE__ */ jsx("p", { children: notice.text })
+							})
+						]
+					})
+				})]
+			})
+		]
 	});
 }
 export { Attachment, Attachments, Avatar, BotStatus, Button, Chat, ChatProvider, ChatSettingsDialog, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, Dialog, EmojiPicker, FormDialog, ForwardDialog, Header, Icon, IconButton, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Menu, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, NotificationsDialog, Panel, PinnedBar, Placeholder, Reactions, ReactorsDialog, ReportDialog, Search, SearchResult, Seat, ShowMore, Sidebar, SupportChat, ThreadList, ThreadPanel, Typing, WhoIsHere, displayText, english, excerptOf, placeOf, useKit, useMe, useName, useRoomId, useStore, useStoreOf, useTitle };

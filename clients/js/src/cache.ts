@@ -1,27 +1,13 @@
 import type { Conversation } from "./conversations.js";
 import { MusterError, asError } from "./error.js";
+import { type Identity, isSameIdentity } from "./identity.js";
+import { type CacheItem, IdentityCacheStore } from "./identitystore.js";
+import type { CacheStore, Store } from "./storage.js";
 import type { SavedWindow } from "./window.js";
 
 const FORMAT = 1;
 const SAVE_MS = 500;
 const LAST_USER = "cache"; // the key that names whose cache to remove if an unknown user signs out
-
-/** A string store whose methods can be async, such as {@link indexedDbStore} or React Native's AsyncStorage. */
-export interface CacheStore {
-  getItem(key: string): string | null | undefined | Promise<string | null | undefined>;
-  setItem(key: string, value: string): unknown;
-  removeItem(key: string): unknown;
-  /** Keeps the files of unsent messages across a reload. {@link indexedDbStore} has it. */
-  blobs?: BlobStore;
-}
-
-/** A store for files. */
-export interface BlobStore {
-  get(key: string): Promise<Blob | null | undefined>;
-  set(key: string, value: Blob): Promise<unknown>;
-  remove(key: string): Promise<unknown>;
-  keys(): Promise<string[]>;
-}
 
 /** The `cache` option. */
 export interface CacheOptions {
@@ -31,9 +17,14 @@ export interface CacheOptions {
    * the user, so not while the token function fails offline.
    */
   user?: string | (() => string | undefined);
+  /**
+   * The app that `user` is signed in to, or a function that returns it. Set it if your users can be in several apps.
+   * Default: the user's only app on this device. If they have several, the cache opens only once a token names one.
+   */
+  app?: string | (() => string | undefined);
 }
 
-/** @internal What is kept for one user. Later releases read it, so change `FORMAT` along with its fields. */
+/** @internal What is kept for one identity. Later releases read it, so change `FORMAT` along with its fields. */
 export interface Cached {
   conversations?: readonly Conversation[] | undefined;
   blocked?: string[] | undefined;
@@ -44,19 +35,28 @@ export interface Cached {
 
 /** @internal */
 export interface CacheHost {
+  readonly store: Store;
   /** Returns what to keep now. */
   contents(): Cached;
-  /** Returns false if the client does not act for that user, so that it has ignored the data. */
-  restore(user: string, cached: Cached): boolean;
+  /** Returns false if the client does not act for that identity, so that it has ignored the data. */
+  restore(identity: Identity, cached: Cached): boolean;
+  /** Receives the likely identity of a user who was named without an app. */
+  appGuessed(identity: Identity): void;
+  /** A user whose app is unknown has signed out, which includes this identity. */
+  signedOut(identity: Identity): void;
   error(error: unknown): void;
 }
 
 interface Opened {
-  user: string;
+  identity: Identity;
+  item?: CacheItem;
   loaded?: boolean;
   /** The value that this client has last read or written. */
   text?: string | null | undefined;
 }
+
+const nameOf = ({ user }: Identity) => `cache.${user}`;
+const evaluate = (option: CacheOptions["user"]) => (typeof option === "function" ? option() : option) ?? "";
 
 function parse(text: string | null | undefined): Cached | undefined {
   try {
@@ -73,12 +73,14 @@ function parse(text: string | null | undefined): Cached | undefined {
 
 /**
  * @internal
- * Keeps one user's conversations and recent messages on the device. They are one value in the store, which is replaced
- * as a whole, so nothing that the client has discarded stays behind. Store operations run one at a time.
+ * Keeps one identity's conversations and recent messages on the device. They are one value in the store, which is
+ * replaced as a whole, so nothing that the client has discarded stays behind. Store operations run one at a time.
  */
 export class DeviceCache {
   #store: CacheStore;
-  #named: CacheOptions["user"];
+  #own: IdentityCacheStore;
+  #user: CacheOptions["user"];
+  #app: CacheOptions["app"];
   #prefix: string;
   #host: CacheHost;
   #open: Opened | undefined;
@@ -86,19 +88,18 @@ export class DeviceCache {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #reported = false;
 
-  constructor({ store, user }: CacheOptions, prefix: string, host: CacheHost) {
+  constructor({ store, user, app }: CacheOptions, prefix: string, host: CacheHost) {
     this.#store = store;
-    this.#named = user;
+    this.#own = new IdentityCacheStore(store, prefix, host.store);
+    this.#user = user;
+    this.#app = app;
     this.#prefix = prefix;
     this.#host = host;
   }
 
-  /** The user whom the application names, or "". */
-  get named(): string {
-    return (typeof this.#named === "function" ? this.#named() : this.#named) ?? "";
-  }
-  #key(user: string): string {
-    return `${this.#prefix}cache.${user}`;
+  /** Whom the application names. */
+  get named(): Identity {
+    return { app: evaluate(this.#app), user: evaluate(this.#user) };
   }
   #enqueue(task: () => unknown): void {
     this.#tasks = this.#tasks.then(task).catch((error) => {
@@ -108,20 +109,30 @@ export class DeviceCache {
     });
   }
 
-  /** Restores a user's data, unless that has been done, and saves theirs from then on. */
-  open(user: string): void {
-    if (!user || user === this.#open?.user) return;
-    const open: Opened = (this.#open = { user });
+  /** Restores an identity's data, unless that has been done, and saves its data from then on. */
+  open(identity: Identity): void {
+    if (!identity.user || (this.#open && isSameIdentity(identity, this.#open.identity))) return;
+    const open: Opened = (this.#open = { identity });
+    if (!identity.app && !identity.usesUnowned) return this.#enqueue(() => this.#guessApp(open));
     this.#enqueue(async () => {
       try {
-        open.text = await this.#store.getItem(this.#key(user));
+        open.item = await this.#own.open(identity, nameOf(identity));
+        open.text = await open.item.load();
         const cached = parse(open.text);
-        if (cached && open === this.#open && !this.#host.restore(user, cached)) this.#open = undefined;
+        if (cached && open === this.#open && !this.#host.restore(identity, cached)) this.#open = undefined;
+        if (cached) await this.#own.setSignedIn(identity, true); // it may have been adopted just now
       } finally {
         open.loaded = true;
         this.changed();
       }
     });
+  }
+  async #guessApp(open: Opened): Promise<void> {
+    const { user } = open.identity;
+    const [app, another] = await this.#own.appsOf(user);
+    if (open !== this.#open || another) return;
+    this.#open = undefined;
+    this.#host.appGuessed(app ? { app, user } : { app: "", user, usesUnowned: true });
   }
   changed(): void {
     if (this.#open?.loaded) this.#timer ??= setTimeout(() => this.flush(), SAVE_MS);
@@ -135,17 +146,20 @@ export class DeviceCache {
       if (open !== this.#open) return;
       const contents = this.#host.contents();
       const text = JSON.stringify({ format: FORMAT, ...contents });
-      if (text === open.text || (!open.text && !contents.conversations && !contents.windows.length)) return;
-      await this.#write(open.user, text);
-      open.text = text;
+      const isEmpty = !open.text && !contents.conversations && !contents.windows.length;
+      if (text !== open.text && !isEmpty) await this.#write(open, text);
+      await this.#own.setSignedIn(open.identity, true); // even without a cache, an offline start must find the queue
     });
   }
-  async #write(user: string, text: string): Promise<void> {
+  async #write(open: Opened, text: string): Promise<void> {
+    const { identity } = open;
     try {
-      await this.#store.setItem(this.#key(user), text);
-      await this.#store.setItem(this.#prefix + LAST_USER, user);
+      open.item ??= await this.#own.open(identity, nameOf(identity));
+      await open.item.save(text);
+      await this.#store.setItem(this.#prefix + LAST_USER, identity.user);
+      open.text = text;
     } catch (error) {
-      await this.#store.removeItem(this.#key(user)); // the old value may hold messages that have been erased since
+      await this.#own.forget(identity, nameOf(identity)); // the old value may hold messages that are erased by now
       throw error;
     }
   }
@@ -153,18 +167,28 @@ export class DeviceCache {
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }
-  /** Removes the data of a user who has gone. If they are unknown, it removes those of the last user. */
-  remove(known: string): void {
-    const given = known || this.named;
+  /** Stops saving, because the identity has gone. */
+  close(): void {
     this.#stopTimer();
     this.#open = undefined;
-    if (typeof this.#named === "string") this.#named = undefined; // the next user may be someone else
+    if (typeof this.#user === "string") this.#user = undefined; // the next user may be someone else
+  }
+  /** Removes an identity's data. An unknown user stands for the last one, and an unknown app for all of theirs. */
+  remove(known: Identity, isSignOut: boolean): void {
+    const given = known.user || this.named.user;
+    this.close();
     this.#enqueue(async () => {
-      if (given) await this.#store.removeItem(this.#key(given));
       const last = await this.#store.getItem(this.#prefix + LAST_USER);
-      if (!last || (given && last !== given)) return;
-      await this.#store.removeItem(this.#key(last));
-      await this.#store.removeItem(this.#prefix + LAST_USER);
+      const user = given || last;
+      if (!user) return;
+      let remaining: string[] = [];
+      for (const app of known.app ? [known.app] : ["", ...(await this.#own.appsOf(user))]) {
+        const identity = { app, user, usesUnowned: true };
+        if (isSignOut && !known.app) this.#host.signedOut(identity);
+        await this.#own.forget(identity, nameOf(identity));
+        remaining = await this.#own.setSignedIn(identity, false);
+      }
+      if (user === last && !remaining.length) await this.#store.removeItem(this.#prefix + LAST_USER);
     });
   }
 }

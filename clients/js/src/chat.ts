@@ -7,7 +7,7 @@ import type { DurableQueue, DurableWrite } from "./durable.js";
 import { isMessage, isPlaceholder, outdatedBy } from "./entries.js";
 import type { MusterError } from "./error.js";
 import type { Stale } from "./events.js";
-import { Files } from "./files.js";
+import { Files, type FilesHost } from "./files.js";
 import { listsMessage, queryOf } from "./filter.js";
 import type { Log } from "./log.js";
 import { Logs, type LogsHost } from "./logs.js";
@@ -37,6 +37,7 @@ const STALE_COPIES: Record<string, Stale["what"] | undefined> = {
 
 /** @internal The features that build on the logs of rooms. */
 export interface ChatObserver {
+  readonly ownStore: FilesHost["ownStore"];
   readonly recentRooms: string[];
   entryDelivered(entry: wire.RoomMessage): void;
   epochSeen(room: string, epoch: string): void;
@@ -332,7 +333,6 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.blocks.clear();
     this.saved.clear();
     this.files.abortUploads(cause);
-    this.files.notes.clear();
     this.files.forgetUrls();
     this.logs.clear(false);
     for (const place of places) this.#showPlace(place);

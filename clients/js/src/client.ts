@@ -4,6 +4,7 @@ import { Device } from "./device.js";
 import { type MusterError, asError, fault } from "./error.js";
 import type { MusterEvents } from "./events.js";
 import { compare } from "./frame.js";
+import { type Identity, changeBetween, isSameIdentity } from "./identity.js";
 import { Input } from "./input.js";
 import type { PresenceOptions } from "./options.js";
 import { hidden, listen } from "./page.js";
@@ -11,7 +12,7 @@ import { backoff } from "./retry.js";
 import { type Connection, type Owner, REVOKED, Session } from "./session.js";
 import { SignOuts } from "./signouts.js";
 import { inheritedInput, saveInput, watchNavigation } from "./start.js";
-import { SafeStore, type Store } from "./storage.js";
+import { DEFAULT_PREFIX, SafeStore, type Store } from "./storage.js";
 import { type RoomEvent, type SubscriptionHost, Subscriptions } from "./subscriptions.js";
 import type { Transports } from "./transports.js";
 import { Typists } from "./typing.js";
@@ -26,6 +27,7 @@ const SIGN_OUT_POLL_MS = 1_000;
 export interface Facade extends EventTarget {
   me: wire.Self | null;
   user: string;
+  identity: Identity;
   sessionId: string;
   connect(): Promise<void>;
   activity(): void;
@@ -47,6 +49,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
   protected expectsAnyUser = false;
   /** Set if other clients may share the storage. */
   protected signOuts: SignOuts | undefined;
+  /** The whole storage. What belongs to an identity goes through an `IdentityStore`. */
   store: SafeStore;
   device: Device;
   session: Session;
@@ -74,7 +77,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url, transports);
   }
   protected openStore(store: () => Store | undefined): SafeStore {
-    return new SafeStore(store, this.#options.storagePrefix ?? "muster.", (error) => this.error(error));
+    return new SafeStore(store, this.#options.storagePrefix ?? DEFAULT_PREFIX, (error) => this.error(error));
   }
   protected deviceChanged(named: boolean): void {
     if (!named) this.claims.clear(); // the claims belong to the session, which a duplicate of this tab now owns
@@ -85,7 +88,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
 
   async connect(): Promise<void> {
     if (this.session.begun) return this.session.up(false);
-    if (this.writes.owner) this.followSignOut();
+    if (this.writes.owner.user) this.followSignOut();
     this.signOuts?.skip();
     this.expectsAnyUser = true;
     const { deviceClass, trackActivity, appState } = this.#options;
@@ -106,13 +109,13 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     return this.session.dial();
   }
   bye(forget: boolean): void {
-    if (this.writes.owner || this.session.begun) this.signOuts?.add(this.writes.owner, false);
+    if (this.writes.owner.user || this.session.begun) this.signOuts?.add(this.writes.owner, false);
     this.writes.flush();
     if (forget) this.session.conn?.send({ device: { forget: true } });
     this.signOut("bye");
   }
-  followSignOut(user = this.writes.owner): boolean {
-    const found = !!this.signOuts?.take(user, !!this.session.conn);
+  followSignOut(identity = this.writes.owner): boolean {
+    const found = !!this.signOuts?.take(identity, !!this.session.conn);
     if (found) this.signOut("otherTab", "signed out in another tab");
     return found;
   }
@@ -135,6 +138,22 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.claims.clear();
     this.view.clear();
     this.subscriptions.clear();
+  }
+  /** Forgets an identity if another takes its place, and returns whether it did. An unexpected change is an error. */
+  protected leaveIdentity(previous: Identity, next: Identity, isExpected = this.expectsAnyUser): boolean {
+    const why = changeBetween(previous, next);
+    if (!why) return false;
+    const nameOf = ({ app, user }: Identity) => (why === "otherApp" ? `the app ${app}` : user);
+    const message = `the token is for ${nameOf(next)}, not for ${nameOf(previous)}`;
+    const error = isExpected ? undefined : fault("WRONG_USER", message);
+    this.forgetUser(why, error);
+    if (error) this.error(error);
+    return true;
+  }
+  /** Shows the application whom the client acts for. */
+  protected showIdentity(identity: Identity): void {
+    if (!isSameIdentity(this.#facade.identity, identity)) this.#facade.identity = identity;
+    this.#facade.user = identity.user;
   }
 
   typing({ stop, ...target }: wire.Typing): void {
@@ -218,30 +237,31 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     return [fields, apply];
   }
 
-  welcome(conn: Conn, { user, node = "", resumed = false, session_id, self, rooms = [] }: wire.ConnectReply): void {
-    if (this.followSignOut(this.writes.owner || user)) return;
-    const previous = this.writes.user;
-    if (previous && user !== previous) {
-      const message = `the token is for ${user}, not for ${previous}`;
-      const error = this.expectsAnyUser ? undefined : fault("WRONG_USER", message);
-      this.forgetUser("otherUser", error);
-      if (error) this.error(error);
-      if (conn !== this.session.conn) return; // a listener has closed the client
-    }
+  welcome(conn: Conn, reply: wire.ConnectReply, identity: Identity): void {
+    const { node = "", resumed = false, session_id, self, rooms = [] } = reply;
+    const { app, user } = this.writes.owner;
+    if (this.followSignOut({ app: app || identity.app, user: user || identity.user })) return;
+    this.leaveIdentity(this.previousIdentity(identity), identity);
+    if (conn !== this.session.conn) return; // a listener has closed the client
     this.expectsAnyUser = false;
     if (!resumed) this.claims.lose();
-    Object.assign(this.#facade, { user, node, resumed });
+    this.showIdentity(identity);
+    Object.assign(this.#facade, { node, resumed });
     this.device.keep(session_id);
     this.input.declared(conn);
     this.hasStatusUpdate = !!conn.limits?.info_ms;
-    this.writes.start(user);
+    this.writes.start(identity);
     this.session.setConnection({ state: "connected" });
     this.#applySelf(self);
-    for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
+    for (const room of rooms) this.subscriptions.entered(conn, conn.entered.get(room.room), room);
     this.claims.restore(this.writes, (error) => this.error(error));
     this.input.catchUp(conn);
     this.subscriptions.retryRefused();
     this.subscriptions.sync();
+  }
+  /** Returns whom the client has acted for until the server confirmed an identity. */
+  protected previousIdentity(_confirmed: Identity): Identity {
+    return this.writes.identity;
   }
 
   refreshed(conn: Conn, denied: string[]): void {

@@ -1,6 +1,7 @@
 import { endsWithSession } from "./claims.js";
 import type { Answer, Method, Params } from "./conn.js";
 import { MusterError } from "./error.js";
+import { type Identity, NOBODY, changeBetween, isSameIdentity } from "./identity.js";
 import type { UndoCommand, UndoContext } from "./queuerules.js";
 import { awaitsUploads, canBeOvertaken, followsUploads } from "./uploadorder.js";
 import { idField, isObsolete, precedesClose, subjectsOf, undoOf, undoRuleOf } from "./queuerules.js";
@@ -10,7 +11,7 @@ import type { SafeStore } from "./storage.js";
 import { inputId, messageId, messageTime, newId } from "./tab.js";
 import type * as wire from "./wire.js";
 import type { Departure, Fields, Write, WriteData, WriteHost, WriteOptions } from "./writes.js";
-import { WriteQueue } from "./writes.js";
+import { WriteQueue, isSignOut } from "./writes.js";
 
 const MAX_SAVED = 500; // writes of one user
 const MAX_REMEMBERED = 500; // notes, finished keys and replaced IDs
@@ -41,6 +42,8 @@ export interface DurableWrite extends Write {
   storage?: "new" | "saved" | "gone";
   /** Another page has created the write. */
   adopted?: boolean;
+  /** The write has left this client without a result, and may still be stored, so its files must stay. */
+  parked?: boolean;
   /** The ID that the application may have seen before it changed. */
   firstId?: string;
   /** Set if the user was unknown when the write was created, to the client's state then. Such a write is not saved. */
@@ -58,15 +61,14 @@ function retractsMessage({ key, method, cancelled }: WriteData): boolean {
 /**
  * @internal
  * Adds persistence and cancellation to the write queue, and sends unrelated writes in parallel. Tabs that share a
- * storage share one queue for each user, and any of them may send any write, because the server deduplicates. Every
- * change of the list is followed by `#save`.
+ * storage share one queue for each identity, and any of them may send any write, because the server deduplicates.
+ * Every change of the list is followed by `#save`.
  */
 export class DurableQueue extends WriteQueue {
   declare list: DurableWrite[];
   #host: DurableHost;
-  #saved: SavedWrites;
+  #saved: SavedWrites; // the queue in use. Before the first connection, its owner is a guess from the token.
   #shared: boolean;
-  #owner = ""; // whose queue is in use. Before the first connection, it is a guess from the token.
   #nextUser: "unknown" | "other" | undefined; // set from a close until a token or the server confirms a user
   #merged: Saved | undefined; // the contents of the storage that `list` already reflects
   #finished = new Set<WriteData["key"]>(); // keys, in case the storage fails to forget them
@@ -84,13 +86,13 @@ export class DurableQueue extends WriteQueue {
     this.#shared = shared;
   }
 
-  override get owner(): string {
-    return this.#owner;
+  override get owner(): Identity {
+    return this.#saved.owner;
   }
   /** Whether the session has ended without the application's doing, and left no user whom a write could belong to. */
   get #signedOut(): boolean {
     const { begun, connection } = this.#host.session;
-    return !begun && !!connection.reason && !this.#owner;
+    return !begun && !!connection.reason && !this.owner.user;
   }
 
   /** Enqueues a command, and resolves to its reply. Only `send` is accepted before `connect` and after `close`. */
@@ -298,43 +300,51 @@ export class DurableQueue extends WriteQueue {
     this.list.splice(this.list.indexOf(write) + 1, 0, undo);
   }
 
-  // Users.
+  // Identities.
 
-  /** Takes a guess at the user, so that writes are saved and restored even before the first connection. */
-  expect(user: string): void {
-    if (!user || (this.user && !this.#nextUser)) return;
-    if (this.user && this.user !== user) this.#nextUser = "other";
-    else this.#setOwner(user);
+  /** Takes a guess at the identity, so that writes are saved and restored even before the first connection. */
+  expect(guess: Identity): void {
+    const confirmsNext = this.#nextUser && guess.user;
+    if (guess === NOBODY || (this.owner.user && !confirmsNext)) return;
+    if (changeBetween(this.identity, guess)) this.#nextUser = "other";
+    else this.#setOwner(guess);
   }
-  override start(user: string): void {
-    this.user = user;
-    this.#setOwner(user);
-    const legacy = this.#saved.takeLegacy(user, this.#host.device.id);
+  override start(identity: Identity): void {
+    this.identity = identity;
+    this.#setOwner(identity);
+    const legacy = this.#saved.takeLegacy(this.#host.device.id);
     this.list.unshift(...legacy.map((data) => ({ ...adopt(data), storage: "new" as const, adopted: false })));
     this.#save();
     for (const { data } of [...this.list]) this.#host.queueChanged(data);
     if (this.#shared && this.user) this.#poll ??= setInterval(() => this.pump(), POLL_MS);
     this.pump();
   }
-  #setOwner(user: string): void {
-    if (this.#nextUser && this.#owner !== user) {
-      const connected = this.user;
-      this.clear("otherUser"); // the previous user never connected, and their writes stay in their storage
-      this.user = connected;
+  #setOwner(owner: Identity): void {
+    const change = changeBetween(this.owner, owner);
+    if (this.#nextUser && change) {
+      const connected = this.identity;
+      this.clear(change); // the previous user never connected, and their writes stay in their storage
+      this.identity = connected;
     }
     this.#nextUser = undefined;
     for (const write of this.list) write.unconfirmed = undefined;
-    if (this.#owner && this.#owner !== user) { // the guess was wrong: move this page's writes to the right queue
-      const { writes, notes } = this.#saved.read(this.#owner);
-      const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
-      this.#saved.write(this.#owner, { writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)), notes });
-      for (const write of own) write.storage = "new";
-      this.list = own;
-      for (const { data } of adopted) this.#host.queueChanged(data);
-    }
-    this.#owner = user;
+    if (!isSameIdentity(this.owner, owner)) this.#correctOwner(owner);
     this.#merged = undefined; // the device may have changed
     this.#save();
+  }
+  /** Moves this page's writes to the right queue, because the guess at its owner was wrong or incomplete. */
+  #correctOwner(owner: Identity): void {
+    const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
+    if (own.some((w) => w.storage === "saved")) {
+      const { writes, notes } = this.#saved.read();
+      this.#saved.write({ writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)), notes });
+    }
+    for (const write of own) write.storage = "new";
+    for (const write of adopted) write.parked = true;
+    this.list = own;
+    this.#saved = new SavedWrites(this.#host.store, owner);
+    this.#save();
+    for (const { data } of adopted) this.#host.queueChanged(data);
   }
   override stop(cause: MusterError): void {
     clearInterval(this.#poll);
@@ -343,7 +353,7 @@ export class DurableQueue extends WriteQueue {
     // Drop the writes of a different user who never connected, because the queue's owner may connect next.
     const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
     this.list = this.list.filter((w) => !removed.includes(w));
-    this.#nextUser = this.#owner ? "unknown" : undefined;
+    this.#nextUser = this.owner === NOBODY ? undefined : "unknown";
     for (const { data } of removed) this.#host.queueChanged(data);
   }
   /**
@@ -351,19 +361,10 @@ export class DurableQueue extends WriteQueue {
    * while the client was closed could belong to either user, so it fails.
    */
   override clear(why: Departure, cause?: MusterError): void {
-    const kept = this.list.filter((w) => why === "otherUser" && w.unconfirmed === "connecting" && w.callers.length);
+    const kept = this.list.filter((w) => !isSignOut(why) && w.unconfirmed === "connecting" && w.callers.length);
     const removed = this.list.filter((w) => !kept.includes(w));
-    if (this.#owner) {
-      // After a sign-out in another tab, the user may be back there with new writes, so remove only this tab's.
-      const failed = removed.filter((w) => w.callers.length || (why === "otherTab" && !w.adopted));
-      const everything = why === "bye" || why === "revoked";
-      const stays = (data: WriteData) =>
-        (why !== "revoked" && retractsMessage(data)) || (!everything && !failed.some((w) => w.data.key === data.key));
-      const { writes, notes } = this.#saved.read(this.#owner);
-      if (everything) this.#saved.takeLegacy(this.#owner, "");
-      this.#saved.write(this.#owner, { writes: writes.filter(stays), notes: everything ? [] : notes });
-    }
-    this.#owner = "";
+    if (this.owner.user) this.#clearStorage(why, removed);
+    this.#saved = new SavedWrites(this.#host.store);
     this.#nextUser = undefined;
     this.#replacedIds.clear();
     this.#posted.clear();
@@ -372,12 +373,26 @@ export class DurableQueue extends WriteQueue {
     this.list = kept;
     for (const { data } of removed) this.#host.queueChanged(data);
   }
+  #clearStorage(why: Departure, removed: DurableWrite[]): void {
+    if (why === "bye") return this.#saved.forget(retractsMessage);
+    if (why === "revoked") return this.#saved.forget(() => false);
+    // After a sign-out in another tab, the user may be back there with new writes, so remove only this tab's.
+    const failed = removed.filter((w) => w.callers.length || (why === "otherTab" && !w.adopted));
+    const stays = (data: WriteData) => retractsMessage(data) || !failed.some((w) => w.data.key === data.key);
+    const { writes, notes } = this.#saved.read();
+    this.#saved.write({ writes: writes.filter(stays), notes });
+    if (why === "otherApp") for (const write of removed) write.parked = stays(write.data);
+  }
+  /** Deletes the saved queue of an identity that has signed out without opening it. */
+  forgetSaved(identity: Identity): void {
+    new SavedWrites(this.#host.store, identity).forget(retractsMessage);
+  }
 
   // Storage.
 
   /** Applies what other pages have changed in the storage. */
   #pull(): void {
-    const saved = this.#owner && this.#host.store.persistent ? this.#saved.read(this.#owner) : undefined;
+    const saved = this.owner.user && this.#host.store.persistent ? this.#saved.read() : undefined;
     if (!saved || saved === this.#merged) return;
     this.#merged = saved;
     const byKey = new Map(saved.writes.map((data) => [data.key, data]));
@@ -416,6 +431,7 @@ export class DurableQueue extends WriteQueue {
     const note = notes.find(({ key }) => key === data.key);
     if (note?.outcome === "cancelled") this.reject(write, cancelledError());
     if (note?.outcome === "applied") for (const { resolve } of write.callers.splice(0)) resolve({} as never);
+    write.parked = !!write.adopted && !note && !write.callers.length; // another app may have won the queue
     if (note?.outcome || (!write.callers.length && (note || write.adopted))) super.remove(write);
     else { // Send it to get the reply. It may have been applied, so its ID must not change any more.
       write.storage = "gone";
@@ -427,7 +443,7 @@ export class DurableQueue extends WriteQueue {
   /** Writes the list to the storage, and keeps the writes there that belong to other devices. */
   #save(): void {
     this.#pull();
-    if (!this.#merged || !this.#owner) return;
+    if (!this.#merged || !this.owner.user) return;
     const now = this.#host.session.serverTime();
     const own = new Map(this.list.map((w) => [w.data.key, w.data]));
     const writes = this.#merged.writes.flatMap(
@@ -445,9 +461,9 @@ export class DurableQueue extends WriteQueue {
       added.push(write);
     }
     const notes = [...this.#merged.notes, ...this.#notes.splice(0)].slice(-MAX_REMEMBERED);
-    if (!this.#saved.write(this.#owner, { writes, notes })) return;
+    if (!this.#saved.write({ writes, notes })) return;
     for (const write of added) write.storage = "saved";
-    this.#merged = this.#saved.read(this.#owner);
+    this.#merged = this.#saved.read();
   }
 }
 

@@ -40,7 +40,7 @@ export interface FileUrl {
 /** @internal */
 export interface FilesHost {
   readonly session: Session;
-  readonly store: Store;
+  readonly ownStore: Store;
   readonly device: { readonly id: string };
 }
 
@@ -77,8 +77,8 @@ export class Files {
   #reservations = new Map<AbortSignal, string>(); // the `client_id` of each running upload
   #cache = new Map<string, CachedUrls>(); // oldest first
 
-  constructor({ session, store, device }: FilesHost, stallMs = STALL_MS) {
-    this.notes = new UploadNotes(store, session);
+  constructor({ session, ownStore, device }: FilesHost, stallMs = STALL_MS) {
+    this.notes = new UploadNotes(ownStore, session);
     this.#session = session;
     this.#device = device;
     this.#stallMs = stallMs;

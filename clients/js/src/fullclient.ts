@@ -4,8 +4,10 @@ import { Chat, type ChatObserver } from "./chat.js";
 import { Client, type Declaration, type Facade } from "./client.js";
 import type { Answer, Conn, Method, Params } from "./conn.js";
 import type { DurableHost, DurableOptions } from "./durable.js";
-import { MusterError, asError, fault } from "./error.js";
+import { MusterError, asError } from "./error.js";
 import type { Host, LobbyChat } from "./host.js";
+import { DEFAULT_APP, type Identity, NOBODY, changeBetween } from "./identity.js";
+import { IdentityStore } from "./identitystore.js";
 import { Lobbies } from "./lobbies.js";
 import type { FileWatch } from "./media.js";
 import { loadOccupants } from "./occupants.js";
@@ -23,14 +25,15 @@ import type { Connection } from "./session.js";
 import { SignOuts } from "./signouts.js";
 import { type Progress, type StatusChange, type StatusHost, Statuses } from "./statuses.js";
 import { type ViewName, type ViewState, stateOf } from "./statuses.js";
+import { DEFAULT_PREFIX, SafeStore } from "./storage.js";
 import type { RoomEvent, RoomOptions } from "./subscriptions.js";
 import { Threads } from "./threads.js";
-import { claimsNaming, otherUserOf, userOf } from "./token.js";
+import { claimsNaming, identityOf, otherUserOf } from "./token.js";
 import { Transports } from "./transports.js";
 import { type Place, replyEpochs } from "./unsent.js";
 import { UploadQueue, splitFiles } from "./uploadqueue.js";
 import type * as wire from "./wire.js";
-import type { Departure, Fields, Write, WriteData } from "./writes.js";
+import { type Departure, type Fields, type Write, type WriteData, isSignOut } from "./writes.js";
 
 const REPORT_AFTER = 5; // retryable errors in a row
 const NOT_FAILURES = [111, 128]; // RATE_LIMITED and BUSY end by themselves
@@ -55,6 +58,11 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   #ack: { at: number; timer?: ReturnType<typeof setTimeout> } = { at: 0 };
   #token = ""; // of the latest attempt to connect
   #userClaims: string[] | undefined; // those that named the user when the server last confirmed them
+  #ownerToken = ""; // the one from which the queue has guessed its owner
+  #guess: Identity | undefined; // its app comes from the cache, and no token has confirmed it
+  #dialed = NOBODY; // the app of the latest token, whose outbox position is in use
+  #position = positionIn(new IdentityStore(this.store, () => this.#dialed), "outbox");
+  readonly ownStore: IdentityStore = new IdentityStore(this.store, () => this.writes.owner);
   recentRooms: string[] = [];
   endedWith: MusterError | undefined;
   /** The application's listeners for the `message` event. */
@@ -80,7 +88,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     super(facade, options, new Transports(options.transport ?? (options.WebSocket ? "websocket" : "auto")));
     this.#facade = facade;
     this.#options = options;
-    const prefix = options.storagePrefix ?? "muster.";
+    const prefix = options.storagePrefix ?? DEFAULT_PREFIX;
     const savedFiles = new SavedFiles(options.cache?.store.blobs, prefix, (error) => this.error(error));
     this.writes = new UploadQueue(this, !!options.storage, savedFiles);
     this.chat = new Chat(this, this.writes, options);
@@ -89,7 +97,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     this.reader = new AutoReader(this, this.chat);
     this.lobbies = new Lobbies(facade, this);
     this.webPush = new Push(options.push, this.session, this.openStore(() => options.push && globalThis.localStorage), {
-      user: () => facade.user,
+      identity: () => facade.identity,
       device: () => this.device.id,
       changed: (state) => this.emit("push", { state }),
       tapped: (about) => this.emit("notification", about),
@@ -101,7 +109,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
       this.signOuts ??= globalThis.document && new SignOuts(this.openStore(() => globalThis.localStorage));
     }
     if (options.outbox) {
-      this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(this.store, "outbox"), {
+      this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? this.#position, {
         ack: () => this.ack(false),
         error: (error) => this.error(error),
       });
@@ -275,31 +283,73 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   contents(): Cached {
     return { ...this.chat.contents(), claims: this.#userClaims };
   }
-  restore(user: string, cached: Cached): boolean {
-    if (this.session.begun) this.#assumeUser(user);
-    if (user !== this.writes.user) return false;
+  restore(identity: Identity, cached: Cached): boolean {
+    if (this.session.begun && !this.writes.user) this.#assume(identity);
+    if (!this.writes.user || changeBetween(identity, this.writes.identity)) return false;
     this.#userClaims ??= cached.claims;
-    if (this.#leaveForOtherUser()) return false;
+    if (this.#leaveForToken()) return false;
     this.chat.restore(cached);
     return true;
   }
-  /** Changes the user without waiting for the server if the token is someone else's. Returns whether it is. */
-  #leaveForOtherUser(): boolean {
-    const { user } = this.writes;
-    const other = user && !this.session.conn && otherUserOf(this.#token, user, this.#userClaims ?? []);
-    if (!other) return false;
-    this.chat.logs.clear(true);
-    const error = this.expectsAnyUser ? undefined : fault("WRONG_USER", `the token is for ${other}, not for ${user}`);
-    this.forgetUser("otherUser", error);
-    if (error) this.error(error);
-    return true;
+  appGuessed(identity: Identity): void {
+    if (!this.session.begun) return;
+    this.#guess = identity;
+    this.#assume(identity);
   }
-  /** Acts for a user before the server has confirmed them. If it names another one, that is a change of user. */
-  #assumeUser(user: string): void {
-    if (!user || this.writes.user) return;
-    this.#facade.user = user;
+  signedOut(identity: Identity): void {
+    this.writes.forgetSaved(identity);
+  }
+
+  // The identity.
+
+  /** Whom the options name. */
+  get #named(): Identity {
+    const { token } = this.#options;
+    const { app, user } = this.#cache?.named ?? NOBODY;
+    return { app: app || (typeof token === "string" ? identityOf(token).app : ""), user };
+  }
+  /** Acts for an identity before the server has confirmed it. If it names another one, that is a change of identity. */
+  #assume(identity: Identity): void {
+    this.showIdentity(identity);
     this.expectsAnyUser = false;
-    this.writes.start(user);
+    this.#cache?.open(identity);
+    this.writes.start(identity);
+  }
+  /** Leaves the identity without waiting for the server if the token is someone else's. Returns whether it is. */
+  #leaveForToken(): boolean {
+    if (this.session.conn) return false;
+    const { user, owner } = this.writes;
+    const other = user && otherUserOf(this.#token, user, this.#userClaims ?? []);
+    return this.leaveIdentity(owner, { app: identityOf(this.#token).app, user: other });
+  }
+  protected override leaveIdentity(previous: Identity, next: Identity): boolean {
+    const isOtherApp = changeBetween(previous, next) === "otherApp";
+    const isWrongGuess = isOtherApp && this.writes.identity === this.#guess;
+    const { user } = this.#facade;
+    if (isOtherApp && user) this.showIdentity({ app: next.app, user: next.user || user });
+    return super.leaveIdentity(previous, next, this.expectsAnyUser || isWrongGuess);
+  }
+  /** The server has shown which claims name the user, so an earlier token that it never accepted can be read too. */
+  protected override previousIdentity({ user }: Identity): Identity {
+    if (this.writes.user) return this.writes.identity;
+    return { app: this.writes.owner.app, user: otherUserOf(this.#ownerToken, user, claimsNaming(this.#token, user)) };
+  }
+  protected override showIdentity(identity: Identity): void {
+    const previous = this.#facade.identity;
+    const mayBeOtherApp = previous.app && !identity.app;
+    if (mayBeOtherApp || changeBetween(previous, identity)) this.chat.logs.clear(true);
+    super.showIdentity(identity);
+    if (identity.app !== previous.app) this.webPush.seen();
+  }
+  /** Returns the current identity's part of a browser storage, for the stores and the kit. */
+  browserStore(area: "localStorage" | "sessionStorage"): IdentityStore {
+    const { storagePrefix = DEFAULT_PREFIX } = this.#options;
+    const shown = this.#facade.identity;
+    const app = shown.app || (this.endedWith ? this.#dialed.app || DEFAULT_APP : "");
+    // These keys have always had the default prefix, so a client with another one counts as another app.
+    const scope = app && storagePrefix !== DEFAULT_PREFIX ? `${app}/${encodeURIComponent(storagePrefix)}` : app;
+    const store = new SafeStore(() => globalThis[area], DEFAULT_PREFIX, () => {});
+    return new IdentityStore(store, () => ({ ...shown, app: scope }));
   }
 
   // The life cycle.
@@ -307,10 +357,12 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   override connect(): Promise<void> {
     const starts = !this.session.begun;
     const connected = super.connect();
-    const user = starts ? (this.#cache?.named ?? "") : "";
-    if (user && this.writes.user && user !== this.writes.user) this.forgetUser("otherUser");
-    this.#assumeUser(user);
-    this.#cache?.open(user);
+    const named = starts ? this.#named : NOBODY;
+    if (!named.user) return connected;
+    this.leaveIdentity(this.writes.identity, named);
+    const { identity, owner } = this.writes;
+    if (identity.user) this.#cache?.open(identity);
+    else this.#assume({ app: named.app || owner.app, user: named.user });
     return connected;
   }
   protected override async dial(): Promise<void> {
@@ -325,25 +377,38 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   }
   dialing(token: string): void {
     this.#token = token;
-    this.writes.expect(userOf(token));
-    if (this.#leaveForOtherUser()) {
-      if (!this.session.begun) return; // a listener has closed the client
-      this.writes.expect(userOf(token));
-    }
+    const hint = identityOf(token);
+    if (this.#leaveForToken() && !this.session.begun) return; // a listener has closed the client
+    if (hint.app) this.#guess = undefined;
+    const { identity, owner } = this.writes;
+    if (identity.user && !identity.app && hint.app) this.#assume({ app: hint.app, user: identity.user });
+    this.writes.expect(hint);
+    if (this.writes.owner !== owner) this.#ownerToken = token;
+    this.#openOutbox(hint.app || DEFAULT_APP);
     if (!this.followSignOut()) this.#cache?.open(this.writes.owner);
+  }
+  /** Continues at an app's saved position. The server rejects another user's position, because epochs are random. */
+  #openOutbox(app: string): void {
+    if (this.session.conn || app === this.#dialed.app) return;
+    this.#dialed = { app, user: "" };
+    if (!this.#options.outbox?.position) this.#outbox?.seek(this.#position.load());
   }
   override bye(forget: boolean): void {
     this.ack();
     this.webPush.bye();
-    this.writes.expect(this.writes.owner ? "" : (this.#cache?.named ?? ""));
+    const { owner } = this.writes;
+    const { app, user } = this.#named;
+    if (!owner.user) this.writes.expect({ app: owner.app || app || this.#facade.identity.app, user });
     super.bye(forget);
   }
   protected override forgetUser(why: Departure, cause?: MusterError): void {
-    this.#cache?.remove(this.writes.owner);
+    if (why === "otherApp") this.#cache?.close(); // one app never deletes another's data
+    else this.#cache?.remove(this.writes.owner, isSignOut(why));
+    this.#ownerToken = "";
     this.#userClaims = undefined;
     super.forgetUser(why, cause);
     if (why === "otherTab" || why === "revoked") this.webPush.bye();
-    if (why !== "otherUser") this.profiles.prune();
+    if (isSignOut(why)) this.profiles.prune();
     if (cause) abandonRequests(this.session, cause);
     this.#outbox?.discard();
     this.casts.clear();
@@ -354,6 +419,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     this.#refusals.clear();
     for (const watch of this.fileWatches) watch.clear();
     this.#statuses.checkAll();
+    this.#facade.dispatchEvent(new CustomEvent("departure", { detail: why })); // internal, for the stores and the kit
   }
   protected override deviceChanged(named: boolean): void {
     this.#outbox?.move();
@@ -413,14 +479,13 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
       },
     ];
   }
-  override welcome(conn: Conn, reply: wire.ConnectReply): void {
+  override welcome(conn: Conn, reply: wire.ConnectReply, identity: Identity): void {
     const outbox = this.#outbox;
     if (outbox && !reply.outbox) this.session.redial(REGISTER_AGAIN_MS, () => outbox.hears(conn));
-    if (this.#facade.user && reply.user !== this.#facade.user) this.chat.logs.clear(true);
-    super.welcome(conn, reply);
+    super.welcome(conn, reply, identity);
     if (conn !== this.session.conn) return; // the user has signed out meanwhile
     this.#userClaims = claimsNaming(this.#token, reply.user);
-    this.#cache?.open(reply.user);
+    this.#cache?.open(identity);
     this.chat.blocks.load(conn);
     this.profiles.connected(conn);
     void this.chat.conversations.load(conn, reply.conversations);

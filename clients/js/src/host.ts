@@ -5,6 +5,7 @@ import type { Client } from "./client.js";
 import type { MusterError } from "./error.js";
 import type { SendOptions } from "./options.js";
 import type { Writer } from "./requests.js";
+import type { Identity } from "./identity.js";
 import type { Room } from "./room.js";
 import type { RoomOptions } from "./subscriptions.js";
 import type { Message } from "./unsent.js";
@@ -13,6 +14,7 @@ import type * as wire from "./wire.js";
 /** @internal The members of the public Muster object that a lobby uses for its room. */
 export interface LobbyChat {
   readonly user: string;
+  readonly identity: Identity;
   enter(room: string, how?: RoomOptions): Room;
   messages(room: string): readonly Message[];
   send(room: string, body: unknown, how?: SendOptions): Promise<wire.SendReply>;

@@ -27,7 +27,7 @@ export { messageId } from "./tab.js";
 export { Thread } from "./thread.js";
 export { TurnGame } from "./game.js";
 export { View } from "./view.js";
-export type { BlobStore, CacheOptions, CacheStore } from "./cache.js";
+export type { CacheOptions } from "./cache.js";
 export type { Commands } from "./commands.js";
 export type { Conversation } from "./conversations.js";
 export type { MusterEvent, MusterEvents, PresenceEvents, Stale } from "./events.js";

@@ -1,4 +1,4 @@
-import type { CacheStore } from "./cache.js";
+import type { CacheStore } from "./storage.js";
 
 const ITEMS = "items";
 

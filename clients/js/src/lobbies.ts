@@ -64,13 +64,14 @@ export class Lobbies<Body = unknown> {
     const client = this.#client;
     const options = { signal, local: !this.get(how.room), takesSeat: true }; // any tab may return to a seat
     let state = await client.write("room.join", { ...how, client_id }, options);
-    const { user } = this.#muster;
+    const { identity } = this.#muster;
     try {
       while (state.place || state.asking) {
         const { room, asking } = state;
         onPlace?.(state.place ?? 0);
         await abortable(new Promise((resolve) => setTimeout(resolve, WAITLIST_POLL_MS)), signal);
-        if (user !== this.#muster.user) throw new MusterError({ name: "CLOSED", message: "the user has changed" });
+        if (identity !== this.#muster.identity)
+          throw new MusterError({ name: "CLOSED", message: "the user has changed" });
         if (asking) state = await request(client.session, "room.get", { room }, signal);
         else state = await client.write("room.join", how, options);
         if (asking && !state.asking && !state.role)

@@ -5,6 +5,7 @@ import { MusterError } from "./error.js";
 import type { MusterEvents } from "./events.js";
 import type { FileUrl, UploadOptions } from "./files.js";
 import { FullClient } from "./fullclient.js";
+import type { IdentityStore } from "./identitystore.js";
 import { trackListeners } from "./listeners.js";
 import type { Lobbies } from "./lobbies.js";
 import { notEntered } from "./log.js";
@@ -75,6 +76,10 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   /** @internal The `caps` claim of the token in use. */
   get caps(): readonly string[] | undefined {
     return this.#client.session.caps;
+  }
+  /** @internal Returns the current identity's part of a browser storage. */
+  browserStore(area: "localStorage" | "sessionStorage"): IdentityStore {
+    return this.#client.browserStore(area);
   }
   /** Web Push notifications in this browser. Requires the `push` option. */
   get push(): Push {

@@ -65,7 +65,7 @@ export interface MusterOptions {
   cache?: CacheOptions;
   /** How long an upload may make no progress before the client tries again, in milliseconds. Default: 60,000. */
   uploadStallMs?: number;
-  /** The prefix of the client's storage keys. Default: "muster." */
+  /** The prefix of the client's storage keys. Give each server that shares a storage its own. Default: "muster." */
   storagePrefix?: string;
   /** The WebSocket class. Default: the global one, or the `ws` package if there is none. */
   WebSocket?: SocketClass;

@@ -89,14 +89,16 @@ export class Outbox {
 
   /** Loads the position on the first call, then starts or resumes calling the handler. */
   async start(): Promise<void> {
-    if (this.#era === 0 && !this.#queued.epoch) {
-      const { epoch = "", offset = 0 } = (await this.#load()) ?? {};
-      this.#queued = { epoch, offset };
-      this.#anyOffset = !offset;
-      this.#done = this.#acked = offset;
-    }
+    if (this.#era === 0 && !this.#queued.epoch) this.seek(await this.#load());
     this.#stopped = false;
     void this.#run();
+  }
+  /** @internal Continues after a saved position, or without one at the oldest retained entry. */
+  seek(position: Position | null | undefined): void {
+    const { epoch = "", offset = 0 } = position ?? {};
+    this.#queued = { epoch, offset };
+    this.#anyOffset = this.#newDevice || !offset;
+    this.#done = this.#acked = offset;
   }
   /**
    * Loads the position. Blocked storage counts as empty. Other errors are thrown, because ignoring a saved position
@@ -129,9 +131,7 @@ export class Outbox {
 
   /** @internal Discards an invalid saved position, and restarts at the oldest retained entry. */
   forget(): void {
-    this.#queued = { epoch: "", offset: 0 };
-    this.#done = this.#acked = 0;
-    this.#anyOffset = true;
+    this.seek(null);
     void this.#save({ ...this.#queued });
   }
 

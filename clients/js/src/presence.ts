@@ -2,6 +2,7 @@ import { MIN_TTL_MS } from "./claims.js";
 import { Client } from "./client.js";
 import type { Answer, Method, Params } from "./conn.js";
 import { type PresenceEvents, Target } from "./events.js";
+import { NOBODY } from "./identity.js";
 import type { PresenceOptions } from "./options.js";
 import type { Room } from "./room.js";
 import type { Connection } from "./session.js";
@@ -16,6 +17,8 @@ export class PresenceClient<Events = PresenceEvents> extends Target<Events> {
   /** The user's own presence, including their claims and whether they are invisible. */
   me: wire.Self | null = null;
   user = "";
+  /** @internal The app and `user`. It is the same object until one of them changes. */
+  identity = NOBODY;
   node = "";
   sessionId = "";
   resumed = false;

@@ -1,4 +1,5 @@
 import { MusterError, asError } from "./error.js";
+import { type Identity, changeBetween } from "./identity.js";
 import { hidden } from "./page.js";
 import { backoff } from "./retry.js";
 import type { Session } from "./session.js";
@@ -42,7 +43,7 @@ export interface Notified {
 
 /** @internal The client that a {@link Push} belongs to. */
 export interface PushOwner {
-  user(): string;
+  identity(): Identity;
   device(): string;
   changed(state: PushState): void;
   tapped(about: Notified): void;
@@ -51,11 +52,12 @@ export interface PushOwner {
 
 const CONFIRM_MS = 24 * 3_600_000; // the server drops subscriptions that stay unconfirmed
 const SUBSCRIBER = "push"; // the storage key for the user who has subscribed in this browser
+const SUBSCRIBER_APP = "push.app"; // missing after an older release, until the user connects
 
 const supported = (): boolean =>
   !!globalThis.navigator?.serviceWorker && "PushManager" in globalThis && "Notification" in globalThis;
 
-/** Manages Web Push notifications. A browser has one subscription for all its tabs, and it belongs to one user. */
+/** Manages Web Push notifications. A browser has one subscription for all its tabs, for one user of one app. */
 export class Push {
   #options: PushOptions | undefined;
   #session: Session;
@@ -82,8 +84,17 @@ export class Push {
   get state(): PushState {
     if (!this.#options) return "unsupported";
     if (Notification.permission === "denied") return "denied";
-    const wanted = this.#store.getItem(SUBSCRIBER) === this.#owner.user();
+    const { user } = this.#subscriber;
+    const wanted = user && user === this.#owner.identity().user && !this.#isForOtherApp;
     return wanted && Notification.permission === "granted" ? "on" : "off";
+  }
+  get #subscriber(): Identity {
+    const user = this.#store.getItem(SUBSCRIBER) ?? "";
+    return { app: (user && this.#store.getItem(SUBSCRIBER_APP)) ?? "", user };
+  }
+  /** Whether the subscription belongs to another app. */
+  get #isForOtherApp(): boolean {
+    return changeBetween(this.#subscriber, this.#owner.identity()) === "otherApp";
   }
 
   /** Asks for permission and subscribes. Call it directly in a click or tap handler, before any `await`. */
@@ -95,13 +106,16 @@ export class Push {
       throw new MusterError({ name: "NOT_ALLOWED", message: "the user has not allowed notifications" });
     }
     await this.#session.up();
-    await this.#runExclusive(() => this.#register());
+    await this.#runExclusive(async () => {
+      if (this.#isForOtherApp) await this.#end(); // its pushes must not arrive at this app's endpoint
+      await this.#register();
+    });
     this.#confirmIn(CONFIRM_MS);
   }
 
   /** Stops pushes to this browser. Works without a connection. */
   async unsubscribe(): Promise<void> {
-    if (!this.#options) return;
+    if (!this.#options || this.#isForOtherApp) return;
     await this.#runExclusive(() => this.#end());
     // If this command is lost, the server learns from the push service at the next push.
     this.#session.conn?.call("device", {}).catch(() => {});
@@ -118,6 +132,7 @@ export class Push {
   listen(signal: AbortSignal): void {
     if (!this.#options) return;
     const receive = ({ data }: MessageEvent) => {
+      if (this.#isForOtherApp) return;
       if (data?.muster) this.#owner.tapped(data.muster);
       else if (data?.musterPush === "changed") this.confirm();
     };
@@ -131,7 +146,9 @@ export class Push {
   seen(): void {
     if (!this.#options || hidden()) return;
     this.#reportState(); // another tab or the browser's settings may have changed the state
-    if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
+    const { app, user } = this.#subscriber;
+    const isOwn = user && (!app || app === this.#owner.identity().app);
+    if (isOwn) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
   }
 
   /**
@@ -142,10 +159,10 @@ export class Push {
     if (!this.#options || !this.#session.conn) return;
     this.#confirmIn(CONFIRM_MS);
     this.#runExclusive(async () => {
-      const subscriber = this.#store.getItem(SUBSCRIBER);
-      if (!subscriber) return;
-      if (subscriber !== this.#owner.user()) await this.#end(); // another user has signed in
-      else if (Notification.permission === "granted") await this.#register();
+      const { user } = this.#subscriber;
+      if (!user) return;
+      if (user !== this.#owner.identity().user) await this.#end(); // another user has signed in
+      else if (this.state === "on") await this.#register();
     }).catch((error: MusterError) => {
       if (error.retryable) this.#confirmIn(backoff(failures, error.retryAfterMs), failures + 1);
       else this.#owner.error(error);
@@ -158,7 +175,7 @@ export class Push {
   }
 
   async #register(): Promise<void> {
-    const user = this.#owner.user();
+    const identity = this.#owner.identity();
     const { key: vapid } = await this.#session.call("webpush.key", {});
     const key = Uint8Array.from(atob(vapid.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
     const { pushManager } = await this.#registration();
@@ -169,17 +186,19 @@ export class Push {
       subscription = null;
     }
     subscription ??= await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
-    if (user !== this.#owner.user()) return; // the new user has not opted in
+    if (identity !== this.#owner.identity()) return; // the new user has not opted in
     const { endpoint, keys } = subscription.toJSON();
     const url = this.#url();
     const token = JSON.stringify({ endpoint, keys, vapid, url });
     await this.#session.call("device", { provider: "webpush", token });
+    const { app, user } = identity;
+    this.#store.setItem(SUBSCRIBER_APP, app);
     this.#store.setItem(SUBSCRIBER, user);
-    await this.#saveForWorker({ user, device: this.#owner.device(), vapid, url });
+    await this.#saveForWorker({ app, user, device: this.#owner.device(), vapid, url });
   }
 
   /** Stores what the worker needs to renew the subscription by itself, or deletes it. A worker has no localStorage. */
-  async #saveForWorker(details?: Record<"user" | "device" | "vapid" | "url", string>): Promise<void> {
+  async #saveForWorker(details?: Record<"app" | "user" | "device" | "vapid" | "url", string>): Promise<void> {
     const { scope } = await this.#registration();
     try {
       const cache = await caches.open("muster-push");
@@ -194,6 +213,7 @@ export class Push {
     const subscription = await (await this.#registration()).pushManager.getSubscription();
     await subscription?.unsubscribe();
     this.#store.removeItem(SUBSCRIBER);
+    this.#store.removeItem(SUBSCRIBER_APP);
     await this.#saveForWorker();
     await this.#closeShown();
   }

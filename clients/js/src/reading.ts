@@ -93,7 +93,8 @@ export class AutoReader {
       const readable = seen === undefined ? undefined : find(seen);
       if (!readable || isIdle) return;
       const { offset } = readable;
-      const log = `${this.#client.writes.user} ${readable.log}`;
+      const { app, user } = this.#client.writes.identity;
+      const log = `${app} ${user} ${readable.log}`;
       const isCovered = () => offset <= done.offset || readable.hasNewsAfter?.(done.offset) === false;
       const isDone = log === done.log && (upTo ? isCovered() : offset === done.offset);
       if (isDone || when?.() === false) return;

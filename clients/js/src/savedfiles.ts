@@ -1,6 +1,7 @@
-import type { BlobStore } from "./cache.js";
 import { asError, fault } from "./error.js";
+import { fileKey, parseFileKey } from "./identitystore.js";
 import { localIdTime } from "./localid.js";
+import type { BlobStore } from "./storage.js";
 
 const ORPHAN_MS = 7 * 86_400_000; // a younger file may belong to the queue of another tab
 
@@ -13,31 +14,40 @@ export class SavedFiles {
 
   constructor(store: BlobStore | undefined, prefix: string, report: (error: unknown) => void) {
     this.#store = store;
-    this.#prefix = `${prefix}file.`;
+    this.#prefix = prefix;
     this.#report = report;
   }
 
-  save(id: string, data: Blob): void {
-    void this.#enqueue((store) => store.set(this.#prefix + id, data));
+  save(id: string, app: string, data: Blob): void {
+    void this.#enqueue((store) => store.set(this.#prefix + fileKey(id, app), data));
   }
-  load(id: string): Promise<Blob | undefined> {
-    return this.#enqueue(async (store) => (await store.get(this.#prefix + id)) ?? undefined);
-  }
-  remove(id: string): void {
-    void this.#enqueue((store) => store.remove(this.#prefix + id));
-  }
-  /** Removes all files that are not in use. */
-  clear(inUse: (id: string) => boolean): void {
-    void this.#enqueue(async (store) => {
-      const keys = (await store.keys()).filter((key) => key.startsWith(this.#prefix));
-      for (const key of keys) if (!inUse(key.slice(this.#prefix.length))) await store.remove(key);
+  load(id: string, app: string): Promise<Blob | undefined> {
+    return this.#enqueue(async (store) => {
+      const own = await store.get(this.#prefix + fileKey(id, app));
+      return own ?? (await store.get(this.#prefix + fileKey(id, ""))) ?? undefined;
     });
   }
-  /** Removes the old files whose queue is gone, such as that of a closed tab. */
-  removeOrphans(inUse: (id: string) => boolean): void {
-    this.clear((id) => inUse(id) || Date.now() - localIdTime(id) < ORPHAN_MS);
+  remove(id: string): void {
+    this.#removeIf((file) => file.id === id);
+  }
+  /** Removes an app's files that are not in use, or if the app is unknown, those of all apps. */
+  clear(app: string, inUse: (id: string) => boolean): void {
+    this.#removeIf((file) => (!app || file.app === app) && !inUse(file.id));
+  }
+  /** Removes the old files whose queue is gone, such as that of a closed tab, unless they are another app's. */
+  removeOrphans(app: string, inUse: (id: string) => boolean): void {
+    const isOrphan = (id: string) => !inUse(id) && Date.now() - localIdTime(id) >= ORPHAN_MS;
+    this.#removeIf((file) => (!file.app || file.app === app) && isOrphan(file.id));
   }
 
+  #removeIf(matches: (file: { id: string; app: string }) => boolean): void {
+    void this.#enqueue(async (store) => {
+      for (const key of await store.keys()) {
+        const file = parseFileKey(key.slice(this.#prefix.length));
+        if (key.startsWith(this.#prefix) && file.id && matches(file)) await store.remove(key);
+      }
+    });
+  }
   #enqueue<T>(task: (store: BlobStore) => Promise<T>): Promise<T | undefined> {
     const store = this.#store;
     const result = this.#tasks

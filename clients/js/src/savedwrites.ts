@@ -1,3 +1,5 @@
+import { type Identity, NOBODY } from "./identity.js";
+import { IdentityStore, queueName } from "./identitystore.js";
 import type { SafeStore } from "./storage.js";
 import type * as wire from "./wire.js";
 import type { WriteData } from "./writes.js";
@@ -19,8 +21,6 @@ export interface Saved {
   notes: Note[];
 }
 
-const keyOf = (user: string) => `writes.${user}`;
-
 function parse<T>(text: string | null): T | undefined {
   try {
     return JSON.parse(text ?? "null") ?? undefined;
@@ -30,19 +30,25 @@ function parse<T>(text: string | null): T | undefined {
 }
 const listOf = <T>(value: T[] | undefined): T[] => (Array.isArray(value) ? value.filter(Boolean) : []);
 
-/** @internal The format of the write queues in storage. Invalid data counts as an empty queue. */
+/** @internal One identity's write queue in storage. Invalid data counts as an empty queue. */
 export class SavedWrites {
+  readonly owner: Identity;
   #store: SafeStore;
+  #own: IdentityStore;
+  #name: string;
   #text: string | null = null;
   #parsed: Saved = { writes: [], notes: [] };
 
-  constructor(store: SafeStore) {
+  constructor(store: SafeStore, owner = NOBODY) {
+    this.owner = owner;
     this.#store = store;
+    this.#own = new IdentityStore(store, () => owner);
+    this.#name = queueName(owner);
   }
 
-  /** Returns a user's queue. The result is the same object while the storage is unchanged; don't modify it. */
-  read(user: string): Saved {
-    const text = this.#store.getItem(keyOf(user));
+  /** Returns the queue. The result is the same object while the storage is unchanged; don't modify it. */
+  read(): Saved {
+    const text = this.#own.getItem(this.#name);
     if (text !== this.#text) {
       const saved = parse<Saved>(text);
       const writes = listOf(saved?.writes).filter((w) => w.key && typeof w.method === "string" && w.params);
@@ -50,15 +56,24 @@ export class SavedWrites {
     }
     return this.#parsed;
   }
-  /** Replaces a user's queue, and returns whether the storage has accepted it. */
-  write(user: string, saved: Saved): boolean {
-    if (saved.writes.length || saved.notes.length) return this.#store.keep(keyOf(user), JSON.stringify(saved));
-    this.#store.removeItem(keyOf(user));
+  /** Replaces the queue, and returns whether the storage has accepted it. */
+  write(saved: Saved): boolean {
+    if (saved.writes.length || saved.notes.length) return this.#own.keep(this.#name, JSON.stringify(saved));
+    this.#own.removeItem(this.#name);
     return true;
   }
+  /** Deletes the queue of a user who has signed out, except for the writes that must still be sent. */
+  forget(stays: (write: WriteData) => boolean): void {
+    this.takeLegacy("");
+    const writes = this.read().writes.filter(stays);
+    if (writes.length) this.write({ writes, notes: [] });
+    else this.#own.forget(this.#name);
+  }
 
-  /** Removes and returns the messages that an earlier release has saved for a user. */
-  takeLegacy(user: string, device: string): WriteData[] {
+  /** Removes and returns the messages that an earlier release has saved for the user. */
+  takeLegacy(device: string): WriteData[] {
+    const { app, user } = this.owner;
+    if (!app) return []; // there may be nowhere to save them yet
     type Unsent = { user: string; device: string; tried: boolean; at: number; send: wire.Send };
     const all = listOf(parse<Unsent[]>(this.#store.getItem(LEGACY_KEY)));
     const others = all.filter((unsent) => unsent.user !== user);

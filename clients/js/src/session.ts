@@ -1,11 +1,12 @@
 import { ANSWER_MS, Conn, HeldBack, TOO_FAST, UNREADABLE } from "./conn.js";
 import type { Answer, Listener, Method, Params, Socket } from "./conn.js";
 import { MusterError, asError, fault, setback } from "./error.js";
+import { DEFAULT_APP, type Identity } from "./identity.js";
 import { importWs } from "./importws.js";
 import { Pace } from "./pace.js";
 import { backoff, verdict } from "./retry.js";
 import { Patience } from "./stall.js";
-import { Token, type TokenSource, capsOf, isRestricted } from "./token.js";
+import { Token, type TokenSource, capsOf, identityOf, isRestricted } from "./token.js";
 import type { Transport, Transports } from "./transports.js";
 import type * as wire from "./wire.js";
 
@@ -44,7 +45,7 @@ export interface Owner extends Pick<Listener, "answered"> {
    * `plain`, it omits all users and rooms.
    */
   declare(conn: Conn, plain: boolean): [Omit<wire.Connect, "token">, (part: wire.ConnectReply) => void];
-  welcome(conn: Conn, reply: wire.ConnectReply): void;
+  welcome(conn: Conn, reply: wire.ConnectReply, identity: Identity): void;
   push(conn: Conn, push: wire.Push): void;
   pong(conn: Conn): wire.Command;
   /** The client has a token, and is about to connect with it. */
@@ -205,10 +206,7 @@ export class Session {
     const [wants, take] = this.#owner.declare(conn, this.#plain);
     try {
       const onPart = (part: wire.ConnectReply) => {
-        if (!conn.openedAt) {
-          this.restricted = isRestricted(token);
-          this.#welcome(conn, part, transport);
-        }
+        if (!conn.openedAt) this.#welcome(conn, part, token, transport);
         if (conn === this.conn) take(part);
       };
       await conn.call("connect", { token, ...wants }, onPart, { unpaced: true }); // the server waits only 5 s for it
@@ -227,7 +225,8 @@ export class Session {
     }
   }
 
-  #welcome(conn: Conn, reply: wire.ConnectReply, transport: Transport): void {
+  #welcome(conn: Conn, reply: wire.ConnectReply, token: string, transport: Transport): void {
+    this.restricted = isRestricted(token);
     this.transport = transport;
     const probe = async () => open(this.#socket ?? (await nodeSocket()), this.url);
     this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
@@ -253,11 +252,12 @@ export class Session {
     const left = (at?: number) => (at ? at - Date.now() - ahead : undefined);
     const refresh = async (token: string) => left((await this.call("refresh", { token })).exp_at);
     this.#token.renewIn(left(exp_at), refresh, (error) => {
-      // The token is for another user or device. Connecting with it shows which.
+      // The token is for another app, user or device. Connecting with it shows which.
       if (asError(error)?.code === PERMISSION_DENIED) this.conn?.end(0, asError(error).message);
       this.#owner.error(error);
     });
-    this.#owner.welcome(conn, reply);
+    const app = reply.app || identityOf(token).app || DEFAULT_APP; // an older server names only the user
+    this.#owner.welcome(conn, reply, { app, user: reply.user });
     for (const { resolve } of this.#waiting.splice(0)) resolve();
   }
   serverTime(): number {

@@ -1,8 +1,28 @@
+/** @internal The default of the `storagePrefix` option. */
+export const DEFAULT_PREFIX = "muster.";
+
 /** A synchronous string store, such as localStorage. */
 export interface Store {
   getItem(key: string): string | null;
   setItem(key: string, value: string): void;
   removeItem(key: string): void;
+}
+
+/** A string store whose methods can be async, such as {@link indexedDbStore} or React Native's AsyncStorage. */
+export interface CacheStore {
+  getItem(key: string): string | null | undefined | Promise<string | null | undefined>;
+  setItem(key: string, value: string): unknown;
+  removeItem(key: string): unknown;
+  /** Keeps the files of unsent messages across a reload. {@link indexedDbStore} has it. */
+  blobs?: BlobStore;
+}
+
+/** A store for files. */
+export interface BlobStore {
+  get(key: string): Promise<Blob | null | undefined>;
+  set(key: string, value: Blob): Promise<unknown>;
+  remove(key: string): Promise<unknown>;
+  keys(): Promise<string[]>;
 }
 
 /** @internal Wraps a store that may be full, blocked or missing. Values that it cannot save stay in memory. */

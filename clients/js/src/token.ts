@@ -1,5 +1,6 @@
 import { ANSWER_MS } from "./conn.js";
 import { setback } from "./error.js";
+import { DEFAULT_APP, type Identity, NOBODY } from "./identity.js";
 
 const MAX = 8_192; // the server's limit for a token, in characters
 
@@ -17,10 +18,12 @@ function claimsOf(token: string): Record<string, unknown> {
   }
 }
 
-/** @internal Returns the `sub` claim of a token, or "". */
-export function userOf(token: string): string {
-  const { sub } = claimsOf(token);
-  return typeof sub === "string" ? sub : "";
+/** @internal Returns whom a token names. Its app is certain, but the server may take the user from another claim. */
+export function identityOf(token: string): Identity {
+  const claims = claimsOf(token);
+  if (!Object.keys(claims).length) return NOBODY;
+  const { app, sub } = claims;
+  return { app: typeof app === "string" ? app : DEFAULT_APP, user: typeof sub === "string" ? sub : "" };
 }
 
 /** @internal Returns whether a token is restricted to some rooms. */

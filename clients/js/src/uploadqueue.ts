@@ -1,7 +1,8 @@
 import type { Answer, Method, Params } from "./conn.js";
-import { type DurableHost, type DurableOptions, DurableQueue } from "./durable.js";
+import { type DurableHost, type DurableOptions, DurableQueue, type DurableWrite } from "./durable.js";
 import { type MusterError, asError, fault } from "./error.js";
 import type { Files } from "./files.js";
+import type { Identity } from "./identity.js";
 import { isLocalId, newLocalId } from "./localid.js";
 import type { SendOptions } from "./options.js";
 import type { SavedFiles } from "./savedfiles.js";
@@ -91,7 +92,7 @@ function holdLock(name: string, signal: AbortSignal): Promise<void> {
 export class UploadQueue extends DurableQueue {
   #host: UploadHost;
   #saved: SavedFiles;
-  #jobs = new Map<Write, Job>();
+  #jobs = new Map<DurableWrite, Job>();
   #given = new WeakMap<string[], (Blob | undefined)[]>(); // by the `localIds` of a write that is being added
 
   constructor(host: UploadHost, shared: boolean, saved: SavedFiles) {
@@ -116,13 +117,16 @@ export class UploadQueue extends DurableQueue {
     super.pump();
     this.updateJobs();
   }
-  override start(user: string): void {
-    super.start(user);
-    this.#saved.removeOrphans(this.#isInUse);
+  override start(identity: Identity): void {
+    super.start(identity);
+    if (identity.app) this.#saved.removeOrphans(identity.app, this.#isInUse);
   }
   override clear(why: Departure, cause?: MusterError): void {
+    if (why === "otherApp") return super.clear(why, cause);
+    const { app } = this.owner;
+    this.#host.chat.files.notes.clear();
     super.clear(why, cause);
-    if (why !== "otherTab") this.#saved.clear(this.#isInUse); // the user may be back in that tab
+    if (why !== "otherTab") this.#saved.clear(app, this.#isInUse); // the user may be back in that tab
   }
   #isInUse = (id: string) => this.list.some(({ data }) => data.localIds?.includes(id));
 
@@ -132,6 +136,7 @@ export class UploadQueue extends DurableQueue {
       if (this.list.includes(write)) continue;
       this.#jobs.delete(write);
       controller.abort();
+      if (write.parked) continue;
       for (const id of write.data.localIds ?? []) if (!this.#isInUse(id)) this.#forget(id);
     }
     for (const write of this.list) if (write.data.localIds && !this.#jobs.has(write)) this.#startJob(write);
@@ -147,7 +152,8 @@ export class UploadQueue extends DurableQueue {
     this.#jobs.set(write, job);
     write.uploads = ids.map((id, i) => ({ data: blobs?.[i], progress: isLocalId(id) ? 0 : 1 }));
     if (!blobs) return void this.#load(write);
-    for (const [i, data] of blobs.entries()) if (data && isLocalId(ids[i])) this.#saved.save(ids[i], data);
+    for (const [i, data] of blobs.entries())
+      if (data && isLocalId(ids[i])) this.#saved.save(ids[i], this.owner.app, data);
     if (!awaitsUploads(write.data)) return;
     void this.#lock(write, job);
     void this.#run(write, job, () => this.#uploadAll(write, job));
@@ -159,7 +165,7 @@ export class UploadQueue extends DurableQueue {
   /** Reads the files that another page has saved. */
   async #load(write: Write): Promise<void> {
     for (const [i, id] of fileIdsOf(write).entries()) {
-      const data = isLocalId(id) && !write.uploads?.[i]?.data && (await this.#saved.load(id));
+      const data = isLocalId(id) && !write.uploads?.[i]?.data && (await this.#saved.load(id, this.owner.app));
       if (data) this.#show(write, i, { data });
     }
   }

@@ -1,5 +1,6 @@
 import type { Answer, Conn, Method, Params } from "./conn.js";
 import { type MusterError, fault } from "./error.js";
+import { type Identity, NOBODY } from "./identity.js";
 import { replaces } from "./replacing.js";
 import { backoff } from "./retry.js";
 import { REMOVES_IF } from "./rules.js";
@@ -84,9 +85,12 @@ export interface Write {
 
 /**
  * @internal Why the queue loses its user: they have signed out here or in another tab, the server has signed them out,
- * or another user has connected.
+ * or another identity has taken their place.
  */
-export type Departure = "bye" | "otherTab" | "revoked" | "otherUser";
+export type Departure = "bye" | "otherTab" | "revoked" | "otherUser" | "otherApp";
+
+/** @internal */
+export const isSignOut = (why: Departure): boolean => why !== "otherUser" && why !== "otherApp";
 
 /** Returns the error for a write that ends without a result from the server. */
 function abandoned({ tried, method }: WriteData, { code, name, message }: MusterError): MusterError {
@@ -114,16 +118,19 @@ export class WriteQueue {
   #flushing: Write[] = [];
   /** The writes without a final result, oldest first. */
   list: Write[] = [];
-  /** Whose writes these are. It is empty before the first connection and after `bye`. */
-  user = "";
+  /** Whose writes these are. It is nobody before the first connection and after `bye`. */
+  identity = NOBODY;
 
   constructor(host: WriteHost) {
     this.#host = host;
   }
 
-  /** The user, or before the first connection the best guess. */
-  get owner(): string {
-    return this.user;
+  get user(): string {
+    return this.identity.user;
+  }
+  /** The identity, or before the first connection the best guess. */
+  get owner(): Identity {
+    return this.identity;
   }
 
   /** Enqueues a command, and resolves to its reply. */
@@ -233,9 +240,9 @@ export class WriteQueue {
     for (const { reject } of callers.splice(0)) reject(error);
   }
 
-  /** A user has connected. The caller has already removed the writes of any other user. */
-  start(user: string): void {
-    this.user = user;
+  /** A user has connected. The caller has already removed the writes of any other identity. */
+  start(identity: Identity): void {
+    this.identity = identity;
     this.pump();
   }
   /**
@@ -254,11 +261,12 @@ export class WriteQueue {
   }
   /** Forgets the writes of a user who has gone. Their callers fail with `cause`, if it is set. */
   clear(why: Departure, cause?: MusterError): void {
+    const reason = why === "otherApp" ? "the app has changed" : "the user has signed out";
     for (const write of this.list.splice(0)) {
-      const cancelled = why !== "otherUser" && (!write.data.tried || write.data.method === "send");
+      const cancelled = isSignOut(why) && (!write.data.tried || write.data.method === "send");
       const name = cancelled ? "CANCELLED" : "CLOSED";
-      this.reject(write, abandoned(write.data, cause ?? fault(name, "the user has signed out")));
+      this.reject(write, abandoned(write.data, cause ?? fault(name, reason)));
     }
-    this.user = "";
+    this.identity = NOBODY;
   }
 }

@@ -102,6 +102,15 @@ test("a transcript keeps an agent's messages until they are erased", async () =>
   assertRemoved(next);
 });
 
+test("a transcript stays in its app", async () => {
+  const { page, reload } = await openEndedCase();
+  await page.step(() => page.muster.close());
+  await page.step(() => up(page.muster, { ...WELCOME, app: "globex" }));
+  assert.deepEqual(transcriptOf(page), []);
+  await page.step(() => page.muster.bye());
+  assertKept(await reload());
+});
+
 test("a transcript notices an erasure between two pages, and is gone after a day", async () => {
   const { replies, reload } = await openEndedCase();
   replies.profiles = { profiles: [{ user: "bob" }] };

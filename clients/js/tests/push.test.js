@@ -377,3 +377,30 @@ test("a worker without a token has an open page renew the subscription", async (
   b.worker.dispatchEvent(new MessageEvent("message", { data: w.told[0] }));
   assert.deepEqual([w.said, endpoints({ tokens: await serve(socket) })], [[], ["2"]]);
 });
+
+test("another app neither uses nor ends the subscription, and subscribes at a new endpoint", async (t) => {
+  const b = browser(t);
+  const { m: first } = await subscribed();
+  const m = client({ push: {} });
+  const connect = () => up(m, { app: "globex" });
+  assert.deepEqual([await serve(await connect()), m.push.state], [[], "off"]);
+  m.bye();
+  const socket = await connect();
+  assert.deepEqual([first.push.state, !!b.subscription], ["on", true]);
+  const [tokens] = await Promise.all([serve(socket), m.push.subscribe()]);
+  assert.deepEqual([endpoints({ tokens }), first.push.state, m.push.state], [["2"], "off", "on"]);
+});
+
+test("the worker sends nothing with the token of another app or user", async (t) => {
+  const b = browser(t);
+  await subscribed();
+  const w = worker();
+  w.load(SPEAKING, b);
+  for (const claims of [{ sub: "alice", app: "globex" }, { sub: "bob" }]) {
+    w.token = `header.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.signature`;
+    await w.push(4);
+    await w.tap({ action: "muster:reply", reply: "soon" });
+    await w.changeSubscription();
+    assert.deepEqual([w.said, w.shown.at(-1).body], [[], "⚠ soon"]);
+  }
+});

@@ -1,7 +1,7 @@
 import { type Root, createRoot } from "react-dom/client";
 import { Muster, type MusterOptions } from "../index.js";
+import { DEFAULT_PREFIX, SafeStore } from "../storage.js";
 import { Chat, ChatProvider, type ChatProviderProps, Conversation, SupportChat } from "../ui/index.js";
-import { loadJson, saveJson } from "../ui/saved.js";
 import { Launcher } from "./launcher.js";
 import css from "./styles.js";
 
@@ -33,6 +33,7 @@ export class MusterChatElement extends HTMLElement {
   #client: Muster | undefined;
   #due = false;
   #open: boolean | undefined;
+  #tabStore = new SafeStore(() => sessionStorage, DEFAULT_PREFIX, () => {}); // being open belongs to no identity
   #strings: ChatProviderProps["strings"];
 
   constructor() {
@@ -73,11 +74,11 @@ export class MusterChatElement extends HTMLElement {
   }
   #setOpen(open: boolean): void {
     this.#open = open;
-    if (this.hasAttribute("stay-open")) saveJson("sessionStorage", this.#openKey, open || undefined);
+    if (this.hasAttribute("stay-open")) this.#tabStore.keep(this.#openKey, String(open));
     this.#renderSoon();
   }
   get #openKey(): string {
-    return `muster.open.${["support", "room", "user"].map((name) => this.getAttribute(name))}`;
+    return `open.${["support", "room", "user"].map((name) => this.getAttribute(name))}`;
   }
 
   connectedCallback(): void {
@@ -114,7 +115,7 @@ export class MusterChatElement extends HTMLElement {
     const view = support
       ? <SupportChat kind={support} />
       : place ? <Conversation room={place} /> : <Chat defaultRoom={defaultRoom} groupKind={groupKind} />;
-    this.#open ??= this.hasAttribute("stay-open") && loadJson("sessionStorage", this.#openKey) === true;
+    this.#open ??= this.hasAttribute("stay-open") && this.#tabStore.getItem(this.#openKey) === "true";
     const open = this.#open;
     const launcher = { place, support, open, onToggle: () => this.#setOpen(!open) };
     this.#root.render(

@@ -1,4 +1,5 @@
 import { type ReactNode, useEffect, useReducer, useState } from "react";
+import { useMuster } from "../react/index.js";
 import { type Place, conversationsStore } from "../stores/index.js";
 import { IconButton } from "../ui/controls.js";
 import { useKit, useRoomId, useStoreOf } from "../ui/index.js";
@@ -7,19 +8,20 @@ import { useTranscript } from "../ui/transcript.js";
 
 /** Returns the number of unread replies in the user's case. A case keeps no read positions, so the browser does. */
 function useUnreadInCase(kind: string | undefined, open: boolean): number {
+  const muster = useMuster();
   const { user, room, messages = [] } = useTranscript(kind ?? "") ?? {};
   const [, refresh] = useReducer((n: number) => n + 1, 0);
   const [seen, setSeen] = useState<[room: string, offset: number]>();
-  const key = `muster.read.${kind}.${user}`;
-  const positions = [seen, loadJson<typeof seen>("localStorage", key)];
+  const key = `read.${kind}.${user}`;
+  const positions = [seen, loadJson<typeof seen>(muster, "localStorage", key)];
   const read = Math.max(...positions.map((position) => (position && position[0] === room ? position[1] : 0)));
   const last = messages.at(-1)?.offset ?? 0;
   const isShown = open && !document.hidden;
   useEffect(() => {
     if (!isShown || !room || last <= read) return;
     setSeen([room, last]);
-    saveJson("localStorage", key, [room, last]);
-  }, [isShown, key, room, last, read]);
+    saveJson(muster, "localStorage", key, [room, last]);
+  }, [muster, isShown, key, room, last, read]);
   useEffect(() => {
     const ended = new AbortController();
     addEventListener("storage", refresh, ended); // another tab has read them

@@ -429,9 +429,9 @@ export class ComposerStore implements Store<Draft> {
     const isChanged = ([name, value]: [string, unknown]) =>
       JSON.stringify(value) !== JSON.stringify(Object(kept)[name]);
     if (typed.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
-    const [user, resets] = [this.#muster.user, this.#resets];
+    const [identity, resets] = [this.#muster.identity, this.#resets];
     const resume = () => {
-      if (this.#draft.editing || user !== this.#muster.user || !this.#muster.me) return;
+      if (this.#draft.editing || identity !== this.#muster.identity || !this.#muster.me) return;
       this.edit(message); // don't lose the new text
       this.#replace(draft);
     };

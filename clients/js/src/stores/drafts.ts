@@ -1,5 +1,8 @@
+import type { IdentityStore } from "../identitystore.js";
 import type { Message, Muster } from "../index.js";
+import type { Departure } from "../writes.js";
 import { ComposerStore, type Draft } from "./composer.js";
+import { listen } from "./hub.js";
 import type { Place } from "./store.js";
 
 interface SavedDraft extends Partial<Draft> {
@@ -9,19 +12,21 @@ interface SavedDraft extends Partial<Draft> {
 
 /**
  * The composers of one client. Their texts are kept in `sessionStorage`, like the client's unsent messages by default.
- * They belong to one user, and are deleted when that user signs out or is replaced.
+ * They belong to one identity, and are deleted when its user signs out or another user of the app replaces them.
  */
 class Drafts {
   #muster: Muster;
   #composers = new Map<string, ComposerStore>();
-  #user = "";
+  #user = ""; // set once the server has confirmed the identity
+  #store: IdentityStore | undefined;
   #saved: Record<string, SavedDraft | undefined> = {};
 
   constructor(muster: Muster) {
     this.#muster = muster;
-    muster.addEventListener("state", () => this.#followUser());
+    muster.addEventListener("state", () => this.#loadIfConnected());
+    listen(muster, ["departure"], (why: Departure) => this.#leave(why));
     for (const type of ["conversations", "messages"]) muster.addEventListener(type, () => this.#followEpochs());
-    this.#followUser();
+    this.#loadIfConnected();
   }
   composer(place: Place, thread?: number): ComposerStore {
     const key = JSON.stringify([place, thread]);
@@ -62,17 +67,23 @@ class Drafts {
       if (isOutdated) this.composer(place, thread).moveTo(this.#roomComposer(place));
     }
   }
-  #followUser(): void {
-    const { connection, me, user } = this.#muster;
-    const signedOut = connection.state === "closed" && !me;
-    const next = signedOut ? "" : connection.state === "connected" ? user : this.#user;
-    if (next === this.#user) return;
-    const previous = this.#user;
-    if (previous) this.#withStorage((storage, key) => storage.removeItem(key));
-    this.#user = next;
-    this.#saved = Object(this.#withStorage((storage, key) => JSON.parse(storage.getItem(key) ?? "{}")));
+  #leave(why: Departure): void {
+    if (why !== "otherApp") this.#store?.forget(nameOf(this.#user));
+    this.#user = "";
+    this.#store = undefined;
+    this.#saved = {};
+    for (const composer of this.#composers.values()) composer.reset(undefined);
+  }
+  #loadIfConnected(): void {
+    const { connection, user } = this.#muster;
+    if (connection.state !== "connected" || user === this.#user) return;
+    // The stand-in for a client in an application's tests has neither departures nor a storage.
+    if (this.#user) this.#leave("otherUser");
+    this.#user = user;
+    this.#store = this.#muster.browserStore?.("sessionStorage");
+    this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)));
     for (const [key, composer] of this.#composers) {
-      if (previous || (this.#saved[key] && !composer.get().text)) composer.reset(this.#saved[key]);
+      if (this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
       else this.#save(key, composer); // what was typed before the user was known
     }
     this.#followEpochs();
@@ -83,14 +94,17 @@ class Drafts {
     const [place, thread] = JSON.parse(key);
     const epoch = thread ? (this.#saved[key]?.epoch ?? this.#muster.epochOf(place)) : undefined;
     this.#saved[key] = hasContent ? { ...saved, epoch } : undefined;
-    this.#withStorage((storage, key) => storage.setItem(key, JSON.stringify(this.#saved)));
+    this.#store?.keep(nameOf(this.#user), JSON.stringify(this.#saved));
   }
-  #withStorage(use: (storage: Storage, key: string) => unknown): unknown {
-    try {
-      return this.#user ? use(sessionStorage, `muster.drafts.${this.#user}`) : undefined;
-    } catch {
-      return undefined; // the storage is missing, full or forbidden, so drafts stay in memory
-    }
+}
+
+const nameOf = (user: string) => `drafts.${user}`;
+
+function parseDrafts(text: string | null | undefined): Record<string, SavedDraft | undefined> {
+  try {
+    return Object(JSON.parse(text ?? "{}"));
+  } catch {
+    return {};
   }
 }
 

@@ -15,17 +15,15 @@ type List = Pick<PagedList<unknown>, "reset" | "stop" | "setOffline">;
 
 /** Calls `connected` now and after each connect, and resets a list when its user signs out or is replaced. */
 export function followUser(muster: Muster, list: List, connected = () => {}) {
-  let user = muster.user;
   const check = () => {
     const { state } = muster.connection;
-    if ((state === "closed" && !muster.me) || (state === "connected" && user && user !== muster.user)) list.reset();
+    if (state === "closed" && !muster.me) list.reset();
     list.setOffline(state !== "connected", endedError(muster));
-    if (state !== "connected") return;
-    user = muster.user;
-    connected();
+    if (state === "connected") connected();
   };
   check();
-  return all(listen(muster, ["state"], check), () => list.stop()).end;
+  const stopResetting = listen(muster, ["departure"], () => list.reset());
+  return all(listen(muster, ["state"], check), stopResetting, () => list.stop()).end;
 }
 
 export function fileUrls(message: Pick<Message, "room" | "offset" | "files"> | undefined): Source<FilesView> {

@@ -95,8 +95,16 @@ export function lastMessageStore(muster: Muster, room: string): Store<Entry | un
           known = { ...known, entry: known.entry && amended(known.entry, entry, true), head: entry.offset };
         if (entry.edits) update();
       };
+      const forget = () => {
+        known = undefined;
+        requested = "";
+      };
       update();
-      return all(listen(muster, ["conversations"], update), listen(muster, ["message"], apply));
+      return all(
+        listen(muster, ["conversations"], update),
+        listen(muster, ["message"], apply),
+        listen(muster, ["departure"], forget),
+      );
     },
   });
 }

@@ -1,5 +1,6 @@
 import { type ComponentType, type ReactNode, createContext, useContext, useEffect, useMemo } from "react";
 import { useCallback, useState, useSyncExternalStore } from "react";
+import { type Identity, NOBODY } from "../identity.js";
 import type { Conversation, Entry, Message, Muster, wire } from "../index.js";
 import { useConnection, useMuster, useProfile, useProfiles } from "../react/index.js";
 import { type BeforeSend, type Store, conversationsStore, messageStore, readBody } from "../stores/index.js";
@@ -7,7 +8,7 @@ import { Boundary } from "./boundary.js";
 import { type Formats, displayText, isReadableId } from "./format.js";
 import { type Strings, english } from "./strings.js";
 
-const USER_EVENTS = ["state", "status"];
+const USER_EVENTS = ["state", "status", "departure"];
 const REVOKED = 4505;
 const DEVICE_LIMIT = 4506;
 const BLOCK_EVENTS = ["stale", "conversations"];
@@ -99,6 +100,9 @@ function useClientValue<T>(events: readonly string[], read: (muster: Muster) => 
 
 /** Returns the user's own ID. It is empty until it is known, and during server-side rendering. */
 export const useMe = (): string => useClientValue(USER_EVENTS, (muster) => muster.user, "");
+
+/** @internal Returns the app and the user. */
+export const useIdentity = (): Identity => useClientValue(USER_EVENTS, (muster) => muster.identity, NOBODY);
 
 export const useIsBlocked = (user = ""): boolean =>
   useClientValue(BLOCK_EVENTS, (muster) => muster.isBlocked(user), false);

@@ -71,9 +71,9 @@ export const ForwardDialog = replaceable<ForwardDialogProps>("ForwardDialog", ({
   const toggle = (room: string) =>
     setChosen(chosen.includes(room) ? chosen.filter((one) => one !== room) : [...chosen, room]);
   const forwardTo = async (to: Conversation) => {
-    const { user } = muster;
+    const { identity } = muster;
     const copy = await reviewCopy(message, to, beforeSend);
-    if (!copy || user !== muster.user) return "cancelled";
+    if (!copy || identity !== muster.identity) return "cancelled";
     return muster.forward(copy, to.room).then(
       () => "sent",
       (error) => {

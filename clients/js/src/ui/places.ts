@@ -8,7 +8,8 @@ const placesByClient = /* @__PURE__ */ new WeakMap<Muster, Map<string, Target>>(
 export const conversationAt = (muster: Muster, room: Place): Conversation | undefined =>
   muster.conversations.find((one) => (typeof room === "string" ? one.room === room : one.user === room.user));
 
-const keyOf = (muster: Muster, room: Place) => JSON.stringify([muster.user, room, conversationAt(muster, room)?.epoch]);
+const keyOf = (muster: Muster, room: Place) =>
+  JSON.stringify([muster.identity, room, conversationAt(muster, room)?.epoch]);
 
 /** Remembers where the user is in a room's messages, until the page is closed. At the end, they have no place. */
 export function savePlace(muster: Muster, room: Place, place: Target | undefined): void {

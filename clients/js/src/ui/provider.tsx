@@ -39,6 +39,17 @@ function SetupWarning(): null {
   return null;
 }
 
+/** Closes the dialog of an identity that has gone, because it may show or forward their messages. */
+function DialogGuard({ kit }: { kit: Kit }): null {
+  const muster = useMuster();
+  useEffect(() => {
+    const close = () => kit.showDialog(undefined);
+    muster.addEventListener("departure", close);
+    return () => muster.removeEventListener("departure", close);
+  }, [muster, kit]);
+  return null;
+}
+
 /** Takes the place of a dialog that has failed to render. */
 function FailedDialog({ kit }: { kit: Kit }): null {
   useEffect(() => {
@@ -83,6 +94,7 @@ export function ChatProvider(props: ChatProviderProps): ReactNode {
   return (
     <MusterProvider client={client as Muster}>
       <SetupWarning />
+      <DialogGuard kit={kit} />
       <KitContext.Provider value={kit}>
         <QueuedFailures />
         <Replacements.Provider value={components ?? NO_REPLACEMENTS}>

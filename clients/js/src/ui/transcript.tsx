@@ -2,7 +2,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import type { Message } from "../index.js";
 import { useConnection, useEvent, useMuster, useProfiles } from "../react/index.js";
 import { readBody } from "../stores/index.js";
-import { useAuthor, useKit, useMe } from "./context.js";
+import { useAuthor, useIdentity, useKit, useMe } from "./context.js";
 import { displayText } from "./format.js";
 import { MessageContent } from "./message.js";
 import { hueOf } from "./presence.js";
@@ -19,6 +19,7 @@ interface SavedMessage extends Message {
 
 /** The latest messages of a case, as one user has received them. */
 export interface Transcript {
+  app: string;
   user: string;
   room: string;
   messages: SavedMessage[];
@@ -77,18 +78,20 @@ function useWithoutErased(transcript: Transcript | undefined, isOpen: boolean): 
  */
 export function useTranscript(kind: string, openRoom?: string, only?: string): Transcript | undefined {
   const muster = useMuster();
-  const me = useMe();
+  const identity = useIdentity();
   const signedOut = useConnection().state === "closed" && !muster.me;
-  const [transcript, setTranscript] = useState<Transcript>();
-  const key = `muster.transcript.${kind}`;
+  const [latest, setTranscript] = useState<Transcript>();
+  const transcript = latest?.app === identity.app && latest.user === identity.user ? latest : undefined;
+  const key = `transcript.${kind}`;
   useEffect(() => {
-    if (only || !(me || signedOut)) return;
-    const saved = loadJson<Transcript>("sessionStorage", key);
-    const isOwn = !signedOut && saved?.user === me && Array.isArray(saved.messages);
+    const { app, user } = identity;
+    if (only || !(user || signedOut) || identity !== muster.identity) return;
+    const saved = loadJson<Transcript>(muster, "sessionStorage", key);
+    const isOwn = !signedOut && saved?.user === user && Array.isArray(saved.messages);
     const isUsable = isOwn && Date.now() - saved.at < MAX_AGE_MS;
-    if (isUsable) setTranscript((current) => (current?.user === me ? current : saved));
-    else saveJson("sessionStorage", key, undefined);
-  }, [key, only, me, signedOut]);
+    if (isUsable) setTranscript((shown) => (shown?.app === app && shown.user === user ? shown : { ...saved, app }));
+    else saveJson(muster, "sessionStorage", key, undefined);
+  }, [muster, key, only, identity, signedOut]);
   useEvent(muster, "messages", ({ room, messages: entries }) => {
     if (only ? room !== only : !room.startsWith(`${kind}:`)) return;
     const sent = entries.filter(({ state }) => state === "sent");
@@ -96,15 +99,15 @@ export function useTranscript(kind: string, openRoom?: string, only?: string): T
     const messages = sent.filter(({ body, deleted }) => body !== undefined && !deleted).slice(-MAX_MESSAGES);
     const seat = muster.lobbies.get(room)?.me;
     const isCustomer = seat ? seat.type === "customer" : !!transcript?.isCustomer;
-    setTranscript({ user: muster.user, room, messages, isCustomer, at: Date.now() });
+    setTranscript({ app: muster.identity.app, user: muster.user, room, messages, isCustomer, at: Date.now() });
   });
   const isWanted = only ? transcript?.room === only : transcript?.room.startsWith(`${kind}:`);
-  const own = isWanted && !signedOut && transcript?.user === me ? transcript : undefined;
+  const own = isWanted && !signedOut ? transcript : undefined;
   const current = useWithoutErased(own, own?.room === openRoom);
   if (current !== own) setTranscript(current);
   useBeforePaint(() => {
-    if (current && !only) saveJson("sessionStorage", key, current);
-  }, [key, only, current]);
+    if (current?.app === muster.identity.app && !only) saveJson(muster, "sessionStorage", key, current);
+  }, [muster, key, only, current]);
   return current;
 }
 

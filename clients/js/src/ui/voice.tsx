@@ -1,4 +1,5 @@
 import { type ReactNode, useEffect, useRef, useState } from "react";
+import type { Identity } from "../identity.js";
 import { useMuster } from "../react/index.js";
 import type { ComposerStore } from "../stores/index.js";
 import { useKit, useNow } from "./context.js";
@@ -11,7 +12,7 @@ const MICROPHONE = "M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM5.5 11a
 
 interface Recording {
   /** Who is speaking, if they have connected. The sound must not reach the next user's draft. */
-  user: string | null;
+  identity: Identity | null;
   startedAt: number;
   /** Set once the microphone is off. */
   endedAt?: number;
@@ -20,7 +21,7 @@ interface Recording {
 }
 
 /** Records a stream until `stop` is called, the time is up or the microphone is unplugged. */
-function record(stream: MediaStream, user: string | null): Recording {
+function record(stream: MediaStream, identity: Identity | null): Recording {
   const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
   const recorder = new MediaRecorder(stream, { mimeType, audioBitsPerSecond: BITS_PER_SECOND });
   const chunks: Blob[] = [];
@@ -39,7 +40,7 @@ function record(stream: MediaStream, user: string | null): Recording {
     return sound;
   };
   const timer = setTimeout(stop, MAX_MS);
-  const recording: Recording = { user, startedAt: Date.now(), stop };
+  const recording: Recording = { identity, startedAt: Date.now(), stop };
   return recording;
 }
 
@@ -83,7 +84,7 @@ export function useRecorder(store: ComposerStore): Recorder {
     try {
       stream = await navigator.mediaDevices.getUserMedia({ audio: true });
       if (request.current !== current || unfinished.current) return release(stream);
-      unfinished.current = record(stream, muster.me && muster.user);
+      unfinished.current = record(stream, muster.me && muster.identity);
       setRecording(unfinished.current);
     } catch (error) {
       if (stream) release(stream);
@@ -96,7 +97,7 @@ export function useRecorder(store: ComposerStore): Recorder {
     unfinished.current = undefined;
     setRecording(undefined);
     const sound = await ending?.stop();
-    const isSameUser = !ending?.user || (muster.me && muster.user === ending.user);
+    const isSameUser = !ending?.identity || (muster.me && muster.identity === ending.identity);
     if (!sound?.size || !isSameUser) return undefined;
     const extension = sound.type.replace("audio/", "").replace("mp4", "m4a");
     return new File([sound], `${strings.voiceMessage}.${extension}`, { type: sound.type });
