@@ -49,6 +49,7 @@ export type { Entry, Message } from "./unsent.js";
 export type { MessageUpload } from "./writes.js";
 export type { Connection } from "./session.js";
 export type { StatusChange, ViewName, ViewState, ViewStatus } from "./statuses.js";
+export type { BlobStore, CacheStore } from "./storage.js";
 export type { ThreadEvents, ThreadState } from "./thread.js";
 export type { UnreadThreadList } from "./threads.js";
 export type { Transport } from "./transports.js";
