@@ -15,7 +15,7 @@ BUILD  := $(GO) build -buildvcs=$(if $(and $(wildcard .git),$(shell git rev-pars
 PREFIX ?= /usr/local
 ARCHS  ?= amd64 arm64
 PLATFORMS ?= $(ARCHS:%=linux-%) $(ARCHS:%=darwin-%) windows-amd64
-RELEASE ?= 0.4
+RELEASE ?= 0.5
 # The commit of each release.
 COMMIT_0.1 := 0349bb2
 COMMIT_0.2 := adc6776

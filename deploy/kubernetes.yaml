@@ -87,7 +87,7 @@ spec:
       terminationGracePeriodSeconds: 60 # preStop + drain-window + 30 s
       containers:
       - name: muster
-        image: muster:0.5.0
+        image: muster:0.6.0
         securityContext:
           allowPrivilegeEscalation: false
           capabilities:
@@ -163,7 +163,7 @@ spec:
       terminationGracePeriodSeconds: 86460
       containers:
       - name: muster
-        image: muster:0.5.0
+        image: muster:0.6.0
         securityContext:
           allowPrivilegeEscalation: false
           capabilities:

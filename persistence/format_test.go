@@ -22,7 +22,7 @@ func TestFormatFollowsTheLevel(t *testing.T) {
 	for i, step := range []struct {
 		level  release.Level
 		format int
-	}{{release.V03, 1}, {release.V04, 4}, {release.V03, 4}, {release.V05, 5}} {
+	}{{release.V03, 1}, {release.V04, 4}, {release.V03, 4}, {release.V05, 5}, {release.V06, 6}} {
 		s, restored := open("/data"), "/restored"+string(rune('a'+i))
 		var backup bytes.Buffer
 		if err := s.RaiseFormat(step.level); err != nil {

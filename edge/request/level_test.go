@@ -41,6 +41,7 @@ func schemaWithNewFields(t *testing.T, fields ...string) func(text string) proto
 
 func TestNewCommandsAndFieldsWaitForTheLevel(t *testing.T) {
 	parse := schemaWithNewFields(t, "Command.search", "Send.preview", "Send.reply_to", "SeatType.min")
+	requirement := " requires release " + release.Current.String() + " on every node"
 	level := release.Previous
 	from := Caller{Level: func() release.Level { return level }}
 	for text, field := range map[string]string{
@@ -57,7 +58,7 @@ func TestNewCommandsAndFieldsWaitForTheLevel(t *testing.T) {
 			if bad != nil {
 				t.Errorf("%s uses nothing new, but got %v", text, bad)
 			}
-		case bad == nil || !strings.HasPrefix(bad.Message, field+" requires release 0.5 on every node"):
+		case bad == nil || !strings.HasPrefix(bad.Message, field+requirement):
 			t.Errorf("%s: got %v, want a fault about %s", text, bad, field)
 		case bad.Code != wire.CodeNotReady || !bad.Wire().Retryable || bad.Retry == 0:
 			t.Errorf("%s: got %v, want a retryable NOT_READY", text, bad.Wire())

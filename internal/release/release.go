@@ -9,7 +9,7 @@ import "fmt"
 
 // Version is the version of this build. The binary, the OpenAPI document, the console and the SDK packages take theirs
 // from here: run "make docs" after changing it.
-const Version = "0.5.0"
+const Version = "0.6.0"
 
 // Level identifies a minor release. Levels are stored and sent between nodes, so their numbers never change.
 type Level uint8
@@ -21,16 +21,17 @@ const (
 	V03                  // profiles, attachments, search, reports and archives
 	V04                  // the cluster level; one stored timer
 	V05                  // the failure grace; health verdicts
+	V06                  // in development
 )
 
 const (
 	// Current is the release of this build.
-	Current = V05
+	Current = V06
 	// Previous is the oldest release that can share a cluster with this build.
 	Previous = Current - 1
 	// Lowest is the level that a node records and announces until it has joined its cluster. It is not Previous,
-	// because a node that is started in a cluster of 0.3 by mistake must exit without locking 0.3 out of its data
-	// directory or the cluster.
+	// because a node that is started in an older cluster by mistake must exit without locking that release out of its
+	// data directory or the cluster. Releases up to 0.3 accept no higher level.
 	Lowest = V03
 )
 

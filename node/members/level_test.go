@@ -42,7 +42,8 @@ func TestSettingsThatNeedALevelPreventJoining(t *testing.T) {
 		t.Errorf("beside upgraded nodes: %v", err)
 	}
 	err := n.checkCluster([]gossip.Member{upgraded, older})
-	if !errors.Is(err, meta.ErrVersion) || !strings.Contains(err.Error(), "new-thing requires release 0.5") {
+	want := "new-thing requires release " + release.Current.String()
+	if !errors.Is(err, meta.ErrVersion) || !strings.Contains(err.Error(), want) {
 		t.Errorf("beside an older node: %v", err)
 	}
 }

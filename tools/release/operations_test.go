@@ -23,44 +23,19 @@ func awaitDelayedStop(t *testing.T, p *process) {
 
 func TestHelmUpgradesTheReleasedChart(t *testing.T) {
 	m := startMachine(t)
-	a := m.install(releasedChart(t), "--set settings.push=true")
-	middle, last := m.processOf("muster-core-1"), m.processOf("muster-core-2")
+	a := m.install(releasedChart(t, "0.5"), "--set settings.push=true")
+	last := m.processOf("muster-core-2")
 	a.during(func() {
 		repair := m.breakPod("muster-core-0", 2)
-		if strings.Contains(m.helm(upgrade, "--set core.skipUpgradeCheck=true --dry-run=server"), "partition") {
-			t.Error("skipUpgradeCheck has no effect")
+		if notes := m.helm(upgrade); strings.Contains(notes, "WARNING") {
+			t.Errorf("the released values cause a warning:\n%s", notes)
 		}
-		for range 2 {
-			if notes := m.helm(upgrade); !strings.Contains(notes, "only 2 of 3 are ready") {
-				t.Fatalf("the notes lack a warning:\n%s", notes)
-			}
-			m.assertSpared(a, last)
-		}
-		repair()
-		m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.readyReplicas}=3")
-
-		// A pod fails after the rollout has replaced the first one.
-		m.helm(upgrade)
-		m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.updatedReplicas}=1")
-		m.kubectl("wait --timeout=3m --for=condition=Ready pod/muster-core-2")
-		repair = m.breakPod("muster-core-0", 1)
-		m.assertSpared(a, middle)
+		awaitDelayedStop(t, last)
+		a.writeToManyShards()
 		repair()
 		m.awaitRollout()
 		m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.updatedReplicas}=3")
 	})
-}
-
-// assertSpared fails if the StatefulSet's controller has deleted a pod in response to its current state.
-func (m *machine) assertSpared(a application, p *process) {
-	m.t.Helper()
-	generation := m.kubectl("get sts/muster-core -o jsonpath={.metadata.generation}")
-	m.kubectl("wait sts/muster-core --timeout=3m --for=jsonpath={.status.observedGeneration}=" + generation)
-	a.writeToManyShards()
-	deleted := m.kubectl("get pods -l role=core -o jsonpath={.items[*].metadata.deletionTimestamp}")
-	if deleted != "" || !p.alive() {
-		m.t.Fatal("a pod was replaced although the majority depended on it")
-	}
 }
 
 func TestHelmUpgradeKeepsTheMajority(t *testing.T) {

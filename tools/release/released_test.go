@@ -12,10 +12,13 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// releasedChart returns an archive with the chart of 0.4.
-func releasedChart(t *testing.T) string {
+// releasedCharts has the git tree of each release's chart.
+var releasedCharts = map[string]string{"0.4": "d44caa8d:docs/deploy/chart", "0.5": "dbfd7901:deploy/chart"}
+
+// releasedChart returns an archive with the chart of a release.
+func releasedChart(t *testing.T, release string) string {
 	path := filepath.Join(t.TempDir(), "released.tgz")
-	git := exec.Command("git", "archive", "--prefix=muster/", "--output", path, "d44caa8d:docs/deploy/chart")
+	git := exec.Command("git", "archive", "--prefix=muster/", "--output", path, releasedCharts[release])
 	git.Dir = "../.."
 	if out, err := git.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -40,11 +43,17 @@ func effectiveEnv(chart, role, set string) map[string]string {
 }
 
 func TestReleasedValuesKeepTheirMeaning(t *testing.T) {
+	for release := range releasedCharts {
+		t.Run(release, func(t *testing.T) { compareEnv(t, releasedChart(t, release)) })
+	}
+}
+
+// compareEnv requires that this chart gives pods the same variables as a released one.
+func compareEnv(t *testing.T, released string) {
 	const (
 		backups = "backups.location=https://s3.example/b,"
 		files   = "files.store=https://s3.example/f,"
 	)
-	released := releasedChart(t)
 	for _, set := range []string{
 		"settings.push=true,settings.conn-burst=1000000,settings.search={a,b},settings.issuer=a$b",
 		"settings.origin=https://other.example,settings.zone=a,settings.max-user-message-bytes=1GiB",
@@ -69,7 +78,7 @@ func TestReleasedValuesKeepTheirMeaning(t *testing.T) {
 			}
 			want, got := effectiveEnv(released, role, set), effectiveEnv(chart, role, set)
 			if !maps.Equal(got, want) {
-				t.Errorf("with %s, %s pods have\n%v\nbut in 0.4 they had\n%v", set, role, got, want)
+				t.Errorf("with %s, %s pods have\n%v\nbut they had\n%v", set, role, got, want)
 			}
 		}
 	}

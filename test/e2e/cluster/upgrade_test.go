@@ -18,6 +18,9 @@ import (
 	"muster/test/testkit"
 )
 
+// needs05 is a request that fails below level 0.5.
+const needs05 = "/v1/users/ann/turns?finished=true"
+
 // The previous release and this build share a cluster under traffic. Nobody appears offline and nothing that was
 // acknowledged is lost. A rollback works until the last node, here an edge node, is upgraded, and is refused afterward.
 func TestRollingUpgrade(t *testing.T) {
@@ -56,8 +59,9 @@ func TestRollingUpgrade(t *testing.T) {
 	replace(n1, "")
 	replace(n3, "")
 	load.awaitMore(300) // at least 15 s, after which the level would have risen but for the old edge node
-	f.awaitReport(n1, "the level is held at 0.4 by e1\n")
-	notes.expectAll(newEdge, `{"sender":"cat","limit":100}`) // what 0.4 added works during the upgrade
+	f.awaitReport(n1, fmt.Sprintf("the level is held at %v by e1\n", release.Previous))
+	notes.expectAll(newEdge, `{"sender":"cat","limit":100}`)
+	testkit.Call(t, newEdge.API, needs05, "")
 	mixedBackup := f.backup(n1)
 	if _, err := restore(t, previous, mixedBackup); err != nil {
 		t.Errorf("%v cannot restore a backup of its level: %v", release.Previous, err)
@@ -77,19 +81,14 @@ func TestRollingUpgrade(t *testing.T) {
 	chat.check(newEdge)
 	notes.expectAll(newEdge, `{"sender":"cat","limit":100}`)
 	f.Eventually("an edge node to learn the level", func() string {
-		if _, metrics := f.Call(newEdge, node.DevSecret, "/metrics", ""); !strings.Contains(metrics, "_level 5\n") {
-			return "muster_cluster_level is not 5"
+		want := fmt.Sprintf("muster_cluster_level %d\n", release.Current)
+		if _, metrics := f.Call(newEdge, node.DevSecret, "/metrics", ""); !strings.Contains(metrics, want) {
+			return "the metrics lack " + want
 		}
 		return ""
 	})
 
-	f.Eventually("n3 to record the level", func() string {
-		format, err := os.ReadFile(filepath.Join(n3.Data(), "FORMAT"))
-		if !strings.Contains(string(format), "format 5") {
-			return fmt.Sprint(string(format), err)
-		}
-		return ""
-	})
+	f.awaitFormat(n3, release.Current)
 	if _, err := restore(t, previous, f.backup(n3)); err == nil || !strings.Contains(err.Error(), "STORE_NEWER") {
 		t.Errorf("%v restores a backup of level %v: %v", release.Previous, release.Current, err)
 	}
@@ -104,8 +103,9 @@ func TestRollingUpgrade(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _, api := testkit.Serve(t, "--data", dir)
-	if doc := testkit.Call(t, api, node.ClusterPath, ""); !strings.Contains(doc, `"level":"0.5"`) {
-		t.Errorf("a restored standalone server is not at level 0.5: %.200s", doc)
+	doc := testkit.Call(t, api, node.ClusterPath, "")
+	if !strings.Contains(doc, fmt.Sprintf(`"level":"%v"`, release.Current)) {
+		t.Errorf("a restored standalone server is not at level %v: %.200s", release.Current, doc)
 	}
 }
 
@@ -115,16 +115,21 @@ func TestRollingUpgrade(t *testing.T) {
 //muster:tier release builds releases before the last one
 func TestUpgradeFromOlderReleases(t *testing.T) {
 	t.Parallel()
-	for _, from := range []string{"0.1", "0.2", "0.3"} {
-		t.Run(from, func(t *testing.T) {
-			old := testkit.ReleaseBinary(t, from)
+	for from := release.V01; from < release.Previous; from++ {
+		t.Run(from.String(), func(t *testing.T) {
+			old := testkit.ReleaseBinary(t, from.String())
 			f := newFleet(t, "n1", "n2", "n3")
 			n1, n2, n3 := f.Nodes["n1"], f.Nodes["n2"], f.Nodes["n3"]
 			f.startOn(old, n1, n2, n3)
 			f.Eventually("three voters", func() string { return f.CheckBalanced(n1, 3) })
 			f.publish(n1, "before the upgrade")
 
-			refusal := "runs release 0.3 or older, but 0.5 shares a cluster only with 0.4; install 0.4"
+			runs := "runs release " + from.String()
+			if from <= release.V03 {
+				runs = "runs release 0.3 or older"
+			}
+			refusal := fmt.Sprintf("%s, but %v shares a cluster only with %v; install %[3]v", runs, release.Current,
+				release.Previous)
 			f.expectExit(f.Add("n4", "--data", t.TempDir()), "", refusal)
 			f.expectExit(f.Add("e1", "--role", "edge"), "", refusal)
 			f.Stop(n3)
@@ -138,11 +143,17 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			}
 			f.startOn("", n1, n2) // n3 holds the level back meanwhile
 			f.publish(n2, "after the upgrade")
-			f.Start(forgotten)
-			forgotten.WaitLine("node e2 runs release 0.3 or older")
-			f.awaitReport(n1, "e2 is refused: node e2 runs release 0.3 or older")
-			forgotten.Signal(syscall.SIGTERM)
-			forgotten.Wait() // with an error if it never became ready
+			if from <= release.V03 { // it knows no level, so it keeps trying
+				f.Start(forgotten)
+				forgotten.WaitLine("node e2 " + runs)
+				f.awaitReport(n1, "e2 is refused: node e2 "+runs)
+				forgotten.Signal(syscall.SIGTERM)
+				forgotten.Wait() // with an error if it never became ready
+			} else {
+				f.awaitFormat(n1, release.Previous)
+				f.awaitFormat(n2, release.Previous)
+				f.expectExit(forgotten, old, "the cluster has been upgraded to")
+			}
 			f.awaitGone(forgotten, n1, n2)
 			f.startOn("", n3)
 			f.awaitLevel(n1, release.Current)
@@ -153,63 +164,59 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 	}
 }
 
-// A core node that went down during the upgrade to 0.4 keeps the level at 0.3. This build joins such a cluster, and
-// the features of 0.4 then work on all nodes. The node that was down can return on 0.4, but not on 0.3.
+// A core node that went down during the upgrade to 0.5 keeps the level at 0.4. This build joins such a cluster, and
+// the features of 0.5 then work on all nodes. The node that was down can return on 0.5, but not on 0.4.
 //
 //muster:tier release builds releases before the last one
 func TestJoiningAClusterWhoseLevelWasNeverRaised(t *testing.T) {
 	t.Parallel()
-	v03, v04 := testkit.ReleaseBinary(t, "0.3"), testkit.ReleaseBinary(t, "0.4")
+	v04, v05 := testkit.ReleaseBinary(t, "0.4"), testkit.ReleaseBinary(t, "0.5")
 	f := newFleet(t, "n1", "n2", "n3")
 	n1, n2, n3 := f.Nodes["n1"], f.Nodes["n2"], f.Nodes["n3"]
-	f.startOn(v03, n1, n2, n3)
+	f.startOn(v04, n1, n2, n3)
 	f.Eventually("three voters", func() string { return f.CheckBalanced(n1, 3) })
-	f.publish(n1, "on 0.3")
+	f.publish(n1, "on 0.4")
 	for _, m := range []*testkit.Member{n1, n2, n3} {
 		m.Kill()
 	}
-	f.startOn(v04, n1, n2)
-	f.publish(n1, "on 0.4")
-	const removal = "/v1/users/ann/content/removal" // needs level 0.4
-	if status, body := f.Call(n1, node.DevSecret, removal, ""); !strings.Contains(body, "cluster level is 0.3") {
+	f.startOn(v05, n1, n2)
+	f.publish(n1, "on 0.5")
+	if status, body := f.Call(n1, node.DevSecret, needs05, ""); !strings.Contains(body, "cluster level is 0.4") {
 		t.Fatalf("before this build has joined: status %d, %s", status, body)
 	}
 
 	n2.Kill()
 	f.startOn("", n2)
-	f.publish(n2, "beside 0.4")
+	f.publish(n2, "beside 0.5")
 	for _, m := range []*testkit.Member{n1, n2} {
-		f.Eventually(m.Name+" to reach level 0.4", func() string {
-			if status, body := f.Call(m, node.DevSecret, removal, ""); status != http.StatusOK {
+		f.Eventually(m.Name+" to reach level 0.5", func() string {
+			if status, body := f.Call(m, node.DevSecret, needs05, ""); status != http.StatusOK {
 				return fmt.Sprint(status, body)
 			}
 			return ""
 		})
 	}
 
-	n3.Binary = v03
-	f.Start(n3)
-	n3.WaitLine("node n3 runs release 0.3")
-	n3.Kill()
-	f.startOn(v04, n3)
+	f.expectExit(n3, v04, "the cluster has been upgraded to")
+	f.startOn(v05, n3)
 	f.awaitLevel(n1, release.Previous)
 	read := f.reader(n3, "u7")
-	read("on 0.3")
 	read("on 0.4")
-	read("beside 0.4")
+	read("on 0.5")
+	read("beside 0.5")
 }
 
 // A standalone server has no node to wait for, so its first start ends the chance of a rollback.
 func TestStandaloneUpgrade(t *testing.T) {
 	t.Parallel()
-	dir := testkit.CopyDir(t, "../compat/testdata/d44caa8d/data")
+	dir := testkit.CopyDir(t, "../compat/testdata/dbfd7901/data")
 	server, _, _ := testkit.Serve(t, "--data", dir)
 	server.Kill()
-	old := testkit.StartCommand(t, exec.Command(testkit.ReleaseBinary(t, "0.4"), "serve", "--dev", "--data", dir,
+	old := testkit.StartCommand(t, exec.Command(testkit.ReleaseBinary(t, "0.5"), "serve", "--dev", "--data", dir,
 		"--listen", testkit.FreeAddress(t), "--api-listen", testkit.FreeAddress(t)))
 	old.WaitLine("STORE_NEWER")
 	if code := old.Wait(); code != 1 {
-		t.Errorf("0.4 exited with code %d, want 1", code)
+		t.Errorf("0.5 exited with code %d, want 1", code)
 	}
 }
 
@@ -238,6 +245,18 @@ func (f *fleet) expectExit(m *testkit.Member, binary, reason string) {
 func (f *fleet) awaitLevel(m *testkit.Member, level release.Level) {
 	f.T.Helper()
 	f.Eventually(fmt.Sprint("a healthy cluster of level ", level), func() string { return f.whole(m, level) })
+}
+
+// awaitFormat waits until a node has recorded a level in its data directory.
+func (f *fleet) awaitFormat(m *testkit.Member, level release.Level) {
+	f.T.Helper()
+	f.Eventually(m.Name+" to record the level", func() string {
+		format, err := os.ReadFile(filepath.Join(m.Data(), "FORMAT"))
+		if !strings.Contains(string(format), fmt.Sprintf("format %d", level)) {
+			return fmt.Sprint(string(format), err)
+		}
+		return ""
+	})
 }
 
 // whole checks the level, and that three active core nodes have up-to-date replicas of every shard.

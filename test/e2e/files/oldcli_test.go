@@ -14,7 +14,7 @@ import (
 //muster:tier release builds releases before the last one
 func TestBackupWithAnEarlierCLI(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"0.3", "0.4"} {
+	for _, release := range []string{"0.3", "0.4", "0.5"} {
 		t.Run(release, func(t *testing.T) {
 			binary, dir := testkit.ReleaseBinary(t, release), t.TempDir()
 			at := func(name string) string { return filepath.Join(dir, name) }
