@@ -15,7 +15,6 @@ import (
 	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 const sayHello = `"send":{"body":"1","preview":"hello"}`
@@ -114,29 +113,25 @@ func TestHeldReportsOfManyRoomsShareProposals(t *testing.T) {
 }
 
 func TestGroupedReportsSurviveAFailover(t *testing.T) {
-	for _, level := range []release.Level{release.V04, release.V05} {
-		cfg := Config{Push: true}
-		cfg.Level = func() release.Level { return level }
-		onDisk(t, 1, cfg, func(c *cluster, d *disk) {
-			e := c.edges[0]
-			e.createRoomOf("team:a", 50)
-			e.replied(e.orders("u0", "team:a", sayHello))
-			for c.node.stats.Transfers.Load() == 0 || d.count(row.Transfers()) == 0 {
-				pass(time.Millisecond)
-			}
-			if rows, grouped := d.count(row.Transfers()), level == release.V05; grouped != (rows == 1) {
-				t.Errorf("level %v: the reports take %d rows", level, rows)
-			}
-			d.lose(shardOf("u1"), true) // loses what waited there
-			pass(500 * time.Millisecond)
-			d.lose(roomShardOf("team:a"), true) // sends all again
-			pass(15 * time.Second)
-			d.expectOnePushEach(t, 2, 49)
-			if rows := d.count(row.Transfers()); rows != 0 {
-				t.Errorf("level %v: %d rows of transfers are left", level, rows)
-			}
-		})
-	}
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 50)
+		e.replied(e.orders("u0", "team:a", sayHello))
+		for c.node.stats.Transfers.Load() == 0 || d.count(row.Transfers()) == 0 {
+			pass(time.Millisecond)
+		}
+		if rows := d.count(row.Transfers()); rows != 1 {
+			t.Errorf("the reports take %d rows", rows)
+		}
+		d.lose(shardOf("u1"), true) // loses what waited there
+		pass(500 * time.Millisecond)
+		d.lose(roomShardOf("team:a"), true) // sends all again
+		pass(15 * time.Second)
+		d.expectOnePushEach(t, 2, 49)
+		if rows := d.count(row.Transfers()); rows != 0 {
+			t.Errorf("%d rows of transfers are left", rows)
+		}
+	})
 }
 
 func TestReadsShareAProposalAndDelayNoMessage(t *testing.T) {

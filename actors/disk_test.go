@@ -46,6 +46,14 @@ type proposed struct {
 	writes []row.Write
 }
 
+// dropWrites returns the writes without those whose key has a prefix. A nil prefix drops none.
+func dropWrites(writes []row.Write, prefix []byte) []row.Write {
+	if prefix == nil {
+		return writes
+	}
+	return slices.DeleteFunc(slices.Clone(writes), func(w row.Write) bool { return bytes.HasPrefix(w.Key, prefix) })
+}
+
 func (d *disk) Propose(id uint32, term, seq uint64, at int64, writes []row.Write) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -58,10 +66,8 @@ func (d *disk) Propose(id uint32, term, seq uint64, at int64, writes []row.Write
 	case seq != s.seq+1 || at < s.at && s.at-at < time.Minute.Milliseconds() || len(writes) == 0:
 		panic("a proposal out of order, before its time or of nothing")
 	}
-	if s.seq, s.at = seq, at; d.drops != nil {
-		writes = slices.DeleteFunc(slices.Clone(writes), func(w row.Write) bool { return bytes.HasPrefix(w.Key, d.drops) })
-	}
-	s.flying = append(s.flying, proposed{seq, writes})
+	s.seq, s.at = seq, at
+	s.flying = append(s.flying, proposed{seq, dropWrites(writes, d.drops)})
 	switch {
 	case d.held && d.hasty:
 		d.node.Committed(id, term, seq, s.index)

@@ -11,7 +11,6 @@ import (
 	"muster/actors/occupancy"
 	"muster/actors/presence"
 	"muster/actors/shard"
-	"muster/internal/release"
 )
 
 // A failing activation takes nobody with it; its edges announce it, watchers see nothing.
@@ -218,9 +217,7 @@ func TestRoomGraceOfSession(t *testing.T) {
 
 // Until the edges have announced who is in a room, nobody is told that it is empty.
 func TestSettlingRoomIsNotEmpty(t *testing.T) {
-	unstored := Config{}
-	unstored.Level = func() release.Level { return release.V04 }
-	onDisk(t, 2, unstored, func(c *cluster, d *disk) {
+	onDisk(t, 2, Config{}, func(c *cluster, d *disk) {
 		e, f := c.edges[0], c.edges[1]
 		e.enter("ann", "desk", 1)
 		pass(4 * time.Second)
@@ -238,7 +235,7 @@ func TestSettlingRoomIsNotEmpty(t *testing.T) {
 		if r := list(); r.GetCode() != link.Code_UNAVAILABLE {
 			t.Errorf("with one who has come meanwhile: %v", r)
 		}
-		if r := f.answer(entered).GetRoom(); r.GetCode() != link.Code_OK || !r.GetPartial() {
+		if r := f.answer(entered).GetRoom(); r.GetCode() != link.Code_OK || users(r.GetOccupants()) != "ann,bob" {
 			t.Errorf("who comes meanwhile is told %v", r)
 		}
 		pass(1100 * time.Millisecond)

@@ -10,8 +10,8 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/row"
 	"muster/clients/wire"
-	"muster/internal/release"
 	"muster/test/testkit/simtest"
 )
 
@@ -181,12 +181,19 @@ func (s *graceSim) run(seed uint64) {
 	}
 }
 
-func playGrace(t *testing.T, seed uint64, bug func(*Config)) (trace, failure string) {
-	cfg := Config{Presence: new(presence.DefaultConfig())}
+// graceConfig is what an injected bug can change.
+type graceConfig struct {
+	Config
+	drops []byte // as in commons
+}
+
+func playGrace(t *testing.T, seed uint64, bug func(*graceConfig)) (trace, failure string) {
+	cfg := graceConfig{Config: Config{Presence: new(presence.DefaultConfig())}}
 	bug(&cfg)
-	inParty(t, 3, 3, cfg, func(p *party) {
+	inParty(t, 3, 3, cfg.Config, func(p *party) {
 		p.commons.mu.Lock()
 		p.written = map[uint32]int64{}
+		p.drops = cfg.drops
 		p.commons.mu.Unlock()
 		s := &graceSim{party: p, rng: rand.New(rand.NewPCG(seed, 5)), observer: p.edges[2]}
 		s.run(seed)
@@ -197,7 +204,7 @@ func playGrace(t *testing.T, seed uint64, bug func(*Config)) (trace, failure str
 
 func TestGraceSim(t *testing.T) {
 	simtest.Run(t, simtest.Options{Seeds: 15}, func(t *testing.T, seed uint64) (trace, failure string) {
-		return playGrace(t, seed, func(*Config) {})
+		return playGrace(t, seed, func(*graceConfig) {})
 	})
 }
 
@@ -206,14 +213,16 @@ func graceDefects() (all []simtest.Bug) {
 		{Name: "false offline", Says: "is shown offline"}, {Name: "false leave", Says: "has left their room"},
 		{Name: "seat and clock kept", Says: "has lost"}, {Name: "departure shown in time", Says: "is a ghost"},
 	}
-	add := func(name string, bug func(*Config)) {
+	add := func(name string, bug func(*graceConfig)) {
 		try := checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) { return playGrace(t, seed, bug) })
 		all = append(all, simtest.Bug{Name: name, In: "core", Within: 20, Sample: 20, Try: try})
 	}
-	add("failure grace is shorter than a client's return", func(c *Config) {
+	add("failure grace is shorter than a client's return", func(c *graceConfig) {
 		c.Presence.GraceNodeLost = 15 * time.Second
 	})
-	add("occupants are not stored", func(c *Config) { c.Level = func() release.Level { return release.V04 } })
-	add("an unreachable edge node is given up late", func(c *Config) { c.Presence.Unreachable = 2 * time.Minute })
+	add("occupants are not stored", func(c *graceConfig) { c.drops = row.AllDurable(row.PlacesKind).From })
+	add("an unreachable edge node is given up late", func(c *graceConfig) {
+		c.Presence.Unreachable = 2 * time.Minute
+	})
 	return all
 }

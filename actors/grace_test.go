@@ -1,14 +1,11 @@
 package actors
 
 import (
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"muster/actors/link"
 	"muster/actors/row"
-	"muster/actors/shard"
-	"muster/internal/release"
 )
 
 // losePower fails an edge node together with the leader of a shard, and waits until the new leader has settled.
@@ -34,23 +31,6 @@ func TestLostDeviceKeepsUserOnlineWhenTheOtherLeaves(t *testing.T) {
 		e.saw()
 		p.leave(e, "ann", "phone", link.Cause_BYE)
 		e.saw("wendy>ann: offline")
-	})
-}
-
-func TestOccupantsAreStoredOnceTheLevelAllowsIt(t *testing.T) {
-	var level atomic.Uint32
-	level.Store(uint32(release.V04))
-	cfg := Config{Config: shard.Config{Level: func() release.Level { return release.Level(level.Load()) }}}
-	inParty(t, 2, 2, cfg, func(p *party) {
-		lost, e := p.edges[0], p.edges[1]
-		lost.enter("ann", "desk", 1)
-		pass(10 * time.Minute)
-		level.Store(uint32(release.V05))
-		pass(3 * time.Second)
-		p.losePower(lost, roomShardOf("desk"))
-		if e.occupants("desk")["ann"] == 0 {
-			t.Error("Ann has left the room")
-		}
 	})
 }
 

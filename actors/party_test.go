@@ -30,6 +30,7 @@ type commons struct {
 	truth *truth // nil: nobody checks yet
 
 	written map[uint32]int64 // the time of each shard's last proposal; nil if new leaders are not told
+	drops   []byte           // a defect: rows with this prefix are not stored
 }
 
 type leading struct {
@@ -52,7 +53,7 @@ func (c *member) Propose(id uint32, term, seq uint64, at int64, writes []row.Wri
 	if l.core != c || c.term[id] != term {
 		return shard.ErrNotLeader
 	}
-	c.rows[id].Write(writes...)
+	c.rows[id].Write(dropWrites(writes, c.drops)...)
 	if c.written != nil {
 		c.written[id] = at
 	}

@@ -83,7 +83,7 @@
 // A starting node does not campaign until its peers' clocks confirm its own (HoldBack), so that it does not lead with a
 // wrong clock. If they are inconclusive, it waits until 2 s after it connected to the first peer.
 //
-// From level 0.5 on, the responses to pings carry the heartbeats of all groups (pulse.go). Raft sends its own only
+// The responses to pings carry the heartbeats of all groups (pulse.go). Raft sends its own only
 // while a follower is behind or silent.
 //
 // A leader steps down if no quorum has responded for 700 ms, because another leader may have been elected and its

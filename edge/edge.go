@@ -76,9 +76,6 @@ func New(cfg Config) (*Edge, error) {
 
 	f := &e.features
 	f.Watch, f.Rooms = watch.New(e.hubs, cfg.MaxWatches), rooms.New(e.hubs)
-	for _, sv := range f.Rooms {
-		sv.SetLevel(cfg.Level)
-	}
 	allows := func(s *conn.Socket, command string) bool { return e.sessions.AllowsAny(s, command) }
 	f.Chat = chat.New(chat.Config{AllowedRooms: session.AllowedRooms, Allows: allows}, e.hubs, f.Rooms, f.Watch)
 	f.Profiles = profiles.New(e.hubs, session.AllowedRooms)

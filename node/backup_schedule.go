@@ -16,7 +16,6 @@ import (
 	"muster/actors"
 	"muster/actors/ledger"
 	"muster/internal/bucket"
-	"muster/internal/release"
 	"muster/node/attachments"
 	"muster/node/backups"
 	"muster/persistence"
@@ -127,7 +126,6 @@ func (n *Node) openBackups() (err error) {
 	cfg := backups.Config{
 		Location: b.location, Recipients: recipients, Interval: c.BackupInterval, FullInterval: c.BackupFullInterval,
 		Keep: c.BackupKeep, Cluster: b, ClusterID: n.durable.Store.Identity().Cluster, Now: n.clock.Now, Log: n.log,
-		Upgraded: func() bool { return n.level() >= release.V05 },
 	}
 	if c.hasBucket() && !c.BackupSkipFiles {
 		cfg.Files = &backups.FileSource{Named: attachments.Named, Open: n.files.Open}

@@ -98,7 +98,6 @@ type Node struct {
 	listen, apiListen net.Listener
 	serving           sync.WaitGroup
 	draining          atomic.Bool
-	rolloutHold       atomic.Pointer[string] // see GuardRollout
 	closeOnce         sync.Once
 
 	failOnce   sync.Once
@@ -391,9 +390,6 @@ func (n *Node) notReady() []string {
 	}
 	if err := n.edge.Ready(); err != nil {
 		why = append(why, err.Error())
-	}
-	if hold := n.rolloutHold.Load(); hold != nil {
-		why = append(why, *hold)
 	}
 	return why
 }

@@ -12,7 +12,6 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // The bounds of a task. It ends with the question that exceeds taskBytes.
@@ -150,7 +149,7 @@ func (w *Step) describeLease(s *chat.Step, bot *schema.Bot) *wire.BotLease {
 	lease := &wire.BotLease{
 		Room: w.room.ID(), Bot: bot.User, Term: bot.Term, Key: task.Key, Attempt: task.Failures + 1,
 		LeaseMs: uint32(bot.LeaseMs), Thread: task.Thread, WakeAt: uint64(task.WakeAt),
-		Checkpoints: s.Env.Level >= release.V05,
+		Checkpoints: true,
 	}
 	for _, offset := range task.Questions {
 		if m := readQuestion(s, bot, offset); m != nil {

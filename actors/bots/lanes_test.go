@@ -13,12 +13,10 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/quota"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 func newGroup(t *testing.T, settings string) *world {
 	w := newWorld(t, `"threads":true`+settings, "bob", "cat", "bot")
-	w.env.Level = release.Current
 	return w
 }
 
@@ -207,13 +205,4 @@ func TestAnswerCountsTowardsItsAskersQuota(t *testing.T) {
 	if left := core.Read[schema.Member](w.rows, schema.MemberRow("cat")).Charged; left != 0 {
 		t.Errorf("%d bytes remain after the answer has expired", left)
 	}
-}
-
-func TestQuestionsAreListedOnlyIfTheClusterCanStopOne(t *testing.T) {
-	w := newGroup(t, "")
-	w.env.Level = release.V04
-	question := w.ask("bob", 0)
-	w.wantQuestions("bob")
-	w.env.Level = release.V05
-	w.wantQuestions("bob", question)
 }

@@ -200,7 +200,7 @@ func (w *world) exportAndImport() *world {
 	}
 	batch.Users, batch.Pins = batch.Room.Users, batch.Room.Pins
 
-	imported := &world{t: w.t, id: w.id, rows: actorstest.Table{}, now: w.now.Add(time.Minute), level: w.level}
+	imported := &world{t: w.t, id: w.id, rows: actorstest.Table{}, now: w.now.Add(time.Minute)}
 	m := &schema.Message{What: &schema.Message_ImportBatch{ImportBatch: archive.AppendLine(nil, batch)}}
 	out := imported.step(&kernel.Input{Caller: kernel.Caller{Backend: true}, Message: m})
 	var result archive.Result

@@ -12,7 +12,6 @@ import (
 	"muster/actors/core"
 	"muster/actors/notify"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // Package threads describes the rows. Step.refreshFollower is the only function that adds to a member's unread replies.
@@ -122,7 +121,7 @@ func (s *Step) updateFollowers(e, parent *schema.Entry) {
 		f := s.follow(user, thread)
 		if member := s.Member(user); m.ThreadOnly {
 			member.ReplyMentions = unread.AppendRecent(member.ReplyMentions, m.Offset)
-			s.keepReply(f, &schema.KeptReply{Offset: m.Offset, Author: s.Member(m.From).Number, Mention: true})
+			threads.Keep(f, &schema.KeptReply{Offset: m.Offset, Author: s.Member(m.From).Number, Mention: true})
 		}
 		first = append(first, user)
 	}
@@ -149,13 +148,6 @@ func (s *Step) followAsPeer(reply *schema.Entry) {
 	}
 }
 
-// keepReply calls threads.Keep. A leader of release 0.4 would not update what follows from it.
-func (s *Step) keepReply(f *schema.Follower, reply *schema.KeptReply) {
-	if s.Env.Level >= release.V05 {
-		threads.Keep(f, reply)
-	}
-}
-
 // countReply makes a new thread-only reply unread for the followers who have not blocked its author.
 func (s *Step) countReply(m *wire.RoomMessage) {
 	if !m.ThreadOnly {
@@ -168,7 +160,7 @@ func (s *Step) countReply(m *wire.RoomMessage) {
 		blocker := s.room.peekMember(user, s.Rows)
 		if f := threads.ReadFollower((*currentRows)(s), m.ReplyTo, blocker.Number); f.Follows(blocker) {
 			if dropped > f.Read && !slices.Contains(f.Silenced, dropped) {
-				s.keepReply(f, &schema.KeptReply{Offset: dropped})
+				threads.Keep(f, &schema.KeptReply{Offset: dropped})
 			}
 			f.Silenced = unread.AppendRecent(f.Silenced, m.Offset)
 			s.storeFollower(m.ReplyTo, f)

@@ -47,7 +47,7 @@ func (t importTarget) restoreUnread(parent *schema.Entry, user string, f *schema
 		if r.Offset <= read || !slices.Contains(r.Mentions, user) {
 			continue
 		}
-		t.keepReply(f, &schema.KeptReply{Offset: r.Offset, Author: t.Member(r.From).Number, Mention: true})
+		threads.Keep(f, &schema.KeptReply{Offset: r.Offset, Author: t.Member(r.From).Number, Mention: true})
 		if i < threads.MaxRecent && !slices.Contains(m.ReplyMentions, r.Offset) {
 			m.ReplyMentions = unread.AppendRecent(m.ReplyMentions, r.Offset)
 			slices.Sort(m.ReplyMentions)

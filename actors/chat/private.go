@@ -7,7 +7,6 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // A private message is one that was sent with `only`. It lists its recipients, who are fixed when it is sent. For all
@@ -144,7 +143,7 @@ const privateShares = 2
 
 // measurePrivate counts the current size of a private message for its author.
 func (s *Step) measurePrivate(e *schema.Entry) {
-	if e.PrivateBytes > 0 || e.Message.From != "" && s.Env.Level >= release.V05 {
+	if e.PrivateBytes > 0 || e.Message.From != "" {
 		s.countPrivate(e, e.PrivateSize())
 	}
 }

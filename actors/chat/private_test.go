@@ -11,7 +11,6 @@ import (
 	"muster/actors/chat/search/query"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 const whisper = `"send":{"body":"psst","preview":"psst","only":{"users":["cat"]}`
@@ -178,21 +177,19 @@ func TestPrivateMessageCannotBeEditedOnceTheyAreOff(t *testing.T) {
 	w.do("bob", `"delete":{"offset":3}`, "!refused")
 }
 
-func TestBlockWithholdsPrivateMessagesOnceAllLeadersCanHideThat(t *testing.T) {
-	for level, receivers := range map[release.Level][]string{release.V04: {"bob", "cat"}, release.V05: {"bob"}} {
-		w, _ := whisperRoom(t, "")
-		in := w.input("bob", whisper+`}`)
-		in.Env = &Env{Level: level, BlockedBy: []string{"cat"}}
-		wantReceivers(t, "psst", w.expect(in), receivers...)
-		w.do("bob", `"history":{"after":3}`, `"only":{"users":["cat"]}`)
-	}
+func TestBlockWithholdsPrivateMessages(t *testing.T) {
+	w, _ := whisperRoom(t, "")
+	in := w.input("bob", whisper+`}`)
+	in.Env = &Env{BlockedBy: []string{"cat"}}
+	wantReceivers(t, "psst", w.expect(in), "bob")
+	w.do("bob", `"history":{"after":3}`, `"only":{"users":["cat"]}`)
 }
 
 func TestBlockedUsersReactionToAPrivateMessageStaysWithThem(t *testing.T) {
 	for reactor, blocker := range map[string]string{"bob": "cat", "cat": "bob"} {
 		w, _ := whisperRoom(t, "")
 		in := w.input(reactor, `"react":{"offset":3,"key":"boo"}`)
-		in.Env = &Env{Level: release.V05, BlockedBy: []string{blocker}}
+		in.Env = &Env{BlockedBy: []string{blocker}}
 		wantReceivers(t, "boo", w.expect(in), reactor)
 		w.do(reactor, `"history":{"after":2}`, "boo")
 		w.do(blocker, `"history":{"after":2}`, "psst", "!boo")

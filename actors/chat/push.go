@@ -11,7 +11,6 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/notify"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // membersPerRoundStep is the number of members that a push round examines in one step.
@@ -97,7 +96,7 @@ func (s *Step) examineMember(scanner *unread.Scanner, round *schema.Round, user 
 		}
 		s.sendToNotifier(user, scanner.Report(user, m, upTo, round))
 	}
-	absent := wasImplied || reports && delivered < m.Notified && s.Env.Level >= release.V05
+	absent := wasImplied || reports && delivered < m.Notified
 	m.FollowsRounds = absent && m.Notified != 0 && m.Notified == round.Through
 	stillImplied := wasImplied && m.FollowsRounds
 	if changed := (reports || wasImplied) && !stillImplied; changed || follows {

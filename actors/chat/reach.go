@@ -6,7 +6,6 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // Whether one user may reach another follows from wire.ReachOf. The edge node applies the caller's token, and bans and
@@ -49,7 +48,7 @@ func (s *Step) splitRecipients(only *wire.Recipients, users []string) (reached, 
 
 // hasBlockingReader reports whether a message is private, and its author or a recipient has blocked the caller.
 func (s *Step) hasBlockingReader(e *schema.Entry) bool {
-	if !e.IsPrivate() || s.Env.Level < release.V05 {
+	if !e.IsPrivate() {
 		return false
 	}
 	only := e.Message.Only
@@ -58,10 +57,10 @@ func (s *Step) hasBlockingReader(e *schema.Entry) bool {
 }
 
 // withholdFromBlockers takes a private message from the recipients who have blocked the caller, before it gets new
-// content. It reports whether there were any. A leader of release 0.4 would neither show nor erase Entry.Unreached.
+// content. It reports whether there were any.
 func (s *Step) withholdFromBlockers(e *schema.Entry) bool {
 	only := e.Message.Only
-	if only == nil || e.Message.From != s.In.User || s.Env.Level < release.V05 {
+	if only == nil || e.Message.From != s.In.User {
 		return false
 	}
 	reached, unreached := s.splitRecipients(only, only.Users)

@@ -9,7 +9,6 @@ import (
 	"muster/actors/actorstest"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // world is a room with its rows, which is read back before each step: what is not in a row is lost.
@@ -20,8 +19,6 @@ type world struct {
 	now  time.Time
 	last uint64
 	due  int64 // when the room wants to be woken, Unix ms
-
-	level release.Level // of inputs without an Env
 }
 
 func newWorld(t *testing.T) *world {
@@ -47,7 +44,7 @@ func (w *world) ask(user string, c *wire.Command) kernel.Output {
 func (w *world) step(in *kernel.Input) kernel.Output {
 	w.t.Helper()
 	if in.Env == nil {
-		in.Env = &Env{Level: w.level}
+		in.Env = &Env{}
 	}
 	return w.take(Restore(w.id, w.rows, 1).Step(w.now, in, w.rows))
 }

@@ -8,7 +8,6 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 func init() {
@@ -49,7 +48,7 @@ func (s *Step) updateSearchIndex() {
 	}
 	index := search.Step{
 		Now: s.Now, Timer: s.In.Timer, Head: s.head, Rows: s.Rows, Out: &s.Out, Fields: s.Env.Search,
-		LowDisk: s.Env.LowDisk, DeleteRows: s.deleteRows, WakeAt: s.room.indexAt, Final: s.Env.Level >= release.V05,
+		LowDisk: s.Env.LowDisk, DeleteRows: s.deleteRows, WakeAt: s.room.indexAt,
 	}
 	if index.Run() {
 		s.WriteHead()

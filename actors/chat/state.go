@@ -11,7 +11,6 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 func init() {
@@ -56,7 +55,7 @@ func (s *Step) Snapshot() *wire.RoomState {
 		state.Epoch, state.Began = wire.EpochWord(s.room.Epoch()), h.Began
 		state.Head, state.Count, state.Ver = h.Offset, h.CountFor(me.Number), s.room.version()
 		state.Working = h.Bots.Working()
-		if s.Env.Bots != nil && s.Env.Level >= release.V05 { // clients take them as a sign that they can stop one
+		if s.Env.Bots != nil {
 			state.Questions = s.Env.Bots.QuestionsOf(s, s.In.User)
 		}
 	}

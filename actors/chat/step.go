@@ -17,7 +17,6 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/quota"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // Env is a room's Input.Env: what edge nodes and other shards have found out for a command, and the node's settings.
@@ -29,7 +28,6 @@ type Env struct {
 	Pages     int                // the number of rooms whose history pages share one reply
 	Defaults  *wire.RoomSettings // the default settings for the room's kind
 	Locked    locks.Set          // the settings of that kind that clients cannot choose
-	Level     release.Level      // of the cluster
 	Push      bool               // push notifications are enabled
 	Unsent    files.Unsent       // the room's uploads
 	Search    *query.Fields      // nil if that kind is not searchable

@@ -11,7 +11,6 @@ import (
 	"muster/actors/chat/threads"
 	"muster/actors/core"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // threadIndexBudget bounds what one step of indexEarlierThreads writes, in units of about 512 bytes.
@@ -28,7 +27,7 @@ func (r *Room) buildsThreadIndex() bool { return r.head.Threads.GetIndexedFrom()
 func (s *Step) startThreads() {
 	if h := s.head; h.Threads == nil && s.room.settings.GetThreads() {
 		last := &schema.LastMessage{Offset: h.LastMessage, At: h.At}
-		h.Threads = &schema.ThreadState{IndexedFrom: h.Offset + 1, Last: last, Counted: s.Env.Level >= release.V05}
+		h.Threads = &schema.ThreadState{IndexedFrom: h.Offset + 1, Last: last, Counted: true}
 		h.HasIndexes = true
 		s.WriteHead()
 	}

@@ -6,15 +6,14 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/chat/threads"
 	"muster/actors/core"
-	"muster/internal/release"
 )
 
 // Release 0.4 left deleted replies in a thread's summary, and ended a thread with its parent although no other view had
-// its replies. Once no leader can be of that release, each room passes over its log once to correct both.
+// its replies. A room from that release passes over its log once to correct both.
 
 // AwaitsRecount reports whether the room has yet to finish that pass, which its timer continues.
-func (r *Room) AwaitsRecount(level release.Level) bool {
-	return r.Exists() && r.head.Threads != nil && !r.head.Threads.Counted && level >= release.V05
+func (r *Room) AwaitsRecount() bool {
+	return r.Exists() && r.head.Threads != nil && !r.head.Threads.Counted
 }
 
 // leavesToRecount reports whether a running pass will count a deleted reply, so that nothing else may.
@@ -25,7 +24,7 @@ func (s *Step) leavesToRecount(offset uint64) bool {
 
 // recountThreads continues the pass. Once it is done, clients fetch the summaries that it has corrected.
 func (s *Step) recountThreads() {
-	if !s.room.AwaitsRecount(s.Env.Level) || s.room.buildsThreadIndex() {
+	if !s.room.AwaitsRecount() || s.room.buildsThreadIndex() {
 		return
 	}
 	h, state := s.head, s.head.Threads

@@ -15,7 +15,6 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/notify"
 	"muster/clients/wire"
-	"muster/internal/release"
 	"muster/test/testkit/simtest"
 )
 
@@ -42,7 +41,7 @@ func (s *threadSim) step(in *kernel.Input, blockers []string) kernel.Output {
 	if s.rng.IntN(4) == 0 {
 		s.room = Restore("team:a", s.rows, 1)
 	}
-	in.Env = &Env{Push: true, BlockedBy: blockers, Level: release.Current}
+	in.Env = &Env{Push: true, BlockedBy: blockers}
 	out := s.room.Step(s.now, in, s.rows)
 	if s.bug.out != nil {
 		s.bug.out(in, &out)

@@ -6,7 +6,6 @@ import (
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
 	"muster/actors/chat/threads"
-	"muster/internal/release"
 )
 
 // The bounds on the replies that one step reads to update summaries: of one thread, and of all.
@@ -123,7 +122,7 @@ func (s *Step) updateSummary(summary schema.Summary, authors []string, n int) (e
 // keepRemnant lets the thread of an expiring message last as long as its replies, which only that thread shows. It
 // reports whether it has.
 func (s *Step) keepRemnant(parent *schema.Entry) bool {
-	if s.head.Threads == nil || s.Env.Level < release.V05 || len(threads.LastReplies(parent)) == 0 {
+	if s.head.Threads == nil || len(threads.LastReplies(parent)) == 0 {
 		return false
 	}
 	recent := s.readRecent(parent.Message.Offset)

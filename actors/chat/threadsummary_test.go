@@ -7,15 +7,14 @@ import (
 	"time"
 
 	"muster/actors/chat/schema"
+	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
-// threadedRoom returns a room of four members at a cluster level, and a message of Ann's.
-func threadedRoom(t *testing.T, level release.Level, settings string) (w *world, parent uint64) {
+// threadedRoom returns a room of four members, and a message of Ann's.
+func threadedRoom(t *testing.T, settings string) (w *world, parent uint64) {
 	w = newWorld(t)
-	w.level = level
 	w.do("ann", `"room.create":{"members":["bob","cat","dan"],"settings":{"threads":true`+settings+`}}`)
 	return w, w.post("ann", 0)
 }
@@ -62,14 +61,16 @@ func (w *world) deleteAsRelease04(parent uint64, replies ...uint64) {
 	w.rows[schema.EntryRow(parent)] = before
 }
 
-// upgrade raises the cluster level, and has the room store something.
+// upgrade marks the room as one that release 0.4 has left, and has it store something.
 func (w *world) upgrade() {
-	w.level = release.V05
+	head := w.head()
+	head.Threads.Counted = false
+	w.rows.Put([]core.Put{{Row: kernel.HeadRow(), Value: head}})
 	w.post("ann", 0)
 }
 
 func TestSummaryOfALongThreadFollowsDeletions(t *testing.T) {
-	w, parent := threadedRoom(t, release.V05, "")
+	w, parent := threadedRoom(t, "")
 	first := w.reply("cat", parent, 2)
 	early := w.reply("dan", parent, 1)
 	w.reply("bob", parent, repliesPerStep+10)
@@ -91,7 +92,7 @@ func TestSummaryOfALongThreadFollowsDeletions(t *testing.T) {
 }
 
 func TestRepliesDeletedUnderRelease04LeaveTheSummary(t *testing.T) {
-	w, parent := threadedRoom(t, release.V04, "")
+	w, parent := threadedRoom(t, "")
 	counted := w.reply("dan", parent, 1)
 	kept := w.reply("cat", parent, entriesPerIndexStep+3)
 	w.deleteMessage(counted[0]) // by a leader of this release
@@ -109,7 +110,7 @@ func TestRepliesDeletedUnderRelease04LeaveTheSummary(t *testing.T) {
 
 func TestRecountTellsClientsOnlyOfChanges(t *testing.T) {
 	for _, deletes := range []bool{false, true} {
-		w, parent := threadedRoom(t, release.V04, "")
+		w, parent := threadedRoom(t, "")
 		if replies := w.reply("bob", parent, 2); deletes {
 			w.deleteAsRelease04(parent, replies[0])
 		}
@@ -137,12 +138,14 @@ func TestRecountKeepsTheViewOfABlockedUser(t *testing.T) {
 }
 
 func TestThreadWhoseParentExpiredUnderRelease04IsListed(t *testing.T) {
-	w, parent := threadedRoom(t, release.V04, `,"keep_ms":600000`)
+	w, parent := threadedRoom(t, `,"keep_ms":600000`)
 	w.reply("bob", parent, 2)
 	w.pass(5 * time.Minute)
 	replies := w.reply("cat", parent, 3)
 	w.deleteMessage(replies[1])
 	w.pass(6 * time.Minute)
+	delete(w.rows, schema.RecentRow(parent)) // release 0.4 kept no remnant, and unlisted the thread
+	delete(w.rows, schema.ThreadRow(replies[2]))
 	w.do("ann", `"threads":{}`, `!"replies"`)
 	w.upgrade()
 	w.settle()
@@ -155,7 +158,7 @@ func TestThreadWhoseParentExpiredUnderRelease04IsListed(t *testing.T) {
 }
 
 func TestBuriedMentionStaysUnreadAfterAnImport(t *testing.T) {
-	w, parent := threadedRoom(t, release.V05, "")
+	w, parent := threadedRoom(t, "")
 	w.do("cat", fmt.Sprintf(`"send":{"body":"look","reply_to":%d,"mentions":["ann"]}`, parent))
 	spam := w.reply("bob", parent, 150)
 	w.deleteMessage(spam[149])

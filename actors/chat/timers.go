@@ -53,7 +53,7 @@ func (s *Step) setTimer(next int64) {
 	h := s.head
 	next = core.Earlier(core.Earlier(next, h.MaintenanceAt), core.Earlier(unread.RoundDue(h), s.room.reactionsDue()))
 	next = core.Earlier(core.Earlier(next, h.DeletionAt), h.Threads.GetRoundAt())
-	if s.room.buildsThreadIndex() || s.room.AwaitsRecount(s.Env.Level) {
+	if s.room.buildsThreadIndex() || s.room.AwaitsRecount() {
 		next = s.Now + 1
 	}
 	next = core.Earlier(core.Earlier(next, search.NextTimer(h)), s.botsTimer())

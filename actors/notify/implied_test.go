@@ -10,9 +10,7 @@ import (
 	"muster/actors/chat"
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
-	"muster/actors/lobby"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // roomActivity is what a room has sent to notifiers, and how many member rows its rounds have written.
@@ -21,19 +19,22 @@ type roomActivity struct {
 	memberWrites int
 }
 
-// playRoom runs random commands in a room. Those with more than 200 members take several steps for a round.
-func playRoom(seed uint64, size int, level release.Level) (activity roomActivity) {
+// playRoom runs random commands in a room. Those with more than 200 members take several steps for a round. Unless
+// implies is set, members are stored without FollowsRounds, so that each round has to write them.
+func playRoom(seed uint64, size int, implies bool) (activity roomActivity) {
 	const room = "team:a"
 	w, random := newTown(func(string, *wire.PushEvent) {}), rand.New(rand.NewPCG(seed, 1))
 	w.bug = pushBug{
 		kind: chat.RoomKind,
-		in:   func(in *kernel.Input) { in.Env.(*lobby.Env).Level = level },
 		out: func(in *kernel.Input, out *kernel.Output) {
 			for _, m := range out.Messages {
 				activity.reports = append(activity.reports, fmt.Sprint(w.now, m.To.ID, m.Body))
 			}
 			out.Messages = nil
 			for _, put := range out.Writes {
+				if m, ok := put.Value.(*schema.Member); ok && !implies {
+					m.FollowsRounds = false
+				}
 				if in.Timer && put.Kind == schema.OfMember {
 					activity.memberWrites++
 				}
@@ -76,7 +77,7 @@ func playRoom(seed uint64, size int, level release.Level) (activity roomActivity
 func TestImpliedReportsEqualStoredOnes(t *testing.T) {
 	for seed := range uint64(8) {
 		size := []int{8, 210}[seed%2]
-		stored, implied := playRoom(seed, size, release.V04), playRoom(seed, size, release.V05)
+		stored, implied := playRoom(seed, size, false), playRoom(seed, size, true)
 		if !slices.Equal(stored.reports, implied.reports) {
 			t.Fatalf("seed %d: the reports differ; %d when stored, %d when implied", seed, len(stored.reports),
 				len(implied.reports))

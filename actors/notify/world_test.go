@@ -15,7 +15,6 @@ import (
 	"muster/actors/lobby"
 	. "muster/actors/notify"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // town runs rooms, conversation lists and notifiers as shards do. Messages arrive once and in order. Deadlines apply
@@ -92,7 +91,7 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	}
 	switch r.name.Kind {
 	case chat.RoomKind:
-		env := chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}, Level: release.Current}
+		env := chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}}
 		in.Env = &lobby.Env{Env: env}
 	case chat.ListKind:
 		in.Env = &conversations.Env{Quotas: quotas, IsContact: func(string) bool { return false }}

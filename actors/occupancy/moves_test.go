@@ -39,9 +39,13 @@ func TestMovesDescribeTheVisibleOccupants(t *testing.T) {
 }
 
 func storedPlaces(r *Room) (all Restore) {
-	for _, name := range r.AllUnsaved() {
-		p, _ := r.Place(name.User, name.Session)
-		all.Places = append(all.Places, p)
+	for _, user := range r.Users() {
+		if m := r.members[user]; m != nil {
+			for _, p := range m.places {
+				stored, _ := r.Place(user, p.session)
+				all.Places = append(all.Places, stored)
+			}
+		}
 	}
 	return all
 }

@@ -46,18 +46,6 @@ func (r *Room) noteEnter(p *place, in Enter) {
 	}
 }
 
-// AllUnsaved names every occupying place, for a caller that has stored none so far.
-func (r *Room) AllUnsaved() (all []Unsaved) {
-	for _, user := range r.Users() {
-		if m := r.members[user]; m != nil && !r.cfg.Channel {
-			for _, p := range m.places {
-				all = append(all, Unsaved{User: user, Session: p.session})
-			}
-		}
-	}
-	return all
-}
-
 // restore gives each place at least the failure grace, because no client could return while the room had no leader.
 func (r *Room) restore(places []Handover) {
 	until := r.now.Add(r.cfg.GraceNodeLost)

@@ -7,7 +7,6 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/row"
-	"muster/internal/release"
 )
 
 // transferGroup is a row that stores the transfers of one step to a KindSpec.Patient kind. They are nearly equal, so
@@ -41,7 +40,7 @@ func (p *Proposal) addMessages(from core.Actor, messages []kernel.Message, now t
 }
 
 func (s *Shard) canGroup(messages []kernel.Message) bool {
-	if len(messages) < 2 || s.Config.Level() < release.V05 {
+	if len(messages) < 2 {
 		return false
 	}
 	kind := messages[0].To.Kind

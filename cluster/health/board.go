@@ -98,7 +98,7 @@ func (r Record) advance(e *evidence, s *subject, elapsed time.Duration) Record {
 		r.Incarnation = incarnation
 		r.Leaving = false
 	}
-	unjudged := s.Exempt || r.Incarnation == 0
+	unjudged := r.Incarnation == 0
 	switch {
 	case unjudged && s.Delays[Actor].Silent > MaxPause:
 		return Record{}

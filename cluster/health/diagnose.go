@@ -107,7 +107,7 @@ func (s *subject) add(witness string, o Observation) {
 	switch incarnation := o.Status.Incarnation; {
 	case incarnation == s.Status.Incarnation:
 		s.Leaving = s.Leaving || o.Leaving
-	case incarnation > s.Status.Incarnation && !s.Exempt: // what was added so far is about an earlier process
+	case incarnation > s.Status.Incarnation: // what was added so far is about an earlier process
 		s.Observation = o
 		s.seen = [Paths][]Delay{}
 	case incarnation != 0:

@@ -21,6 +21,4 @@
 //   - A quarantined node keeps its replicas and its votes. If it can serve at all, it is quarantined only while a
 //     majority of the core nodes, and half of the nodes that take clients, are well.
 //   - A board expires unless a director renews it.
-//
-// A process that does not know the probes, as in release 0.4, is neither a witness nor judged.
 package health

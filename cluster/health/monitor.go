@@ -38,7 +38,6 @@ type Observation struct {
 	Status  Status `json:"status"`
 	Core    bool   `json:"core,omitempty"`
 	Leaving bool   `json:"leaving,omitempty"` // the process has announced a graceful stop
-	Exempt  bool   `json:"exempt,omitempty"`  // the process does not know the probes
 	Delays  Delays `json:"delays"`
 }
 
@@ -230,7 +229,6 @@ func (m *Monitor) Receive(now time.Duration, from string, answer Answer) {
 	}
 	p.answeredAt = now
 	p.Status = answer.Status
-	p.Exempt = answer.Status.Incarnation == 0
 	if answer.Observations != nil {
 		p.testimony = answer.Observations
 		p.testifiedAt = now

@@ -71,7 +71,6 @@ const (
 type Agent struct {
 	cfg            Config
 	log            *slog.Logger
-	began          time.Time
 	director       director
 	ctx            context.Context // from Run
 	running        sync.WaitGroup
@@ -112,7 +111,7 @@ func NewAgent(cfg Config) *Agent {
 	if cfg.Peers == nil {
 		cfg.Peers = func() []uint64 { return nil }
 	}
-	a := &Agent{cfg: cfg, log: cfg.Logger, began: cfg.Now(),
+	a := &Agent{cfg: cfg, log: cfg.Logger,
 		roundDue: make(chan struct{}, 1), holdingsDiffer: make(chan struct{}, 1)}
 	a.director.cfg = &a.cfg
 	a.table = clusterTable{Cluster: cfg.Bootstrap, Nodes: cfg.Known}

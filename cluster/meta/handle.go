@@ -12,7 +12,6 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"muster/internal/release"
 	"muster/persistence"
 )
 
@@ -151,24 +150,19 @@ func (a *Agent) answerReport(_ context.Context, _ uint64, req json.RawMessage) (
 	if err != nil {
 		return nil, err
 	}
-	r := Report{
-		Node: a.cfg.Self.ID, Incarnation: a.cfg.Self.Incarnation, UpMs: a.cfg.Now().Sub(a.began).Milliseconds(),
-		Reason: engine.YieldReason(),
-	}
+	r := Report{Node: a.cfg.Self.ID, Incarnation: a.cfg.Self.Incarnation, Reason: engine.YieldReason()}
 	r.Yields = r.Reason != ""
+	var replicas []ReplicaReport
 	holds := map[uint32]uint64{}
 	for _, group := range slices.Sorted(maps.Keys(all)) {
 		s := all[group]
 		holds[group] = s.State.Replica
-		r.Replicas = append(r.Replicas, reportReplica(group, s, a.cfg.Sizes))
+		replicas = append(replicas, reportReplica(group, s, a.cfg.Sizes))
 	}
 	if digestHoldings(holds) != t.Holds {
 		kick(a.holdingsDiffer)
 	}
-	if release.OfRecords(t.Cluster.Records) >= release.V05 {
-		r.Packed = packReplicas(r.Replicas)
-		r.Replicas = nil
-	}
+	r.Packed = packReplicas(replicas)
 	return r, nil
 }
 

@@ -13,13 +13,12 @@ import (
 	"muster/persistence/packed"
 )
 
-// The director reads the reports of all replicas every second, which in JSON is a tenth of an idle cluster's work. From
-// level 0.5 on, Report.Packed holds them instead, as uvarints in the order of packReplica. Another field needs a new
-// level.
+// The director reads the reports of all replicas every second, which in JSON is a tenth of an idle cluster's work.
+// Report.Packed holds them instead, as uvarints in the order of packReplica. Another field needs a new level.
 
 var errPacked = errors.New("meta: invalid packed report")
 
-// unpack fills in Replicas if the report is packed.
+// unpack fills in Replicas if the report is packed. Release 0.5 does not pack it in a cluster of level 0.4.
 func (r *Report) unpack() (err error) {
 	if r.Packed != nil {
 		r.Replicas, err = unpackReplicas(r.Packed)

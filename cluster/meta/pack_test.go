@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/cluster"
-	"muster/internal/release"
 	"muster/persistence"
 )
 
@@ -59,20 +58,18 @@ func (followerEngine) Statuses() (map[uint32]cluster.Status, error) {
 	return all, nil
 }
 
-func TestReportsArePackedFromLevel05(t *testing.T) {
-	for level, packs := range map[release.Level]bool{release.V04: false, release.V05: true} {
-		a := &Agent{cfg: Config{Now: time.Now, OnNodes: func(Cluster, []Node) {}}, engine: followerEngine{}}
-		request := marshal(clusterTable{Cluster: Cluster{Records: level.Records()}})
-		response, _ := a.Handle(t.Context(), methodReport, 2, request)
-		var r Report
-		if err := decodeAnswer(response, &r); err != nil {
-			t.Fatal(err)
-		}
-		if listed := len(r.Replicas) > 0; listed == packs || packs && len(response) > 3500 {
-			t.Errorf("level %v: %d bytes, with %d replicas in JSON", level, len(response), len(r.Replicas))
-		}
-		if err := r.unpack(); err != nil || len(r.Replicas) != 65 {
-			t.Errorf("level %v: %d replicas: %v", level, len(r.Replicas), err)
-		}
+func TestReportsArePacked(t *testing.T) {
+	a := &Agent{cfg: Config{Now: time.Now, OnNodes: func(Cluster, []Node) {}}, engine: followerEngine{}}
+	request := marshal(clusterTable{})
+	response, _ := a.Handle(t.Context(), methodReport, 2, request)
+	var r Report
+	if err := decodeAnswer(response, &r); err != nil {
+		t.Fatal(err)
+	}
+	if len(r.Replicas) > 0 || len(response) > 3500 {
+		t.Errorf("%d bytes, with %d replicas in JSON", len(response), len(r.Replicas))
+	}
+	if err := r.unpack(); err != nil || len(r.Replicas) != 65 {
+		t.Errorf("%d replicas: %v", len(r.Replicas), err)
 	}
 }

@@ -16,7 +16,6 @@ type Report struct {
 	Node        uint64          `json:"node"`
 	Incarnation uint64          `json:"incarnation"`
 	Asked       time.Time       `json:"-"`                // when the report was requested, by the requester's clock
-	UpMs        int64           `json:"up,omitempty"`     // the process's uptime, which only release 0.4 reads
 	Yields      bool            `json:"yields,omitempty"` // the node is yielding leadership
 	Reason      string          `json:"reason,omitempty"` // why it is yielding
 	Probation   bool            `json:"-"`                // set by the requester; see Config.OnProbation

@@ -96,9 +96,6 @@ func serve(ctx context.Context, cfg Config, stderr *logQueue, signals <-chan os.
 		func(ctx context.Context) { announceReady(ctx, n, stderr) },
 		func(ctx context.Context) { reloads.run(ctx, n, log) },
 	)()
-	if cfg.SafeStop {
-		defer alongside(ctx, n.GuardRollout)()
-	}
 	if disk := n.Disk(); disk != nil {
 		cfg.collector.buffers = disk.Store.HeapBytes
 		defer addDiskThread(processors)()

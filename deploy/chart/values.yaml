@@ -39,7 +39,6 @@ core:
   # If true, a pod stays pending rather than share a zone with another, because its volume would pin it to that zone.
   requireZones: false
   maxStopDelaySeconds: 86400 # how long a deleted pod keeps voting while the majority depends on it
-  skipUpgradeCheck: false # replace pods of 0.4 while one is down, which causes an outage
   settings: {} # for this role only; these override all other values
   nodeSelector: {}
   tolerations: []

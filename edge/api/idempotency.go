@@ -14,7 +14,6 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // idempotencyHeader stands in for a missing client_id. Actors rely on the time in a client ID, which an arbitrary key
@@ -41,11 +40,9 @@ func describeIdempotencyKey(op *huma.Operation) {
 	}
 }
 
-// readIdempotencyKey ignores the header while the cluster has nodes of 0.4, which cannot record a key. They ignore it
-// too, and rejecting the request would interrupt a backend for the whole upgrade.
 func (a *API) readIdempotencyKey(r *http.Request, route string) idempotencyKey {
 	text := strings.Trim(r.Header.Get(idempotencyHeader), `"`)
-	if text == "" || a.cfg.Level != nil && a.cfg.Level() < release.V05 {
+	if text == "" {
 		return idempotencyKey{}
 	}
 	operation := a.routes[route].id

@@ -12,8 +12,6 @@ import (
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/access"
-	"muster/edge/request"
-	"muster/internal/release"
 )
 
 type disconnectRequest struct {
@@ -73,9 +71,6 @@ func (a *API) addSessionRoutes() {
 }
 
 func (a *API) reportActivity(ctx context.Context, in *activityRequest) (empty, error) {
-	if bad := (request.Caller{Level: a.cfg.Level}).Require(release.V05, "reporting activity"); bad != nil {
-		return empty{}, Fail(bad.Code, bad.Retry, "%s", bad.Message)
-	}
 	input := &link.Act_RelayInput{RelayInput: orEmpty(in.Body).DeviceID}
 	return empty{}, a.applyUserCommand(ctx, &link.Act{User: in.ID, What: input})
 }

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
@@ -21,7 +19,6 @@ import (
 	"muster/edge/publish"
 	"muster/edge/request"
 	"muster/edge/transport/conn"
-	"muster/internal/release"
 )
 
 const (
@@ -302,7 +299,7 @@ func (sv *Service) finishConnect(o *opener) {
 			r.SessionId, r.Resumed, r.ExpAt = s.Session.ID, a.Resumed, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
 			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), true
-			r.Revision, r.Limits = wire.Revision, sv.all.currentLimits()
+			r.Revision, r.Limits = wire.Revision, sv.all.limits
 			if a.Self != nil {
 				r.Self = selfOf(o.attached.Term, a.Self)
 			}
@@ -322,16 +319,6 @@ func (sv *Service) finishConnect(o *opener) {
 	for _, c := range o.waiting {
 		sv.resumeCommand(s, c)
 	}
-}
-
-// currentLimits returns the limits to announce, without those of features that the cluster does not have yet.
-func (d *Dispatcher) currentLimits() *wire.SessionLimits {
-	if d.cfg.Level == nil || d.cfg.Level() >= release.V05 {
-		return d.limits
-	}
-	limits := proto.CloneOf(d.limits)
-	limits.InfoMs = 0
-	return limits
 }
 
 // serverTime returns the time to report to clients, in Unix ms.

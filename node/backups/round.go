@@ -34,7 +34,7 @@ func (s *Scheduler) runRound(ctx context.Context, t *term) (wait time.Duration, 
 	}
 	last := r.lastGood()
 	s.reportGood(last)
-	if s.cfg.Files != nil && s.upgraded() {
+	if s.cfg.Files != nil {
 		r.source = s.cfg.Files
 		if err := t.copier.load(ctx, r.files(), r.catalog, last); err != nil {
 			return 0, err

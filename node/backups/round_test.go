@@ -64,12 +64,6 @@ func TestLargeBackupIsSplit(t *testing.T) {
 	if _, _, err := w.verify(time.Time{}, ""); !errors.Is(err, persistence.ErrBackup) {
 		t.Errorf("without a part: %v", err)
 	}
-
-	l.cfg.Upgraded = func() bool { return false }
-	l.rounds(1)
-	if parts := must(w.catalog().Select(time.Time{}, "")).Newest().parts; len(parts) != 1 {
-		t.Errorf("release 0.4 cannot read parts: %v", parts)
-	}
 }
 
 func TestRestartDownloadsNothing(t *testing.T) {

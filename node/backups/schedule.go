@@ -52,8 +52,6 @@ type Config struct {
 
 	Files     *FileSource // nil: attachments are not copied
 	MaxObject int64       // the size at which a backup is split; 0: never
-	// Upgraded returns false while release 0.4 may take over or restore, which knows neither parts nor attachments.
-	Upgraded func() bool
 }
 
 // Status is what the responsible node knows about the backups.
@@ -190,8 +188,6 @@ func (s *Scheduler) reportGood(b *Backup) {
 		}
 	})
 }
-
-func (s *Scheduler) upgraded() bool { return s.cfg.Upgraded == nil || s.cfg.Upgraded() }
 
 // withPatience lets a transfer outlast an outage of the location, which the status shows meanwhile.
 func (s *Scheduler) withPatience(ctx context.Context) context.Context {

@@ -155,10 +155,7 @@ func (s *Scheduler) upload(ctx context.Context, b *Backup, base *persistence.Man
 		}
 		return encrypted.Close()
 	})
-	limit := s.cfg.MaxObject
-	if limit == 0 || !s.upgraded() {
-		limit = math.MaxInt64
-	}
+	limit := cmp.Or(s.cfg.MaxObject, math.MaxInt64)
 	if err := s.cfg.Location.putParts(ctx, b, file, limit); err != nil {
 		return nil, "", cmp.Or(context.Cause(ctx), failed(err))
 	}

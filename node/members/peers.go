@@ -243,9 +243,7 @@ func (n *Node) ping(from uint64, pong func()) {
 		return
 	}
 	e.Ping(func() {
-		if n.Level() >= release.V05 {
-			n.raft.SendPulse(from, e.Pulse(from))
-		}
+		n.raft.SendPulse(from, e.Pulse(from))
 		pong()
 	})
 }

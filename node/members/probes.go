@@ -3,7 +3,6 @@ package members
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net"
 	"time"
 
@@ -182,7 +181,7 @@ func (n *Node) probePath(ctx context.Context, to gossip.Member, status health.St
 		return n.exchangeProbe(ctx, n.raft, to)
 	case health.Commit:
 		_, err := n.actor.Call(ctx, to.Node, diskProbeMethod, nil)
-		return err == nil || errors.Is(err, stream.ErrNoMethod)
+		return err == nil
 	case health.Gossip:
 		return n.gossip.Any(func(m gossip.Member) bool { return m.Node == to.Node })
 	default:
@@ -202,7 +201,7 @@ func (n *Node) exchangeProbe(ctx context.Context, port *stream.Net, to gossip.Me
 	if err == nil {
 		err = json.Unmarshal(response, &answer)
 	}
-	if err != nil && !errors.Is(err, stream.ErrNoMethod) {
+	if err != nil {
 		return false
 	}
 	n.withMonitor(func(m *health.Monitor, now time.Duration) { m.Receive(now, to.Name, answer) })

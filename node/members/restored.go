@@ -5,7 +5,6 @@ import (
 
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
-	"muster/internal/release"
 )
 
 // recordForeign remembers a core node of another cluster for checkRestored. It ignores edge nodes, which may keep
@@ -46,21 +45,11 @@ func (n *Node) SeesCluster() bool {
 }
 
 // SeesOwner reports whether gossip shows that a cluster is not isolated. Isolation never returns, so one core node's
-// word is enough. Release 0.4 knows no isolation, so its nodes count only if no other core node is isolated.
+// word is enough, unless it is refused: an old release knows no isolation.
 func (n *Node) SeesOwner(cluster string) bool {
-	var older, isolated bool
-	for _, m := range n.gossip.Members() {
-		switch {
-		case m.Role&gossip.Core == 0 || m.Cluster != cluster:
-		case m.Isolated:
-			isolated = true
-		case m.Release < release.V05:
-			older = true
-		default:
-			return true
-		}
-	}
-	return older && !isolated
+	return n.gossip.Any(func(m gossip.Member) bool {
+		return m.Role&gossip.Core != 0 && m.Cluster == cluster && !m.Isolated && n.Refusal(m) == nil
+	})
 }
 
 // Cluster returns the ID that was passed to Serve.

@@ -31,7 +31,6 @@ type Step struct {
 	Out        *kernel.Output
 	Fields     *query.Fields // nil if the room's kind is not searchable
 	LowDisk    bool          // the index must not grow
-	Final      bool          // no release without search can lead the room any more
 	DeleteRows func(from, through core.Row)
 
 	// WakeAt is when the room wants a timer that is not stored, or 0. It is updated by Run. A lost one does no harm.
@@ -162,7 +161,7 @@ func (s *Step) handleTimer(wrote bool) {
 	if wrote {
 		if NeedsTimer(s.Head, s.Rows, s.Fields) { // this timer may have been the index's only one
 			s.WakeAt = core.Earlier(s.WakeAt, s.Now+batchDelay)
-		} else if h := s.Head; s.Final && s.Fields != nil && h.Search == nil && !h.SearchSwept && h.CreatedAt != 0 {
+		} else if h := s.Head; s.Fields != nil && h.Search == nil && !h.SearchSwept && h.CreatedAt != 0 {
 			h.SearchSwept, s.changed = true, true // so that later timers need no reads
 		}
 		return

@@ -40,7 +40,6 @@ func (h *Host) prepare(step *roomhost.Step, now time.Time) {
 	env.Defaults, env.Locked = h.cfg.Defaults(kind)
 	env.Search, env.Push, env.NamedUsers = h.cfg.Search.Of(kind), h.cfg.Push, h.cfg.NamedUsers
 	env.NoConsent, env.Friends, env.Pages = act.GetNoConsent(), act.GetFriends(), int(act.GetPages())
-	env.Level = h.shard.Config.Level()
 	env.BlockedBy = act.GetBlockedBy()
 	env.RoomsExhausted, env.LobbiesExhausted = act.GetRoomsExhausted(), act.GetLobbiesExhausted()
 	env.LowDisk = env.Search != nil && st.LowOnSpace()

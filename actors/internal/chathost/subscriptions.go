@@ -37,7 +37,7 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 			room := h.rooms.Peek(k)
 			c := room.Conversation(f.User, h.rooms.Rows(k))
 			states = append(states, c)
-			if c.Unread+c.UnreadVisible > 0 && room.LacksIndexes() || room.AwaitsRecount(h.shard.Config.Level()) {
+			if c.Unread+c.UnreadVisible > 0 && room.LacksIndexes() || room.AwaitsRecount() {
 				defer h.buildIndexes(k)
 			}
 			uncommitted = uncommitted || h.shard.Storage.Queue(h.rooms.Actor(k)) != nil

@@ -41,9 +41,6 @@ type event struct {
 }
 
 func (ps *placeStore) noteMoves(room core.Key, moves []occupancy.Move, now time.Time) {
-	if !ps.enabled {
-		return
-	}
 	for _, m := range moves {
 		if m.Entered && m.Count == 1 {
 			ps.events = append(ps.events, event{subject: subject{room: room}, kind: "occupancy.occupied", at: now})

@@ -126,7 +126,7 @@ func (h *Host) roomConfig(k core.Key) occupancy.Config {
 		cfg.Info, cfg.Occupants = h.cfg.UserInfo, link.ChannelMembers(h.cfg.UserInfo)
 		return cfg
 	}
-	cfg.Stored = h.places.enabled
+	cfg.Stored = true
 	cfg.ReportsMoves = h.cfg.hasEvents(k.ID)
 	listed := cmp.Or(cfg.Occupants, occupancy.ListedOccupants)
 	switch {

@@ -11,7 +11,6 @@ import (
 	"muster/actors/occupancy"
 	"muster/actors/row"
 	"muster/actors/shard"
-	"muster/internal/release"
 )
 
 // saveEvery is the period at whose end urgent changes are proposed. All shards use the same moments, and share a sync.
@@ -21,7 +20,6 @@ const saveEvery = 100 * time.Millisecond
 // lose the latest ones. The announcements make up for that, except for an edge node that failed at the same time.
 type placeStore struct {
 	host    *Host
-	enabled bool                 // the cluster level allows the rows
 	unsaved map[string]row.Write // by key
 	keys    map[subject][]string // of the unsaved rows, if any room has events
 	events  []event              // that belong to unsaved
@@ -29,17 +27,11 @@ type placeStore struct {
 }
 
 func newPlaceStore(h *Host) placeStore {
-	return placeStore{
-		host: h, enabled: h.shard.Config.Level() >= release.V05,
-		unsaved: map[string]row.Write{}, keys: map[subject][]string{},
-	}
+	return placeStore{host: h, unsaved: map[string]row.Write{}, keys: map[subject][]string{}}
 }
 
 // note records the current state of places that have changed.
 func (ps *placeStore) note(r *room, changed []occupancy.Unsaved, now time.Time) {
-	if !ps.enabled {
-		return
-	}
 	for _, c := range changed {
 		put := core.Put{Row: row.PlaceRow(c.User, c.Session)}
 		if p, ok := r.state.Place(c.User, c.Session); ok {
@@ -70,16 +62,6 @@ func (ps *placeStore) Fire(now time.Time) {
 
 // flush proposes all changes, and reports whether it has to be called again.
 func (ps *placeStore) flush(now time.Time) (busy bool) {
-	s := ps.host.shard
-	if !ps.enabled {
-		if s.Config.Level() < release.V05 {
-			return ps.host.rooms.Len() > 0
-		}
-		ps.enabled = true
-		for _, r := range ps.host.rooms.All() {
-			ps.note(r, r.state.AllUnsaved(), now)
-		}
-	}
 	if len(ps.unsaved)+len(ps.events) == 0 {
 		return false
 	}
@@ -159,7 +141,6 @@ func (ps *placeStore) restore(span row.Range, now time.Time) {
 		places[k] = append(places[k], p)
 		return true
 	})
-	ps.enabled = ps.enabled || len(places) > 0 // this node may learn of the level after the previous leader
 	for _, k := range slices.SortedFunc(maps.Keys(places), core.Key.Compare) {
 		if r := ps.host.activate(k, now); r != nil {
 			r.state.Step(now, occupancy.Restore{Places: places[k]})

@@ -177,9 +177,9 @@ func (h *Host) applyAnnouncement(e core.Edge, all *link.Announce, now time.Time)
 	}
 }
 
-// announce relies on repeated leaves from the level at which places are stored. Edge nodes repeat none for channels.
+// announce relies on the leaves that edge nodes repeat. They repeat none for channels.
 func (r *room) announce(e core.Edge, places []occupancy.Enter) {
-	r.send(occupancy.Announce{Edge: e, Places: places, ExplainsLosses: r.host.places.enabled && r.channel == nil}, nil)
+	r.send(occupancy.Announce{Edge: e, Places: places, ExplainsLosses: r.channel == nil}, nil)
 }
 
 // admits reports whether a user may enter a room or list its occupants. Only persistent rooms restrict that.

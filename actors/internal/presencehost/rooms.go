@@ -7,7 +7,6 @@ import (
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/internal/release"
 )
 
 // Only a session's edge node knows its rooms, and tells them when the user hides or is kicked. If that node has failed,
@@ -68,9 +67,6 @@ func (u *user) roomChangeSince(before roomFacts) *roomChange {
 
 // publishRoomChange is called once the change is committed and has its version.
 func (h *Host) publishRoomChange(k core.Key, change *roomChange, now time.Time) {
-	if h.shard.Config.Level() < release.V05 {
-		return
-	}
 	m := change.message
 	if m.Occupant != nil {
 		m.Occupant.Term = h.shard.Term()

@@ -1,4 +1,7 @@
-{{/* The keys of values.yaml, which templates cannot read, by section. */}}
+{{/*
+The keys of values.yaml, which templates cannot read, by section. skipUpgradeCheck has no effect, but
+--reuse-values copies it from the defaults of 0.5.
+*/}}
 {{- define "muster.knownValues" -}}
 "": [image, secret, origins, settings, env, secretFiles, volumes, volumeMounts, podSecurityContext, securityContext,
   serviceAccountName, core, edge, backups, restore, files, networkPolicy, serviceMonitor, global, enabled]
@@ -40,22 +43,5 @@ WARNING: {{ $prefix }}settings.{{ $key }} is ignored, because Muster {{ $.Chart.
 WARNING: settings.{{ $key }} is ignored on {{ $role }} pods, because the chart sets it. Use {{ $role }}.settings.
 {{- end }}
 {{- end }}
-{{- end }}
-{{- end }}
-
-{{/*
-Explains why the core pods must not be replaced yet, or is empty. Kubernetes replaces the first pod even if another is
-down, and pods of 0.4 cannot delay their stop. From then on, the new pods pause the rollout with their readiness.
-*/}}
-{{- define "muster.holdReason" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-core") }}
-{{- if and $live (not .Values.core.skipUpgradeCheck) }}
-  {{- $hasSafeStop := regexMatch "--safe-stop|MUSTER_SAFE_STOP" (toJson $live.spec.template) }}
-  {{- $isHeld := hasKey ($live.metadata.annotations | default dict) "muster/held" }}
-  {{- $ready := int $live.status.readyReplicas }}
-  {{- $replicas := min $live.spec.replicas .Values.core.replicas | int }}
-  {{- if and (or $isHeld (not $hasSafeStop)) (ge $ready 2) (lt $ready $replicas) }}
-    {{- printf "only %d of %d are ready" $ready $replicas }}
-  {{- end }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,4 @@
 {{- if lt (int .Values.core.replicas) 3 }}{{ fail "core.replicas must be at least 3" }}{{ end }}
-{{- $hold := include "muster.holdReason" . }}
 {{- $role := list . "core" }}
 {{- $settings := include "muster.settings" $role | fromJson }}
 {{- $labels := include "muster.labels" $role }}
@@ -7,15 +6,12 @@
 {{- include "muster.warnings" . | replace "WARNING" "# WARNING" }}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: {{ .Release.Name }}-core{{ with $hold }}, annotations: {muster/held: {{ . }}}{{ end }}}
+metadata: {name: {{ .Release.Name }}-core}
 spec:
   serviceName: {{ .Release.Name }}-core
   replicas: {{ .Values.core.replicas }}
   podManagementPolicy: Parallel # the first three pods bootstrap the cluster together
   minReadySeconds: 15 # lets leadership move back to a restarted pod before the next one stops
-  {{- if $hold }}
-  updateStrategy: {rollingUpdate: {partition: {{ .Values.core.replicas }}}}
-  {{- end }}
   selector: {matchLabels: {{ $labels }}}
   template:
     metadata: {labels: {{ $labels }}}

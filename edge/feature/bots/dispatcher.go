@@ -197,9 +197,6 @@ func (d *Dispatcher) markReady(key botKey, shard uint32, askers ...uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	q := d.queueOf(key)
-	if len(askers) == 0 { // a core node of release 0.4
-		askers = []uint64{0}
-	}
 	for _, asker := range askers {
 		if len(q.ready[shard]) < link.MaxBotAskers && !slices.Contains(q.ready[shard], asker) {
 			q.ready[shard] = append(q.ready[shard], asker)

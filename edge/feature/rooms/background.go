@@ -4,7 +4,6 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/transport/conn"
-	"muster/internal/release"
 )
 
 // ReportBackground tells the persistent rooms that a session occupies whether its client is in the background, because
@@ -27,9 +26,7 @@ func (sv *Service) updateBackground(s *conn.Socket, key Key) {
 		return
 	}
 	sub.background = background
-	if sv.level == nil || sv.level() >= release.V05 {
-		m := sub.command(key)
-		m.What = &link.RoomCommand_Background{Background: background}
-		sv.hub.Notify(key.Shard(), toRoom(m))
-	}
+	m := sub.command(key)
+	m.What = &link.RoomCommand_Background{Background: background}
+	sv.hub.Notify(key.Shard(), toRoom(m))
 }

@@ -9,7 +9,6 @@ import (
 	"muster/clients/wire"
 	"muster/edge/hub"
 	"muster/edge/transport/conn"
-	"muster/internal/release"
 )
 
 // Service holds the rooms of one hub's shards that sessions on this edge node are in. Its methods run in the turns of
@@ -24,7 +23,6 @@ type Service struct {
 	offers       map[offerKey]*Offer
 	disconnected disconnected
 	observer     Observer
-	level        func() release.Level // of the cluster; nil means the current release
 }
 
 // Observer is a feature that sends its own pushes to subscribers. It is called in the hub of the room.
@@ -45,9 +43,6 @@ func New(g *hub.Group) hub.PerHub[*Service] {
 
 // SetObserver sets the service's only observer.
 func (sv *Service) SetObserver(o Observer) { sv.observer = o }
-
-// SetLevel sets the function that returns the cluster level.
-func (sv *Service) SetLevel(level func() release.Level) { sv.level = level }
 
 // Feature returns the hooks that attach the service to its hub.
 func (sv *Service) Feature() hub.Feature {

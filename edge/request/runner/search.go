@@ -113,7 +113,7 @@ func (s *search) begin(rooms []string) {
 func (s *search) checksum() uint16 {
 	m := s.request
 	text := []byte(s.room + " " + m.Query)
-	if query.HasFilter(m) { // as in 0.4, whose nodes may receive the cursor
+	if query.HasFilter(m) { // as in earlier releases, whose nodes may receive the cursor
 		text = fmt.Appendf(text, " %q %q %t %d %d", m.Sender, m.Mentions, m.HasFiles, m.MinAt, m.MaxAt)
 	}
 	return uint16(crc32.ChecksumIEEE(text))
