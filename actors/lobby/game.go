@@ -146,7 +146,7 @@ func (s *step) advanceGame() {
 	}
 	game.DropUnseated(seats.HoldsSeat)
 	if s.chat.In.Timer {
-		game.Expire()
+		game.Expire(seats.IsAbsent)
 	}
 	s.logGame()
 	if !seats.Running() || seats.Launch() == game.Launch() {

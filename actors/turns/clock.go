@@ -82,8 +82,8 @@ func (s *Step) stopWaiting(i int) {
 	}
 }
 
-// Expire applies outages, and then the timeouts that are due.
-func (s *Step) Expire() {
+// Expire applies outages, and then the timeouts that are due. For a claim, timing out while absent counts as leaving.
+func (s *Step) Expire(isAbsent func(user string) bool) {
 	s.DropKept(s.Now)
 	if !s.Running() {
 		return
@@ -94,9 +94,14 @@ func (s *Step) Expire() {
 		return
 	}
 	for _, seat := range slices.Clone(status.Waiting) {
-		if i := s.head.indexOfSeat(seat); s.head.deadlineOf(i) <= s.Now {
-			s.timeOut(i)
+		i := s.head.indexOfSeat(seat)
+		if s.head.deadlineOf(i) > s.Now {
+			continue
 		}
+		if isAbsent(s.head.Players[i].User) && s.concedes(left) {
+			s.withdrawClaim(seat)
+		}
+		s.timeOut(i)
 	}
 	s.advance()
 }

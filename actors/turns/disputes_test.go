@@ -41,6 +41,20 @@ func TestClaimantWhoLeavesLoses(t *testing.T) {
 	}
 }
 
+func TestClaimantWhoClosesALiveGameLosesOnTime(t *testing.T) {
+	for settings, want := range map[string]string{
+		minute:               "forfeit [2]",
+		minute + strict:      "disputed []",
+		`"turn_ms":86400000`: "disputed []", // nobody stays connected to a game over days
+	} {
+		m := newMatch(t, settings, "ann", "bob")
+		m.contradict()
+		m.connect(false, "ann")
+		m.pass(int64(m.stored("").Until) - m.now)
+		m.is(want)
+	}
+}
+
 func TestSettingsOf05KeepTheClaimOfALeaver(t *testing.T) {
 	const pile = `"piles":[{"name":"deck","items":["a"]`
 	for _, setting := range []string{

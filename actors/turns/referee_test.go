@@ -394,6 +394,11 @@ func (r *referee) concedes(reason string) bool {
 	return reason == "resigned" || reason == "left" && len(r.settings.Zones) == 0
 }
 
+// timedOutAbsent reports whether a move is the timeout of a player who is disconnected from a live game.
+func (r *referee) timedOutAbsent(m *wire.GameMove) bool {
+	return m.GetMissed() == "timeout" && !r.t.here[r.users[m.Seat]] && r.turnMs <= 3*3_600_000
+}
+
 // checkStandoff follows the claims through a step's entries, and requires that nobody plays on against one for long.
 func (r *referee) checkStandoff(entries []*wire.RoomMessage) {
 	before, claims := maps.Clone(r.last), map[uint64]*wire.GameResult{}
@@ -402,7 +407,7 @@ func (r *referee) checkStandoff(entries []*wire.RoomMessage) {
 	}
 	for _, e := range entries {
 		switch m := e.Move; {
-		case r.concedes(m.GetMissed()) && r.last[m.Seat] != nil:
+		case (r.concedes(m.GetMissed()) || r.timedOutAbsent(m) && r.concedes("left")) && r.last[m.Seat] != nil:
 			r.last[m.Seat] = &wire.GameMove{}
 		case m.GetSeat() != 0 && m.Missed == "" && !m.Call:
 			r.last[m.Seat] = proto.CloneOf(m)

@@ -31,11 +31,18 @@ func (l *Lobby) IsDisconnected(user string) bool {
 // longestLiveMove is the longest time for a move with which a game is played in one sitting, in ms.
 const longestLiveMove = 3 * 3_600_000
 
+// isLive reports whether a game with turns is played in one sitting.
+func (s *Step) isLive() bool {
+	move := min(s.Settings.GetTurnMs(), cmp.Or(s.Settings.GetClockMs(), wire.NoEnd))
+	return move <= longestLiveMove && s.Settings.GetGraceMs() != wire.NoEnd
+}
+
+// IsAbsent reports whether a player is disconnected from a live game.
+func (s *Step) IsAbsent(user string) bool { return s.isLive() && s.IsDisconnected(user) }
+
 // dropsAbsentPlayers reports whether game_grace_ms applies to a game with turns. A game over days ignores it.
 func (s *Step) dropsAbsentPlayers() bool {
-	move := min(s.Settings.GetTurnMs(), cmp.Or(s.Settings.GetClockMs(), wire.NoEnd))
-	return s.Settings.GameGraceMs != nil && *s.Settings.GameGraceMs != wire.NoEnd && move <= longestLiveMove &&
-		s.Settings.GetGraceMs() != wire.NoEnd
+	return s.Settings.GameGraceMs != nil && *s.Settings.GameGraceMs != wire.NoEnd && s.isLive()
 }
 
 // ResultGrace returns how long a disconnected member keeps their seat after a game, in ms. If a game with turns has
