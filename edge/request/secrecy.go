@@ -114,7 +114,7 @@ func (l *Command) secrecyOf(c *wire.Command, path, name string, value any) (aske
 // secrecyOfName is the list of names that ask for secrecy.
 func (l *Command) secrecyOfName(c *wire.Command, name string, value any) secrecy {
 	switch name {
-	case "private", "hidden", "invisible":
+	case "private", "is_private", "isprivate", "whisper", "hidden", "invisible":
 		return secrecyIf(private, restricts(value))
 	case "public":
 		return secrecyIf(private, isFalse(value))

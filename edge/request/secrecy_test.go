@@ -51,7 +51,7 @@ func TestEveryCommandHonorsOrRejectsSecrecy(t *testing.T) {
 	}
 	asking := []string{
 		`"private":true`, `"private":1`, `"Hidden":true`, `"invisible":true`, `"listed":false`, `"public":false`,
-		`"Only":{"users":["bob"]}`, `"visible_to":["bob"]`,
+		`"Only":{"users":["bob"]}`, `"visible_to":["bob"]`, `"isPrivate":1`, `"is_private":true`, `"whisper":true`,
 	}
 	harmless := []string{
 		`"private":false`, `"Hidden":false`, `"listed":true`, `"visibility":"public"`, `"Only":[]`, `"To":""`,
