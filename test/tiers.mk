@@ -45,8 +45,8 @@ test:
 ## test-more: long simulations, the race detector, browsers, other SDKs and the last release; installs what it lacks
 test-more:
 	@$(call lanes,prepare-more,)
-	@$(call lanes,test-system test-other-sdks test-heavy test-last-release test-toolchains test-race test-race-node,\
-	  compile-ahead test-simulators lint-python lint)
+	@$(call lanes,test-system test-other-sdks test-python test-heavy test-last-release test-toolchains \
+	  test-race test-race-node,compile-ahead test-simulators lint-python lint)
 
 ## test-release: what is too slow for every change, such as the packages, the site and upgrades from all releases
 test-release:
@@ -147,6 +147,10 @@ test-other-sdks:
 
 test-last-release:
 	$(SYSTEST) ./test/released -- -tags released
+
+test-python:
+	cd clients/python && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) PYTHONPATH=$$PWD \
+	  $(CURDIR)/bin/python/bin/pytest --quiet -p no:cacheprovider tests
 
 test-toolchains:
 	cd clients/js && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) npm run test:toolchains
