@@ -286,6 +286,20 @@ test("the hook also changes or cancels a forwarded copy", async (t) => {
   assert.deepEqual(copy.body, { text: "See https://example.com", forwarded: true, link: { title: "Alps" } });
 });
 
+test("a forwarded copy of typed text is still marked as typed", async (t) => {
+  const { page, user, room } = await openRoom(t);
+  const target = `team:${randomUUID()}`;
+  await site.api("rooms", { room: target, members: [user], document: { public: { title: "Archive" } } });
+  await see(page.getByRole("navigation").getByText("Archive"));
+  const body = { text: String.raw`grep a\.b`, markdown: false };
+  await site.post(room, user, body.text, { body });
+  await choose(row(page, body.text), "Forward");
+  await page.getByRole("checkbox", { name: "Archive" }).check();
+  await confirm(page, "Forward");
+  const copy = await until(async () => (await site.api(`rooms/${target}/messages`)).messages.find((m) => m.body));
+  assert.deepEqual(copy.body, { ...body, forwarded: true });
+});
+
 test("a voice message is recorded, cancelled and sent, and a refused microphone is explained", async (t) => {
   const prepare = (page) =>
     page.addInitScript(() => {

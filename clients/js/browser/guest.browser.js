@@ -1,6 +1,8 @@
 // The kit inside other people's pages: their props, style sheets, shortcuts and navigation.
 import assert from "node:assert/strict";
+import { execSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Site, assertAccessible, reference, until } from "./harness.js";
 import { PHONE, button, field, gone, row, say, see } from "./steps.js";
@@ -219,4 +221,22 @@ test("the widget has methods and a position, and typing fires no shortcut of the
     chat.open();
   });
   await see(field(page, "Nachricht"));
+});
+
+test("a pinned copy of the script works on another origin, and loads no script from the server", async (t) => {
+  const section = reference.split("### Pin a copy")[1].replaceAll("s://chat.example", `://${site.address}`);
+  const [, commands, body] = /```sh\n(.*?)```.*?```html\n(.*?)```/s.exec(section);
+  execSync(commands, { cwd: join(site.folder, "dist") });
+  const { user, maria, room } = await createChat();
+  await site.post(room, maria, "**Bold**");
+  site.pages.set("/pinned", {
+    headers: { "Content-Security-Policy": "script-src 'self'" },
+    body: body.replace("/token", `/token?as=${user}`).replace("team:general", room),
+  });
+  const page = await site.open(t, "/pinned");
+  await see(page.locator("strong", { hasText: "Bold" }));
+  await button(page, "Emoji").click();
+  await page.getByRole("gridcell", { name: "grinning face", exact: true }).click();
+  await button(page, "Senden").click();
+  await until(async () => (await site.api(`rooms/${room}/messages`)).messages.at(-1).body.text, "😀");
 });

@@ -3,9 +3,9 @@ import { readdirSync } from "node:fs";
 import { bundleEntry } from "./bundles.js";
 import { pathOf } from "./project.js";
 
-const DECLARATION = `import type { Strings } from "./muster.ui.cjs";
+const DECLARATION = `import type { AllStrings } from "./muster.ui.cjs";
 /** Model-translated text for the prop \`strings\` of \`ChatProvider\`. No native speaker has reviewed it. */
-export declare const strings: Strings;
+export declare const strings: AllStrings;
 `;
 
 /** Returns the text of each file of the translations. */

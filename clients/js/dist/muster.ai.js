@@ -352,7 +352,9 @@ var MusterChatTransport = class {
 			mentions: [this.#bot],
 			preview: [...text].slice(0, MAX_PREVIEW).join("")
 		};
+		const typed = text.includes("\\") && { markdown: false };
 		const asked = this.#muster.send(request.chatId, {
+			...typed,
 			...request.body,
 			text,
 			id: question.id

@@ -1,3 +1,3 @@
-import type { Strings } from "./muster.ui.cjs";
+import type { AllStrings } from "./muster.ui.cjs";
 /** Model-translated text for the prop `strings` of `ChatProvider`. No native speaker has reviewed it. */
-export declare const strings: Strings;
+export declare const strings: AllStrings;

@@ -48,11 +48,14 @@ const SYNTAX = new RegExp([
 	String.raw`\x60{3,}|(?<literal>\x60|@(?=[\w.-]+:[\w/~])|\](?=\((?! *<?(?:https?|mailto):)))`
 ].join("|"), "giu");
 const PATH_OR_SHRUG = /(?<!\\)(?:\\\\)*\\[\p{L}\p{N}]|\b[A-Z]:\\(?!\\)|\\_\(.\)_/u;
+const CONTINUED_LINE = /(?<= )\\$/gm;
 const NEEDLESS_ESCAPE = /\\\\|(?<= )\\$|\\(?=["'/?]|\.[a-z*])/gm;
 const RARE_ESCAPE = /(?<!^\d+)\\(?![*_`])/gm;
-function maskBackslashes(text) {
+function maskBackslashes(text, escapes) {
 	const isRaw = PATH_OR_SHRUG.test(text.replace(/`[^`]*`/g, ""));
-	return text.replace(/\S+/g, (word) => PATH_OR_SHRUG.test(word) ? word.replace(/\\[*_~]*/g, mask) : word).replace(isRaw ? RARE_ESCAPE : NEEDLESS_ESCAPE, (found) => found.length > 1 ? found : mask(found));
+	const masked = text.replace(/\S+/g, (word) => PATH_OR_SHRUG.test(word) ? word.replace(/\\[*_~]*/g, mask) : word);
+	if (escapes && !isRaw) return masked.replace(CONTINUED_LINE, mask);
+	return masked.replace(isRaw ? RARE_ESCAPE : NEEDLESS_ESCAPE, (found) => found.length > 1 ? found : mask(found));
 }
 function canOpen({ marks, before, after }) {
 	if (ENDS_WORD.test(before) && !(marks.startsWith("**") && ENDS_UNSPACED.test(before))) return false;
@@ -107,8 +110,8 @@ function splitAtRuns(text, strip) {
 	}
 	return [...parts, text.slice(done)];
 }
-function maskSpans(paragraph, strip) {
-	const text = maskBackslashes(paragraph);
+function maskSpans(paragraph, strip, escapes) {
+	const text = maskBackslashes(paragraph, escapes);
 	const parts = splitAtRuns(text, strip);
 	pairRuns(text, parts.filter((part) => typeof part !== "string"));
 	const writeRun = ({ marks, before, after, unpaired }) => {
@@ -152,11 +155,11 @@ function maskCode(all, indent, fence, first, middle = "", last) {
 	const code = (!first.trim() || LANGUAGE.test(first) && !!middle ? "" : `${first}\n`) + middle + (last.trim() ? `${last}\n` : "");
 	return `${indent}${fence}\n${mask(code)}${indent}${fence}`;
 }
-function maskLiterals(typed, strip = false) {
+function maskLiterals(typed, strip = false, escapes = false) {
 	let text = typed.replace(/\r\n?/g, "\n").replace(FENCED, maskCode);
 	for (const start of LITERAL_STARTS) text = text.replace(start, mask);
 	if (!OTHER_MARKDOWN.test(text)) text = text.replace(COMMENT, mask);
-	return maskSkippingNumbers(text).replace(SIGNED_LINES, maskMixedSigns).replace(TABLE, endBeforeLongRow).replace(/^>.*\n(?=[^\s>])/gm, "$&\n").replace(/.+(?:\n.+)*/g, (paragraph) => maskSpans(keepIndents(paragraph), strip));
+	return maskSkippingNumbers(text).replace(SIGNED_LINES, maskMixedSigns).replace(TABLE, endBeforeLongRow).replace(/^>.*\n(?=[^\s>])/gm, "$&\n").replace(/.+(?:\n.+)*/g, (paragraph) => maskSpans(keepIndents(paragraph), strip, escapes));
 }
 // src/stores/body.ts
 const MAX_PREVIEW = 256;
@@ -184,16 +187,28 @@ function isMarkdown(message) {
 	const { markdown, answers_to } = Object(body);
 	return !!offset && !from && !from_erased || text !== void 0 || markdown === true || !!answers_to;
 }
+const isTyped = ({ body }) => Object(body).markdown === false;
+function markTyped(body) {
+	const { text } = readBody({ body });
+	return body.markdown === void 0 && maskLiterals(text) !== text ? {
+		...body,
+		markdown: false
+	} : body;
+}
 function stripMarkdown(text) {
 	return text.slice(0, 4 * MAX_PREVIEW).replace(/^(```.*|#{1,6} |> )/gm, "").replace(/!?\[([^\]]+)\]\((?:[^()]|\([^()]*\))+\)/g, "$1").replace(/(^|\s)(\*\*|~~|[*_`])(\S|\S.*?\S)\2(?![\p{L}\p{N}])/gu, "$1$3").replace(/<(https?:[^\s<>]+)>|\\([!-/:-@[-`{-~])/g, "$1$2");
 }
-function previewOf(text, { markdown = false } = {}) {
-	return toOneLine(markdown ? stripMarkdown(text) : unmask(stripMarkdown(maskLiterals(text, true))));
+function previewOf(text, { markdown = false, escapes = false } = {}) {
+	return toOneLine(markdown ? stripMarkdown(text) : unmask(stripMarkdown(maskLiterals(text, true, escapes))));
 }
 function previewOfMessage(message) {
 	const { text } = readBody(message);
 	const markdown = isMarkdown(message);
-	return message.body === void 0 && !markdown ? toOneLine(text) : previewOf(text, { markdown });
+	if (message.body === void 0 && !markdown) return toOneLine(text);
+	return previewOf(text, {
+		markdown,
+		escapes: !isTyped(message)
+	});
 }
 function toOneLine(text) {
 	return [...text.replace(/\s+/g, " ").trim().slice(0, 2 * MAX_PREVIEW)].slice(0, MAX_PREVIEW).join("").replace(/\p{Surrogate}/gu, "");
@@ -284,12 +299,12 @@ function bodyOf(draft, fields) {
 		width,
 		height
 	} : []);
-	return checkSize({
+	return checkSize(markTyped({
 		...fields,
 		...pictures.length > 0 && { pictures },
 		text,
 		mentions: mentions.length ? mentions : void 0
-	});
+	}));
 }
 function draftOf(message) {
 	const { text, mentions } = readBody(message);
@@ -620,7 +635,7 @@ var ComposerStore = class {
 			editing: draft.editing
 		};
 		const verdict = await Promise.resolve(beforeSend?.(message));
-		return verdict !== false && checkSize(typeof verdict === "object" && verdict ? verdict : body);
+		return verdict !== false && checkSize(typeof verdict === "object" && verdict ? markTyped(verdict) : body);
 	}
 	#post({ uploads, replyTo }, body, onFailure, withData = true) {
 		if (replyTo && this.#isLost(replyTo)) replyTo = void 0;
@@ -630,7 +645,7 @@ var ComposerStore = class {
 			...withData && { data: file }
 		} : file);
 		this.#muster.send(this.#place, body, {
-			preview: previewOf(text || uploads.map(({ file }) => file.name).join(", ")),
+			preview: text ? previewOfMessage({ body }) : previewOf(uploads.map(({ file }) => file.name).join(", ")),
 			mentions: mentions.length ? mentions.map(({ user }) => user) : void 0,
 			files: files.length ? files : void 0,
 			reply_to: this.#thread ?? replyTo?.offset,
@@ -693,7 +708,7 @@ var ComposerStore = class {
 			if (resets !== this.#resets) return;
 			if (!body) return resume();
 			if (this.#isLost(message)) throw failure("UNKNOWN_TARGET", "the message is lost");
-			await this.#muster.edit(message, body, { preview: previewOf(readBody({ body }).text) || message.preview });
+			await this.#muster.edit(message, body, { preview: previewOfMessage({ body }) || message.preview });
 		} catch (error) {
 			resume();
 			throw error;
@@ -1720,7 +1735,8 @@ const BY_WILDCARD = [
 	"threads",
 	"reactions",
 	"conversation",
-	"notifications.set"
+	"notifications.set",
+	"profiles"
 ];
 const MAX_MENTIONED = 100;
 function allows(caps, command) {
@@ -1998,8 +2014,10 @@ exports.composerOf = composerOf;
 exports.composerStore = composerStore;
 exports.conversationsStore = conversationsStore;
 exports.isMarkdown = isMarkdown;
+exports.isTyped = isTyped;
 exports.keepFailed = keepFailed;
 exports.lastMessageStore = lastMessageStore;
+exports.markTyped = markTyped;
 exports.maskLiterals = maskLiterals;
 exports.membersStore = membersStore;
 exports.mentionsIn = mentionsIn;

@@ -7,7 +7,7 @@ import { Conversation, Entry, ListView, ListView as ListView$1, Message, Muster,
 interface MessageBody {
   /** The message, as Markdown. Marks that a person meant literally stay: see {@link isMarkdown}. */
   text: string;
-  /** Whether all marks in `text` are Markdown, although a user sent it. */
+  /** `true` if all marks in `text` are Markdown, although a user sent it. `false` if a person typed it. */
   markdown?: boolean;
   /** Set in a forwarded copy, which does not name the original's author. */
   forwarded?: boolean;
@@ -45,8 +45,16 @@ type Authored = Pick<Message, "body" | "text" | "preview" | "from" | "from_erase
  * a bot's worker or your backend sent it.
  */
 export declare function isMarkdown(message: Authored): boolean;
+/** Returns whether a body declares that a person typed it. Otherwise, a backend may have written it as that user. */
+export declare const isTyped: ({ body }: Pick<Message, "body">) => boolean;
+/**
+ * Returns a body with `markdown: false`, which declares that a person typed its text. It changes neither a body that
+ * has the field, nor one whose text has no literal marks and so reads the same as Markdown.
+ */
+export declare function markTyped<Body extends MessageBody>(body: Body): Body;
 /** Returns a text as one line without its formatting, short enough for a message's `preview`. */
-export declare function previewOf(text: string, { markdown }?: {
+export declare function previewOf(text: string, { markdown, escapes }?: {
+  escapes?: boolean | undefined;
   markdown?: boolean | undefined;
 }): string;
 /** Returns a message as one line without its formatting, for a quote or a list. */
@@ -284,7 +292,7 @@ export declare function roomStore(muster: Muster, room: string | undefined): Sto
 export declare function permissionsStore(muster: Muster, room: string | undefined): Store<Permissions>;
 /**
  * Returns a user's text as Markdown in which the literal marks are masked. With `strip`, it also removes the marks of
- * emphasis and inline code.
+ * emphasis and inline code. With `escapes`, needless escapes such as `\.` work too, except in a paragraph with a path.
  */
-export declare function maskLiterals(typed: string, strip?: boolean): string;
+export declare function maskLiterals(typed: string, strip?: boolean, escapes?: boolean): string;
 export type { BeforeSend, ComposerSendOptions, ConversationsState, Draft, ListState, Mention, MessageBody, OutgoingMessage, Permissions, PictureSize, Place, PreparedFile, Store, Upload };

@@ -442,7 +442,6 @@ const messages = {
 	unblock: (name) => `Unblock ${name}`,
 	confirmBlock: (name) => `Block ${name}? They will not be told.`
 };
-// src/ui/strings.ts
 const english = {
 	...general,
 	...conversations,
@@ -579,8 +578,11 @@ function useConnectionProblem() {
 function useNaming() {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { you, someone } = (0, react.useContext)(KitContext)?.strings ?? english;
-	const standIn = (user) => isReadableId(user) ? displayText(user) : user === muster.user ? you : someone;
-	return (profile, user = "") => displayText(profile?.name) || standIn(user);
+	const mayLoad = useClientValue(USER_EVENTS, ({ caps }) => (0, __muster_stores_cjs.allows)(caps, "profiles"), true);
+	const placeholder = (user) => isReadableId(user) ? displayText(user) : user === muster.user ? you : someone;
+	return (profile, user = "") => {
+		return !profile && mayLoad ? placeholder(user) : displayText(profile?.name) || displayText(user);
+	};
 }
 const useName = (user) => useNaming()((0, __muster_react_cjs.useProfile)(user), user);
 function useNames(users) {
@@ -3372,8 +3374,12 @@ function render(tokens = [], plain) {
 	};
 	return inOrder(tokens.map(renderOne));
 }
-const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed }) => {
-	const source = (0, react.useMemo)(() => typed ? (0, __muster_stores_cjs.maskLiterals)(text) : text, [text, typed]);
+const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed, escapes }) => {
+	const source = (0, react.useMemo)(() => typed ? (0, __muster_stores_cjs.maskLiterals)(text, false, escapes) : text, [
+		text,
+		typed,
+		escapes
+	]);
 	const lex = useLexer(source);
 	const tokens = (0, react.useMemo)(() => parse(source, lex), [source, lex]);
 	const me = useMe();
@@ -4225,17 +4231,17 @@ function useLast({ room, last }) {
 // src/ui/conversations.tsx
 const PAGE$1 = 50;
 const placeOf = ({ room, user }) => user ? { user } : room;
-function groupTitle({ room, title }) {
-	const name = room.replace(/^direct:.*|^.*?:/, "");
-	return displayText(title) || (isReadableId(name) ? displayText(name) : "");
-}
+const groupTitle = ({ room, title }) => displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
 function useTitle({ room = "", user, title }) {
 	const { strings } = useKit();
 	const name = useName(user);
-	return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({
+	const isKnown = !!useListed(room) || title !== void 0;
+	const group = groupTitle({
 		room,
 		title
-	}) || strings.untitledChat;
+	});
+	const shown = isKnown || isReadableId(group) ? group : "";
+	return useIsOrphaned(room) ? strings.erasedUser : name || shown || strings.untitledChat;
 }
 function LastMessage({ conversation }) {
 	const { strings } = useKit();
@@ -4404,7 +4410,7 @@ function labelAsForwarded(message) {
 	if (!(message.text !== void 0 || typeof (Object(body).text ?? body) === "string")) return message;
 	const { text } = (0, __muster_stores_cjs.readBody)(message);
 	const fields = typeof body === "object" ? body : void 0;
-	const markdown = (0, __muster_stores_cjs.isMarkdown)(message) || void 0;
+	const markdown = (0, __muster_stores_cjs.isMarkdown)(message) || Object(fields).markdown;
 	const preview = message.preview || (0, __muster_stores_cjs.previewOfMessage)(message);
 	return {
 		...message,
@@ -4424,14 +4430,16 @@ async function reviewCopy(message, to, beforeSend) {
 		...Object(copy.body),
 		text
 	};
-	const body = await Promise.resolve(beforeSend?.({
+	const outgoing = {
 		room: placeOf(to),
 		body: given,
 		files: [],
 		forwarding: message
-	}));
-	if (body === false) return void 0;
-	if (!body || typeof body !== "object") return copy;
+	};
+	const verdict = await Promise.resolve(beforeSend?.(outgoing));
+	if (verdict === false) return void 0;
+	if (!verdict || typeof verdict !== "object") return copy;
+	const body = (0, __muster_stores_cjs.isTyped)(copy) ? (0, __muster_stores_cjs.markTyped)(verdict) : verdict;
 	const preview = body.text === text ? copy.preview : (0, __muster_stores_cjs.previewOfMessage)({ body });
 	return {
 		...copy,
@@ -4806,7 +4814,8 @@ const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message 
 		text && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Markdown, {
 			text,
 			mentions: all,
-			typed: !(0, __muster_stores_cjs.isMarkdown)(message)
+			typed: !(0, __muster_stores_cjs.isMarkdown)(message),
+			escapes: !(0, __muster_stores_cjs.isTyped)(message)
 		}),
 		blank && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("i", {
 			className: "mu-faint",
@@ -5736,10 +5745,11 @@ const Header = /* @__PURE__ */ replaceable("Header", (props) => {
 	const state = useStoreOf(__muster_stores_cjs.roomStore, room);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, room);
 	const user = typeof place === "string" ? listed?.user : place.user;
+	const storedTitle = state && (Object(state.document?.public).title ?? "");
 	const title = useTitle({
 		room,
 		user,
-		title: listed?.title ?? Object(state?.document?.public).title
+		title: listed?.title ?? storedTitle
 	});
 	const safetyItems = useSafetyItems(user);
 	const items = () => {
@@ -7331,7 +7341,7 @@ function PastMessages({ messages, isCustomer }) {
 		tabIndex: 0,
 		children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", { children: messages.map((message) => /* @__PURE__ */ (0, react_jsx_runtime.jsx)(PastMessage, {
 			message,
-			standIn: isCustomer ? strings.support : strings.someone
+			standIn: isCustomer ? strings.support : displayText(message.from) || strings.someone
 		}, message.offset)) })
 	});
 }

@@ -76,7 +76,10 @@ interface ComposerProps {
 export declare const Composer: (props: ComposerProps) => ReactNode;
 /** Returns how components refer to a conversation. A direct room goes by its user, even before it exists. */
 export declare const placeOf: ({ room, user }: Pick<Conversation$1, "room" | "user">) => Place;
-/** Returns the other user's name, a group's title, or else the name in the room's ID if that is readable. */
+/**
+ * Returns the other user's name, a group's title, or else the name in the room's ID. If `title` is undefined and the
+ * room is not in the user's conversation list, the title counts as loading, and the result can be a placeholder.
+ */
 export declare function useTitle({ room, user, title }: {
   room?: string;
   user?: string;
@@ -184,6 +187,8 @@ interface MarkdownProps {
   mentions?: readonly Mention[];
   /** Whether a person typed the text. Marks that they may have meant literally, as in `30*40*50`, then stay. */
   typed?: boolean | undefined;
+  /** With `typed`: whether a program may have written the text instead, so that escapes as in `report\.pdf` work. */
+  escapes?: boolean | undefined;
 }
 /** A user's text as Markdown, with its mentions highlighted. */
 export declare const Markdown: (props: MarkdownProps) => ReactNode;
@@ -385,8 +390,7 @@ interface Formats {
 }
 /** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the last midnight in UTC. */
 type Bucket = "recently" | "week" | "month" | "long_ago";
-/** The English text of all components. Names, lists, numbers of seconds and dates arrive already formatted. */
-export declare const english: {
+declare const texts: {
   message: string;
   send: string;
   save: string;
@@ -594,8 +598,22 @@ export declare const english: {
   unblock: (name: string) => string;
   confirmBlock: (name: string) => string;
 };
-/** All text that the components show. */
-type Strings = typeof english;
+type Texts = typeof texts;
+/** The keys that were added after 0.4. List each new key here, so that existing translations still compile. */
+type LaterKey = "someone" | "untitledChat" | "cannotShow" | "settings" | "chatSettings" | "saveSettings" | "anyoneCanJoin" | "notificationSettings" | "notifyAbout" | "notifyDefault" | "notifyAll" | "notifyMentions" | "notifyMentionsAndDirect" | "notifyNone" | "quietHours" | "quietFrom" | "quietUntil" | "quietPeriod" | "noQuietHours" | "weekdays" | "threads" | "noThreads" | "unreadReplies" | "threadMentions" | "whoReacted" | "reactions" | "markRead" | "markUnread" | "forward" | "forwardTo" | "findChat" | "forwarded" | "reportReaction" | "previousPicture" | "nextPicture" | "zoomIn" | "zoomOut" | "openFile" | "original" | "originalHint" | "recordVoice" | "recording" | "voiceMessage" | "microphoneRefused" | "microphoneUnavailable";
+/**
+ * The later keys as index signatures. Like an optional property, such a key can be left out. Unlike one, it can be read
+ * without a check, as programs for 0.5 do. A signature needs a pattern, which here matches the keys with that ending.
+ */
+type LaterStrings = { [Key in LaterKey as `${string}${Key}`]: Texts[Key]; };
+/** A translation. It can leave out the keys that were added after 0.4, which the components then show in English. */
+type Strings = Omit<Texts, LaterKey> & LaterStrings;
+/** All text that the components show. Any `keyof Strings` can index it. */
+type AllStrings = Texts & LaterStrings;
+/** The English text of all components. Names, lists, numbers of seconds and dates arrive already formatted. */
+export declare const english: AllStrings;
+/** Any part of the text. It has no index signatures, which a value of an app's own interface would lack. */
+type SomeStrings = Partial<Texts>;
 /** What {@link ChatProvider} gives to the components. */
 interface Kit {
   strings: Strings;
@@ -624,14 +642,16 @@ interface Kit {
   attempt(action: () => unknown): void;
 }
 /** Returns the text, formats, dialogs and notices of the nearest {@link ChatProvider}, for your own components. */
-export declare function useKit(): Kit;
+export declare function useKit(): Kit & {
+  strings: AllStrings;
+};
 /** Returns a store's value, and renders again when it changes. */
 export declare function useStore<T>(store: Store<T>): T;
 /** Creates a store and returns its value. The arguments are compared by value. */
 export declare function useStoreOf<T, A extends unknown[]>(create: (muster: Muster, ...args: A) => Store<T>, ...args: A): T;
 /** Returns the user's own ID. It is empty until it is known, and during server-side rendering. */
 export declare const useMe: () => string;
-/** Returns a user's name. Without one, it returns their ID if that is readable, and otherwise "Someone" or "You". */
+/** Returns a user's name, or their ID if they have none. Until that is known, it returns a placeholder. */
 export declare const useName: (user: string | undefined) => string;
 /** Outlines on a grid of 24 by 24. */
 declare const ICONS: {
@@ -692,11 +712,11 @@ interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOr
   /** Default: the page's direction. */
   dir?: "ltr" | "rtl" | undefined;
   /** Replaces any of the English text. Define it outside your component. */
-  strings?: Partial<Strings> | undefined;
+  strings?: SomeStrings | undefined;
   /** Define it outside your component. */
   components?: Components | undefined;
   children?: ReactNode;
 }
 /** Connects a client, and provides the theme, text and dialogs to the components. The hooks work below it too. */
 export declare function ChatProvider(props: ChatProviderProps): ReactNode;
-export type { AttachmentProps, AvatarProps, ChatProps, ChatProviderProps, ChatSettingsDialogProps, Components, ComposerProps, ConversationItemProps, ConversationListProps, ConversationProps, ForwardDialogProps, HeaderProps, Kit, LobbyPanelProps, MarkdownProps, MemberProps, MembersPanelProps, MenuItem, MessageActionsProps, MessageListProps, MessageProps, MessageRef, NewChatDialogProps, ReactorsDialogProps, ReportDialogProps, SearchProps, SearchResultProps, SidebarProps, Strings, SupportChatProps, ThreadListProps, ThreadPanelProps, ThreadRef };
+export type { AllStrings, AttachmentProps, AvatarProps, ChatProps, ChatProviderProps, ChatSettingsDialogProps, Components, ComposerProps, ConversationItemProps, ConversationListProps, ConversationProps, ForwardDialogProps, HeaderProps, Kit, LobbyPanelProps, MarkdownProps, MemberProps, MembersPanelProps, MenuItem, MessageActionsProps, MessageListProps, MessageProps, MessageRef, NewChatDialogProps, ReactorsDialogProps, ReportDialogProps, SearchProps, SearchResultProps, SidebarProps, Strings, SupportChatProps, ThreadListProps, ThreadPanelProps, ThreadRef };

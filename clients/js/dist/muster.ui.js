@@ -1,7 +1,7 @@
 "use client";
 import { Component, Fragment, createContext, createElement, isValidElement, memo, useCallback, useContext, useEffect, useId, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
 import { MusterProvider, useConnection, useEvent, useFileUrls, useLobby, useMuster, usePresence, useProfile, useProfiles, useReadWhileVisible, useRoom } from "./muster.react.js";
-import { allows, composerOf, composerStore, conversationsStore, isMarkdown, keepFailed, lastMessageStore, maskLiterals, membersStore, messageStore, notificationsStore, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, searchStore, splitMentions, threadStore, threadsStore, timelineStore, typingStore } from "./muster.stores.js";
+import { allows, composerOf, composerStore, conversationsStore, isMarkdown, isTyped, keepFailed, lastMessageStore, markTyped, maskLiterals, membersStore, messageStore, notificationsStore, permissionsStore, pinsStore, previewOf, previewOfMessage, readBody, resend, roomStore, searchStore, splitMentions, threadStore, threadsStore, timelineStore, typingStore } from "./muster.stores.js";
 import { Fragment as Fragment$1, jsx, jsxs } from "react/jsx-runtime";
 import { Lexer, Tokenizer } from "marked";
 import { Virtualizer } from "virtua";
@@ -395,7 +395,6 @@ const messages = {
 	unblock: (name) => `Unblock ${name}`,
 	confirmBlock: (name) => `Block ${name}? They will not be told.`
 };
-// src/ui/strings.ts
 const english = {
 	...general,
 	...conversations,
@@ -532,8 +531,11 @@ function useConnectionProblem() {
 function useNaming() {
 	const muster = useMuster();
 	const { you, someone } = useContext(KitContext)?.strings ?? english;
-	const standIn = (user) => isReadableId(user) ? displayText(user) : user === muster.user ? you : someone;
-	return (profile, user = "") => displayText(profile?.name) || standIn(user);
+	const mayLoad = useClientValue(USER_EVENTS, ({ caps }) => allows(caps, "profiles"), true);
+	const placeholder = (user) => isReadableId(user) ? displayText(user) : user === muster.user ? you : someone;
+	return (profile, user = "") => {
+		return !profile && mayLoad ? placeholder(user) : displayText(profile?.name) || displayText(user);
+	};
 }
 const useName = (user) => useNaming()(useProfile(user), user);
 function useNames(users) {
@@ -951,8 +953,12 @@ function render(tokens = [], plain) {
 	};
 	return inOrder(tokens.map(renderOne));
 }
-const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed }) => {
-	const source = useMemo(() => typed ? maskLiterals(text) : text, [text, typed]);
+const Markdown = /* @__PURE__ */ replaceable("Markdown", ({ text, mentions = [], typed, escapes }) => {
+	const source = useMemo(() => typed ? maskLiterals(text, false, escapes) : text, [
+		text,
+		typed,
+		escapes
+	]);
 	const lex = useLexer(source);
 	const tokens = useMemo(() => parse(source, lex), [source, lex]);
 	const me = useMe();
@@ -1804,17 +1810,17 @@ function useLast({ room, last }) {
 // src/ui/conversations.tsx
 const PAGE$1 = 50;
 const placeOf = ({ room, user }) => user ? { user } : room;
-function groupTitle({ room, title }) {
-	const name = room.replace(/^direct:.*|^.*?:/, "");
-	return displayText(title) || (isReadableId(name) ? displayText(name) : "");
-}
+const groupTitle = ({ room, title }) => displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
 function useTitle({ room = "", user, title }) {
 	const { strings } = useKit();
 	const name = useName(user);
-	return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({
+	const isKnown = !!useListed(room) || title !== void 0;
+	const group = groupTitle({
 		room,
 		title
-	}) || strings.untitledChat;
+	});
+	const shown = isKnown || isReadableId(group) ? group : "";
+	return useIsOrphaned(room) ? strings.erasedUser : name || shown || strings.untitledChat;
 }
 function LastMessage({ conversation }) {
 	const { strings } = useKit();
@@ -1983,7 +1989,7 @@ function labelAsForwarded(message) {
 	if (!(message.text !== void 0 || typeof (Object(body).text ?? body) === "string")) return message;
 	const { text } = readBody(message);
 	const fields = typeof body === "object" ? body : void 0;
-	const markdown = isMarkdown(message) || void 0;
+	const markdown = isMarkdown(message) || Object(fields).markdown;
 	const preview = message.preview || previewOfMessage(message);
 	return {
 		...message,
@@ -2003,14 +2009,16 @@ async function reviewCopy(message, to, beforeSend) {
 		...Object(copy.body),
 		text
 	};
-	const body = await Promise.resolve(beforeSend?.({
+	const outgoing = {
 		room: placeOf(to),
 		body: given,
 		files: [],
 		forwarding: message
-	}));
-	if (body === false) return void 0;
-	if (!body || typeof body !== "object") return copy;
+	};
+	const verdict = await Promise.resolve(beforeSend?.(outgoing));
+	if (verdict === false) return void 0;
+	if (!verdict || typeof verdict !== "object") return copy;
+	const body = isTyped(copy) ? markTyped(verdict) : verdict;
 	const preview = body.text === text ? copy.preview : previewOfMessage({ body });
 	return {
 		...copy,
@@ -2385,7 +2393,8 @@ const MessageContent = /* @__PURE__ */ replaceable("MessageContent", ({ message 
 		text && /* @__PURE__ */ jsx(Markdown, {
 			text,
 			mentions: all,
-			typed: !isMarkdown(message)
+			typed: !isMarkdown(message),
+			escapes: !isTyped(message)
 		}),
 		blank && /* @__PURE__ */ jsx("i", {
 			className: "mu-faint",
@@ -3315,10 +3324,11 @@ const Header = /* @__PURE__ */ replaceable("Header", (props) => {
 	const state = useStoreOf(roomStore, room);
 	const can = useStoreOf(permissionsStore, room);
 	const user = typeof place === "string" ? listed?.user : place.user;
+	const storedTitle = state && (Object(state.document?.public).title ?? "");
 	const title = useTitle({
 		room,
 		user,
-		title: listed?.title ?? Object(state?.document?.public).title
+		title: listed?.title ?? storedTitle
 	});
 	const safetyItems = useSafetyItems(user);
 	const items = () => {
@@ -4910,7 +4920,7 @@ function PastMessages({ messages, isCustomer }) {
 		tabIndex: 0,
 		children: /* @__PURE__ */ jsx("div", { children: messages.map((message) => /* @__PURE__ */ jsx(PastMessage, {
 			message,
-			standIn: isCustomer ? strings.support : strings.someone
+			standIn: isCustomer ? strings.support : displayText(message.from) || strings.someone
 		}, message.offset)) })
 	});
 }

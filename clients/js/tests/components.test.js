@@ -12,7 +12,7 @@ const window = new Window();
 Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVIRONMENT: true });
 globalThis.navigator ??= window.navigator;
 const { createRoot } = await import("react-dom/client"); // needs the window
-const { ChatProvider, Composer, MembersPanel, SupportChat } = await import("../dist/muster.ui.js");
+const { ChatProvider, Composer, Header, MembersPanel, SupportChat } = await import("../dist/muster.ui.js");
 
 const WELCOME = { revision: 1, self: {} };
 const AGENT = { user: "bob", name: "Maria Silva" };
@@ -25,9 +25,9 @@ beforeEach(() => {
 afterEach(() => closePage());
 
 /** Replaces the page with one that shows an element. `replies` has the server's current reply to each method. */
-async function openPage(element, replies, locale) {
+async function openPage(element, replies, locale, token = "t") {
   closePage?.();
-  const muster = new Muster({ url: "ws://test/v1/ws", token: "t", WebSocket: Socket, storage: new Store() });
+  const muster = new Muster({ url: "ws://test/v1/ws", token, WebSocket: Socket, storage: new Store() });
   setMaxListeners(100, muster);
   const container = window.document.createElement("div");
   const root = createRoot(container);
@@ -165,4 +165,28 @@ test("members are sorted by their current names, in the kit's locale", async () 
   assert.deepEqual(page.texts("li b"), ["émile", "Zoe", "Örjan"]);
   await page.push({ profiles: [{ user: "u1", name: "Ann" }] });
   assert.deepEqual(page.texts("li b"), ["Ann", "émile", "Örjan"]);
+});
+
+const NUMBERED_MEMBERS = {
+  "room.enter": entered.rooms[0],
+  "room.members": { members: ["1001", "1002"].map((user) => ({ user, role: "member" })) },
+};
+
+test("a user's ID shows once it is known that they have no name", async () => {
+  const open = (replies) => openPage(h(MembersPanel, { room: ROOM }), { ...NUMBERED_MEMBERS, ...replies });
+  assert.deepEqual((await open({})).texts("li b"), ["Someone", "Someone"]);
+  assert.deepEqual((await open({ profiles: {} })).texts("li b"), ["1001", "1002"]);
+});
+
+test("a user's ID shows if the token cannot load names", async () => {
+  const claims = Buffer.from(JSON.stringify({ sub: "alice", caps: ["room.*"] })).toString("base64url");
+  const page = await openPage(h(MembersPanel, { room: ROOM }), NUMBERED_MEMBERS, "en", `e30.${claims}.x`);
+  assert.deepEqual(page.texts("li b"), ["1001", "1002"]);
+});
+
+test("a room's ID shows once it is known that it has no title", async () => {
+  const room = "order:1001";
+  const open = (replies) => openPage(h(Header, { room }), { "room.enter": { ...entered.rooms[0], room }, ...replies });
+  assert.deepEqual((await open({})).texts("h2"), ["Chat"]);
+  assert.deepEqual((await open({ "room.get": { room, role: "member" } })).texts("h2"), ["1001"]);
 });

@@ -226,3 +226,24 @@ test("a retried reply keeps the epoch in which it was written", async () => {
   await turn();
   assert.equal(socket.of("send")[1].epoch, "a");
 });
+
+test("typed text is marked in a message, in an edit and in the body that a hook returns", async () => {
+  const text = String.raw`grep a\.b`;
+  const lastOf = (commands) => ({ body: commands.at(-1).body, preview: commands.at(-1).preview });
+  const typed = { body: { text, markdown: false }, preview: text };
+  const page = await openPage();
+  page.composer.setText(text);
+  assert.deepEqual(lastOf(await submit(page, "send")), typed);
+
+  page.composer.edit({ room: ROOM, offset: 7, body: { text: "grep" } });
+  page.composer.setText(text);
+  assert.deepEqual(lastOf(await submit(page, "edit")), typed);
+
+  page.composer.setText(text);
+  const declared = await submit(page, "send", { markdown: true });
+  assert.deepEqual(lastOf(declared), { body: { text, markdown: true }, preview: "grep a.b" });
+
+  page.composer.setText(text);
+  await page.composer.send({ beforeSend: ({ body }) => ({ text: body.text }) });
+  assert.deepEqual(lastOf(await submit(page, "send")), typed);
+});

@@ -265,3 +265,28 @@ test("a message is shown by the rules of its author", () => {
   assert.match(html("ann"), /30\*40\*50 cm/);
   assert.match(html(undefined), /30<em>40<\/em>50 cm/);
 });
+
+/** Returns the text that the kit shows for a user's body, in the timeline and in a quote. */
+function textsOf(body) {
+  const message = { room: "a:b", offset: 1, from: "ann", body };
+  const html = renderToStaticMarkup(
+    createElement(ChatProvider, { client }, createElement(MessageContent, { message })),
+  );
+  const text = html.replaceAll("<br/>", " ").replace(/<.*?>/g, "");
+  return [text.replace(/&[#\w]+;/g, (entity) => ENTITIES[entity]), previewOfMessage(message)];
+}
+
+const LINES = LITERAL.filter((text) => !text.includes("\n"));
+
+test("the escapes of a backend that posts as a user work", () => {
+  for (const text of ["report.pdf", `"it's" a/b?`, ...LINES]) {
+    const escaped = text.replace(/[!-/:-@[-`{-~]/g, "\\$&");
+    assert.deepEqual(textsOf({ text: escaped }), [text, text]);
+  }
+});
+
+test("typed text stays as it is, and needs its mark only if all of its backslashes are valid escapes", () => {
+  for (const text of LINES) assert.deepEqual(textsOf({ text, markdown: false }), [text, text]);
+  const changed = LINES.filter((text) => textsOf({ text }).some((one) => one !== text));
+  assert.deepEqual(changed, [String.raw`file\.txt and s/a\/b/`]);
+});

@@ -61,7 +61,8 @@ export class MusterChatTransport {
     }
     const text = question.parts.map((part) => part.text).join("\n");
     const how = { mentions: [this.#bot], preview: [...text].slice(0, MAX_PREVIEW).join("") };
-    const sending = this.#muster.send(request.chatId, { ...request.body, text, id: question.id }, how);
+    const typed = text.includes("\\") && { markdown: false }; // or the UI kit would take a backslash for an escape
+    const sending = this.#muster.send(request.chatId, { ...typed, ...request.body, text, id: question.id }, how);
     const asked = sending.then((sent) => sent.offset ?? 0);
     return this.#follow(request, asked, true);
   }

@@ -9,7 +9,7 @@ const MAX_MENTIONS = 50;
 export interface MessageBody {
   /** The message, as Markdown. Marks that a person meant literally stay: see {@link isMarkdown}. */
   text: string;
-  /** Whether all marks in `text` are Markdown, although a user sent it. */
+  /** `true` if all marks in `text` are Markdown, although a user sent it. `false` if a person typed it. */
   markdown?: boolean;
   /** Set in a forwarded copy, which does not name the original's author. */
   forwarded?: boolean;
@@ -70,6 +70,18 @@ export function isMarkdown(message: Authored): boolean {
   return fromBackend || text !== undefined || markdown === true || !!answers_to;
 }
 
+/** Returns whether a body declares that a person typed it. Otherwise, a backend may have written it as that user. */
+export const isTyped = ({ body }: Pick<Message, "body">): boolean => Object(body).markdown === false;
+
+/**
+ * Returns a body with `markdown: false`, which declares that a person typed its text. It changes neither a body that
+ * has the field, nor one whose text has no literal marks and so reads the same as Markdown.
+ */
+export function markTyped<Body extends MessageBody>(body: Body): Body {
+  const { text } = readBody({ body });
+  return body.markdown === undefined && maskLiterals(text) !== text ? { ...body, markdown: false } : body;
+}
+
 function stripMarkdown(text: string): string {
   return text
     .slice(0, 4 * MAX_PREVIEW)
@@ -80,8 +92,8 @@ function stripMarkdown(text: string): string {
 }
 
 /** Returns a text as one line without its formatting, short enough for a message's `preview`. */
-export function previewOf(text: string, { markdown = false } = {}): string {
-  return toOneLine(markdown ? stripMarkdown(text) : unmask(stripMarkdown(maskLiterals(text, true))));
+export function previewOf(text: string, { markdown = false, escapes = false } = {}): string {
+  return toOneLine(markdown ? stripMarkdown(text) : unmask(stripMarkdown(maskLiterals(text, true, escapes))));
 }
 
 /** Returns a message as one line without its formatting, for a quote or a list. */
@@ -89,7 +101,8 @@ export function previewOfMessage(message: Authored): string {
   const { text } = readBody(message);
   const markdown = isMarkdown(message);
   // A preview has lost its formatting already, so the marks that remain in it are text.
-  return message.body === undefined && !markdown ? toOneLine(text) : previewOf(text, { markdown });
+  if (message.body === undefined && !markdown) return toOneLine(text);
+  return previewOf(text, { markdown, escapes: !isTyped(message) });
 }
 
 function toOneLine(text: string): string {

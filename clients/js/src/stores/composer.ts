@@ -1,5 +1,6 @@
 import type { Message, Muster, SendOptions, wire } from "../index.js";
-import { type Mention, type MessageBody, mentionsIn, previewOf, readBody } from "./body.js";
+import { type Mention, type MessageBody, markTyped, mentionsIn } from "./body.js";
+import { previewOf, previewOfMessage, readBody } from "./body.js";
 import { type PreparedFile, prepareFile } from "./photos.js";
 import type { Place, Store } from "./store.js";
 
@@ -100,12 +101,13 @@ function bodyOf(draft: Draft, fields: object): OutgoingMessage["body"] {
   const mentions = mentionsIn(text, draft.mentions);
   const { uploads } = draft;
   const pictures = uploads.flatMap(({ width, height }, index) => (width && height ? { index, width, height } : []));
-  return checkSize({
+  const body = markTyped({
     ...fields,
     ...(pictures.length > 0 && { pictures }),
     text,
     mentions: mentions.length ? mentions : undefined,
   });
+  return checkSize(body);
 }
 
 function draftOf(message: Pick<Message, "body">): Draft {
@@ -376,7 +378,7 @@ export class ComposerStore implements Store<Draft> {
     const files = draft.uploads.map(({ file }) => file);
     const message = { room: this.#place, thread: this.#thread, body, files, editing: draft.editing };
     const verdict = await Promise.resolve(beforeSend?.(message));
-    return verdict !== false && checkSize(typeof verdict === "object" && verdict ? verdict : body);
+    return verdict !== false && checkSize(typeof verdict === "object" && verdict ? markTyped(verdict) : body);
   }
   #post({ uploads, replyTo }: Draft, body: MessageBody, onFailure?: (error: Error) => void, withData = true): void {
     if (replyTo && this.#isLost(replyTo)) replyTo = undefined;
@@ -384,7 +386,7 @@ export class ComposerStore implements Store<Draft> {
     const files = uploads.map(({ file, attachment }) =>
       attachment ? { ...attachment, ...(withData && { data: file }) } : file);
     const sent = this.#muster.send(this.#place, body, {
-      preview: previewOf(text || uploads.map(({ file }) => file.name).join(", ")),
+      preview: text ? previewOfMessage({ body }) : previewOf(uploads.map(({ file }) => file.name).join(", ")),
       mentions: mentions.length ? mentions.map(({ user }) => user) : undefined,
       files: files.length ? files : undefined,
       reply_to: this.#thread ?? replyTo?.offset,
@@ -440,7 +442,7 @@ export class ComposerStore implements Store<Draft> {
       if (resets !== this.#resets) return;
       if (!body) return resume();
       if (this.#isLost(message)) throw failure("UNKNOWN_TARGET", "the message is lost");
-      await this.#muster.edit(message, body, { preview: previewOf(readBody({ body }).text) || message.preview });
+      await this.#muster.edit(message, body, { preview: previewOfMessage({ body }) || message.preview });
     } catch (error) {
       resume();
       throw error;

@@ -2,7 +2,8 @@
  * The state of a chat screen, for any framework. See docs/reference/ui.md. A store loads while it has subscribers.
  * Stores and React hooks of one client share their subscriptions.
  */
-export { isMarkdown, mentionsIn, previewOf, previewOfMessage, readBody, splitMentions } from "./body.js";
+export { isMarkdown, isTyped, markTyped } from "./body.js";
+export { mentionsIn, previewOf, previewOfMessage, readBody, splitMentions } from "./body.js";
 export { ComposerStore, resend } from "./composer.js";
 export { composerOf, composerStore, keepFailed } from "./drafts.js";
 export { lastMessageStore } from "./lastmessage.js";

@@ -26,13 +26,15 @@ const SYNTAX = new RegExp(
 );
 
 const PATH_OR_SHRUG = /(?<!\\)(?:\\\\)*\\[\p{L}\p{N}]|\b[A-Z]:\\(?!\\)|\\_\(.\)_/u;
+const CONTINUED_LINE = /(?<= )\\$/gm;
 const NEEDLESS_ESCAPE = /\\\\|(?<= )\\$|\\(?=["'/?]|\.[a-z*])/gm;
 const RARE_ESCAPE = /(?<!^\d+)\\(?![*_`])/gm;
 
 /** Masks the backslashes of paths and patterns. A program that escapes Markdown leaves none before a letter. */
-function maskBackslashes(text: string): string {
+function maskBackslashes(text: string, escapes: boolean): string {
   const isRaw = PATH_OR_SHRUG.test(text.replace(/`[^`]*`/g, ""));
   const masked = text.replace(/\S+/g, (word) => (PATH_OR_SHRUG.test(word) ? word.replace(/\\[*_~]*/g, mask) : word));
+  if (escapes && !isRaw) return masked.replace(CONTINUED_LINE, mask);
   return masked.replace(isRaw ? RARE_ESCAPE : NEEDLESS_ESCAPE, (found) => (found.length > 1 ? found : mask(found)));
 }
 
@@ -101,9 +103,9 @@ function splitAtRuns(text: string, strip: boolean): (string | Run)[] {
   return [...parts, text.slice(done)];
 }
 
-/** Masks the literal marks in a paragraph. With `strip`, it also removes those of emphasis and code. */
-export function maskSpans(paragraph: string, strip: boolean): string {
-  const text = maskBackslashes(paragraph);
+/** Masks the literal marks in a paragraph. `strip` and `escapes` are those of `maskLiterals`. */
+export function maskSpans(paragraph: string, strip: boolean, escapes: boolean): string {
+  const text = maskBackslashes(paragraph, escapes);
   const parts = splitAtRuns(text, strip);
   const runs = parts.filter((part) => typeof part !== "string");
   pairRuns(text, runs);

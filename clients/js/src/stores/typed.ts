@@ -53,9 +53,9 @@ function maskCode(all: string, indent: string, fence: string, first: string, mid
 
 /**
  * Returns a user's text as Markdown in which the literal marks are masked. With `strip`, it also removes the marks of
- * emphasis and inline code.
+ * emphasis and inline code. With `escapes`, needless escapes such as `\.` work too, except in a paragraph with a path.
  */
-export function maskLiterals(typed: string, strip = false): string {
+export function maskLiterals(typed: string, strip = false, escapes = false): string {
   let text = typed.replace(/\r\n?/g, "\n").replace(FENCED, maskCode);
   for (const start of LITERAL_STARTS) text = text.replace(start, mask);
   if (!OTHER_MARKDOWN.test(text)) text = text.replace(COMMENT, mask);
@@ -63,5 +63,5 @@ export function maskLiterals(typed: string, strip = false): string {
     .replace(SIGNED_LINES, maskMixedSigns)
     .replace(TABLE, endBeforeLongRow)
     .replace(/^>.*\n(?=[^\s>])/gm, "$&\n") // the answer below a quote is not part of it
-    .replace(/.+(?:\n.+)*/g, (paragraph) => maskSpans(keepIndents(paragraph), strip));
+    .replace(/.+(?:\n.+)*/g, (paragraph) => maskSpans(keepIndents(paragraph), strip, escapes));
 }

@@ -3,10 +3,10 @@ import { useCallback, useState, useSyncExternalStore } from "react";
 import { type Identity, NOBODY } from "../identity.js";
 import type { Conversation, Entry, Message, Muster, wire } from "../index.js";
 import { useConnection, useMuster, useProfile, useProfiles } from "../react/index.js";
-import { type BeforeSend, type Store, conversationsStore, messageStore, readBody } from "../stores/index.js";
+import { type BeforeSend, type Store, allows, conversationsStore, messageStore, readBody } from "../stores/index.js";
 import { Boundary } from "./boundary.js";
 import { type Formats, displayText, isReadableId } from "./format.js";
-import { type Strings, english } from "./strings.js";
+import { type AllStrings, type Strings, english } from "./strings.js";
 
 const USER_EVENTS = ["state", "status", "departure"];
 const REVOKED = 4505;
@@ -38,11 +38,11 @@ export interface Kit {
   attempt(action: () => unknown): void;
 }
 
-export const KitContext = /* @__PURE__ */ createContext<Kit | undefined>(undefined);
+export const KitContext = /* @__PURE__ */ createContext<ReturnType<typeof useKit> | undefined>(undefined);
 export const Replacements = /* @__PURE__ */ createContext<Record<string, unknown>>({});
 
 /** Returns the text, formats, dialogs and notices of the nearest {@link ChatProvider}, for your own components. */
-export function useKit(): Kit {
+export function useKit(): Kit & { strings: AllStrings } {
   const kit = useContext(KitContext);
   if (!kit) throw new Error("Muster's components need a <ChatProvider> above them in the component tree");
   return kit;
@@ -148,11 +148,15 @@ export function useConnectionProblem(): string | undefined {
 function useNaming(): (profile: wire.Profile | undefined, user: string | undefined) => string {
   const muster = useMuster();
   const { you, someone } = useContext(KitContext)?.strings ?? english;
-  const standIn = (user: string) => (isReadableId(user) ? displayText(user) : user === muster.user ? you : someone);
-  return (profile, user = "") => displayText(profile?.name) || standIn(user);
+  const mayLoad = useClientValue(USER_EVENTS, ({ caps }) => allows(caps, "profiles"), true);
+  const placeholder = (user: string) => (isReadableId(user) ? displayText(user) : user === muster.user ? you : someone);
+  return (profile, user = "") => {
+    const isLoading = !profile && mayLoad;
+    return isLoading ? placeholder(user) : displayText(profile?.name) || displayText(user);
+  };
 }
 
-/** Returns a user's name. Without one, it returns their ID if that is readable, and otherwise "Someone" or "You". */
+/** Returns a user's name, or their ID if they have none. Until that is known, it returns a placeholder. */
 export const useName = (user: string | undefined): string => useNaming()(useProfile(user), user);
 
 export function useNames(users: readonly string[]): string[] {

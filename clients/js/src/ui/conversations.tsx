@@ -2,7 +2,7 @@ import { type ReactNode, useState } from "react";
 import type { Conversation } from "../index.js";
 import { useMuster } from "../react/index.js";
 import { type Place, composerStore, conversationsStore, previewOf } from "../stores/index.js";
-import { replaceable, useAuthor, useIsOrphaned, useKit, useMe, useName, useNames } from "./context.js";
+import { replaceable, useAuthor, useIsOrphaned, useKit, useListed, useMe, useName, useNames } from "./context.js";
 import { useStore, useStoreOf } from "./context.js";
 import { Button, Icon, Placeholder } from "./controls.js";
 import { displayText, isReadableId, matches } from "./format.js";
@@ -15,16 +15,20 @@ const PAGE = 50; // conversations; each one on screen watches a profile and a pr
 /** Returns how components refer to a conversation. A direct room goes by its user, even before it exists. */
 export const placeOf = ({ room, user }: Pick<Conversation, "room" | "user">): Place => (user ? { user } : room);
 
-function groupTitle({ room, title }: { room: string; title?: unknown }): string {
-  const name = room.replace(/^direct:.*|^.*?:/, "");
-  return displayText(title) || (isReadableId(name) ? displayText(name) : "");
-}
+const groupTitle = ({ room, title }: { room: string; title?: unknown }) =>
+  displayText(title) || displayText(room.replace(/^direct:.*|^.*?:/, ""));
 
-/** Returns the other user's name, a group's title, or else the name in the room's ID if that is readable. */
+/**
+ * Returns the other user's name, a group's title, or else the name in the room's ID. If `title` is undefined and the
+ * room is not in the user's conversation list, the title counts as loading, and the result can be a placeholder.
+ */
 export function useTitle({ room = "", user, title }: { room?: string; user?: string; title?: unknown }): string {
   const { strings } = useKit();
   const name = useName(user);
-  return useIsOrphaned(room) ? strings.erasedUser : name || groupTitle({ room, title }) || strings.untitledChat;
+  const isKnown = !!useListed(room) || title !== undefined;
+  const group = groupTitle({ room, title });
+  const shown = isKnown || isReadableId(group) ? group : "";
+  return useIsOrphaned(room) ? strings.erasedUser : name || shown || strings.untitledChat;
 }
 
 function LastMessage({ conversation }: { conversation: Conversation }) {

@@ -16,7 +16,7 @@ export function displayText(text: unknown): string {
   return RIGHT_TO_LEFT.test(cleaned) ? `\u2068${cleaned}\u2069` : cleaned;
 }
 
-/** Returns whether an ID reads as a name, such as `ann`, unlike a UUID, a number or a random string. */
+/** Returns whether an ID can stand in for a name that is still loading, as `ann` can and a UUID cannot. */
 export const isReadableId = (id: string): boolean => !OPAQUE_IDS.some((pattern) => pattern.test(id));
 
 /** Returns a locale as a language tag, also from forms such as `pt_BR.UTF-8`. An invalid one becomes undefined. */

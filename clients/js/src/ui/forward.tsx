@@ -1,7 +1,8 @@
 import { useState } from "react";
 import type { Conversation, Message } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { type BeforeSend, conversationsStore, isMarkdown, previewOfMessage, readBody } from "../stores/index.js";
+import { type BeforeSend, conversationsStore, isMarkdown, isTyped, markTyped } from "../stores/index.js";
+import { previewOfMessage, readBody } from "../stores/index.js";
 import { replaceable, useKit, useStoreOf } from "./context.js";
 import { Placeholder } from "./controls.js";
 import { placeOf, useMatching, useTitle } from "./conversations.js";
@@ -18,7 +19,7 @@ function labelAsForwarded(message: Message): Message {
   if (!isStandard) return message;
   const { text } = readBody(message); // the server does not copy streamed text
   const fields = typeof body === "object" ? body : undefined;
-  const markdown = isMarkdown(message) || undefined; // the copy has a person as its sender
+  const markdown = isMarkdown(message) || Object(fields).markdown; // the copy has a person as its sender
   const preview = message.preview || previewOfMessage(message);
   return { ...message, body: { ...fields, text, markdown, forwarded: true }, preview };
 }
@@ -28,9 +29,11 @@ async function reviewCopy(message: Message, to: Conversation, beforeSend: Before
   const copy = labelAsForwarded(message);
   const { text } = readBody(copy); // the hook can rely on a text, which for a custom body is its preview
   const given = { ...Object(copy.body), text };
-  const body = await Promise.resolve(beforeSend?.({ room: placeOf(to), body: given, files: [], forwarding: message }));
-  if (body === false) return undefined;
-  if (!body || typeof body !== "object") return copy;
+  const outgoing = { room: placeOf(to), body: given, files: [], forwarding: message };
+  const verdict = await Promise.resolve(beforeSend?.(outgoing));
+  if (verdict === false) return undefined;
+  if (!verdict || typeof verdict !== "object") return copy;
+  const body = isTyped(copy) ? markTyped(verdict) : verdict;
   const preview = body.text === text ? copy.preview : previewOfMessage({ body });
   return { ...copy, body, preview };
 }

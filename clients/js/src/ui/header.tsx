@@ -36,7 +36,8 @@ export const Header = replaceable<HeaderProps>("Header", (props) => {
   const state = useStoreOf(roomStore, room);
   const can = useStoreOf(permissionsStore, room);
   const user = typeof place === "string" ? listed?.user : place.user;
-  const title = useTitle({ room, user, title: listed?.title ?? Object(state?.document?.public).title });
+  const storedTitle = state && (Object(state.document?.public).title ?? "");
+  const title = useTitle({ room, user, title: listed?.title ?? storedTitle });
   const safetyItems = useSafetyItems(user);
   const items = () => {
     const { room = "", muted_until = 0, pinned_at, hidden } = listed ?? {};

@@ -32,6 +32,6 @@ export type { ChatProviderProps, Components } from "./provider.js";
 export type { ReactorsDialogProps } from "./reactors.js";
 export type { SearchProps, SearchResultProps } from "./search.js";
 export type { ChatSettingsDialogProps } from "./settings.js";
-export type { Strings } from "./strings.js";
+export type { AllStrings, Strings } from "./strings.js";
 export type { SupportChatProps } from "./support.js";
 export type { ThreadListProps, ThreadRef } from "./threads.js";

@@ -112,11 +112,13 @@ export interface MarkdownProps {
   mentions?: readonly Mention[];
   /** Whether a person typed the text. Marks that they may have meant literally, as in `30*40*50`, then stay. */
   typed?: boolean | undefined;
+  /** With `typed`: whether a program may have written the text instead, so that escapes as in `report\.pdf` work. */
+  escapes?: boolean | undefined;
 }
 
 /** A user's text as Markdown, with its mentions highlighted. */
-export const Markdown = replaceable<MarkdownProps>("Markdown", ({ text, mentions = [], typed }) => {
-  const source = useMemo(() => (typed ? maskLiterals(text) : text), [text, typed]);
+export const Markdown = replaceable<MarkdownProps>("Markdown", ({ text, mentions = [], typed, escapes }) => {
+  const source = useMemo(() => (typed ? maskLiterals(text, false, escapes) : text), [text, typed, escapes]);
   const lex = useLexer(source);
   const tokens = useMemo(() => parse(source, lex), [source, lex]);
   const me = useMe();

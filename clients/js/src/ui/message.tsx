@@ -1,7 +1,8 @@
 import { createContext, useContext } from "react";
 import type { Message as MessageData } from "../index.js";
 import { useMuster } from "../react/index.js";
-import { allows, composerOf, isMarkdown, permissionsStore, pinsStore, readBody, resend } from "../stores/index.js";
+import { allows, composerOf, isMarkdown, isTyped, permissionsStore, pinsStore } from "../stores/index.js";
+import { readBody, resend } from "../stores/index.js";
 import { Attachments } from "./attachments.js";
 import { replaceable, useAuthor, useKit, useMe, useNames, useStoreOf } from "./context.js";
 import { Badges, Button, Dots, Icon, IconButton } from "./controls.js";
@@ -42,7 +43,7 @@ export const MessageContent = replaceable<{ message: MessageData }>("MessageCont
   return (
     <>
       <Attachments message={message} />
-      {text && <Markdown text={text} mentions={all} typed={!isMarkdown(message)} />}
+      {text && <Markdown text={text} mentions={all} typed={!isMarkdown(message)} escapes={!isTyped(message)} />}
       {blank && <i className="mu-faint">{strings.unsupported}</i>}
     </>
   );

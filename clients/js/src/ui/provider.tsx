@@ -3,11 +3,11 @@ import { useMemo, useRef, useState } from "react";
 import type { Muster } from "../index.js";
 import { MusterProvider, useConnection, useMuster } from "../react/index.js";
 import { Boundary } from "./boundary.js";
-import { type Kit, KitContext, Replacements } from "./context.js";
+import { type Kit, KitContext, Replacements, type useKit } from "./context.js";
 import { formatsOf, languageTagOf } from "./format.js";
 import { QueuedFailures } from "./notsent.js";
 import type * as parts from "./parts.js";
-import { type Strings, completeStrings } from "./strings.js";
+import { type SomeStrings, completeStrings } from "./strings.js";
 
 const NOTICE_MS = 5_000;
 const NO_REPLACEMENTS = {};
@@ -25,7 +25,7 @@ export interface ChatProviderProps
   /** Default: the page's direction. */
   dir?: "ltr" | "rtl" | undefined;
   /** Replaces any of the English text. Define it outside your component. */
-  strings?: Partial<Strings> | undefined;
+  strings?: SomeStrings | undefined;
   /** Define it outside your component. */
   components?: Components | undefined;
   children?: ReactNode;
@@ -80,7 +80,7 @@ export function ChatProvider(props: ChatProviderProps): ReactNode {
       if (name !== "CANCELLED") setNotice({ text: latest.current.error(name, message) });
     });
   }, []);
-  const kit = useMemo((): Kit => ({
+  const kit = useMemo((): ReturnType<typeof useKit> => ({
     strings, emoji, findUsers, pictureOrigins, beforeSend, voice, attempt,
     format: formatsOf(locale),
     showDialog: (node) => setDialog(({ key }) => ({ node, key: key + 1 })),

@@ -146,7 +146,7 @@ export function PastMessages({ messages, isCustomer }: Transcript): ReactNode {
           <PastMessage
             key={message.offset}
             message={message}
-            standIn={isCustomer ? strings.support : strings.someone}
+            standIn={isCustomer ? strings.support : displayText(message.from) || strings.someone}
           />
         ))}
       </div>

@@ -1,7 +1,7 @@
 // Opens, takes and shows a case.
 /** @import { Lobby, wire } from "/v1/ui/muster.js" */
 import { Button, SupportChat, createElement as h, previewOf, useEffect, useEvent, useKit } from "/v1/ui/chat.js";
-import { useLobby, useMuster, useName, useState } from "/v1/ui/chat.js";
+import { markTyped, useLobby, useMuster, useName, useState } from "/v1/ui/chat.js";
 import { me } from "../shared/identity.js";
 import { WAITING, kind, topicIn } from "./queue.js";
 
@@ -33,7 +33,7 @@ export function useCase() {
     const topic = previewOf(text);
     const document = { public: { customer: me, topic } };
     const created = await muster.lobbies.create({ kind, type: "customer", document });
-    created.send({ text }, { preview: topic }).catch(() => {}); // the message shows its own error
+    created.send(markTyped({ text }), { preview: topic }).catch(() => {}); // the message shows its own error
     setJoined(created);
   };
   /** Takes a case as its agent. @param {string} [room] defaults to the case that has waited longest */

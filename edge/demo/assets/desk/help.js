@@ -1,6 +1,6 @@
 // How a customer begins: a form, and a chat with the scripted assistant, which ends when the assistant opens a case.
 import { Avatar, BotStatus, Button, Composer, IconButton, MessageList, createElement as h } from "/v1/ui/chat.js";
-import { useConversation, useEffect, useKit, useMuster, useName, useRef, useState } from "/v1/ui/chat.js";
+import { markTyped, useConversation, useEffect, useKit, useMuster, useName, useRef, useState } from "/v1/ui/chat.js";
 import { ASSISTANT, ASSISTANT_LINE, useAssistant } from "../messenger/assistant.js";
 import { textField } from "../messenger/controls.js";
 import { me } from "../shared/identity.js";
@@ -39,7 +39,7 @@ export function useHelp() {
   /** @param {string} text */
   const start = async (text) => {
     const created = await muster.createRoom({ kind: "demo-help", members: [ASSISTANT] });
-    await muster.send(created.room, { text });
+    await muster.send(created.room, markTyped({ text }));
     sessionStorage.setItem(storageKey, created.room);
     setRoom(created.room);
   };

@@ -1,5 +1,5 @@
 // Korean. Model-translated from the English text, and not reviewed by a native speaker.
-import type { Strings } from "../strings.js";
+import type { AllStrings } from "../strings.js";
 import { type ErrorTexts, describeError } from "../strings/errors.js";
 import { pluralsOf } from "../strings/translation.js";
 
@@ -39,7 +39,7 @@ const errors: ErrorTexts = {
   muted: "여기에서 채팅이 제한되었습니다.",
 };
 
-export const strings: Strings = {
+export const strings: AllStrings = {
   error: (name, message) => describeError(errors, name, message),
   back: "뒤로",
   cancel: "취소",

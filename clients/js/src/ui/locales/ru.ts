@@ -1,5 +1,5 @@
 // Russian. Model-translated from the English text, and not reviewed by a native speaker.
-import type { Strings } from "../strings.js";
+import type { AllStrings } from "../strings.js";
 import { type ErrorTexts, describeError } from "../strings/errors.js";
 import { pluralsOf } from "../strings/translation.js";
 
@@ -39,7 +39,7 @@ const errors: ErrorTexts = {
   muted: "Вам запрещено писать здесь.",
 };
 
-export const strings: Strings = {
+export const strings: AllStrings = {
   error: (name, message) => describeError(errors, name, message),
   back: "Назад",
   cancel: "Отмена",

@@ -47,9 +47,9 @@ export const general = {
   you: "You",
   app: "App",
   erasedUser: "Deleted user",
-  /** A user whose name is not known, and whose ID is not readable. */
+  /** A user whose name has not loaded, and whose ID is not readable. */
   someone: "Someone",
-  /** A chat without a title, whose ID is not readable. */
+  /** A chat whose title has not loaded, and whose ID is not readable. */
   untitledChat: "Chat",
   /** Takes the place of a component that has failed. */
   cannotShow: "This cannot be shown",
