@@ -5,6 +5,7 @@ package released
 import (
 	"flag"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -15,53 +16,16 @@ import (
 var (
 	releasesFlag = flag.String("releases", "", "run every test of these `releases`, separated by commas, or of all")
 	sdkFlag      = flag.String("sdk", "", "SDKs that run the stories (default: js,go, or every SDK with -releases)")
-)
-
-// suite is a selection from one of a release's test packages.
-type suite struct {
-	name, folder string
-	run          string
-	isStories    bool
-}
-
-// layout says where a release kept what the test needs.
-type layout struct {
-	suites []suite
-	flatJS bool // the built JavaScript was in clients/js instead of clients/js/dist
-}
-
-var (
-	guides = suite{
-		name: "guides", folder: "lab/e2e/docs",
-		run: "^Test(Pages|GuidesInBrowsers|DeskGuide|LoginProviders|NextRoute)$",
-	}
-	stories = suite{name: "stories", folder: "lab/conformance", run: "^TestConformance$", isStories: true}
-)
-
-const (
-	// selfTests are the stories that inject a bug to test the suite itself.
-	selfTests = "bug.*"
-	// costlyStories send thousands of messages, take random steps or start a cluster.
-	costlyStories = "busyRoom|catchUpAfterLongGap|seed.*|failover"
+	testsFlag    = flag.String("tests", "", "within a suite, run only the released tests that match this `regexp`")
 )
 
 // isQuickRun reports whether this is the run for every change, which leaves out what costs the most.
 func isQuickRun() bool { return *releasesFlag == "" }
 
-var layouts = map[string]layout{
-	"0.1": {suites: []suite{
-		{name: "guides", folder: "cmd/muster", run: "^Test(ReadmeExample|WatchPrintsOneLinePerChange)$"},
-	}},
-	"0.2": {suites: []suite{{name: "guides", folder: "cmd/muster", run: guides.run}}, flatJS: true},
-	"0.3": {suites: []suite{guides, stories}},
-	"0.4": {suites: []suite{guides, stories}},
-}
-
 func TestReleased(t *testing.T) {
 	listed := parseDifferences(t, testkit.ReadFile(t, differencesPage))
 	for _, release := range selectReleases(t) {
 		t.Run(release.Name, func(t *testing.T) {
-			requireCommit(t, release)
 			if _, known := layouts[release.Name]; !known {
 				t.Fatalf("add release %s to layouts", release.Name)
 			}
@@ -73,39 +37,45 @@ func TestReleased(t *testing.T) {
 }
 
 func testRelease(t *testing.T, release testkit.Release, clients clients, listed differences) {
-	tree := newTree(t, release, clients)
-	for _, suite := range layouts[release.Name].suites {
-		if isQuickRun() && suite.isStories && clients == oldClients {
-			continue // the guides still use the release's SDKs
+	for _, s := range layouts[release.Name].suites {
+		// In the quick run, only the guides use the release's SDKs.
+		takesOldClients := s.kind == guides || s.kind == stories && !isQuickRun()
+		if clients == oldClients && !takesOldClients {
+			continue
 		}
-		t.Run(suite.name, func(t *testing.T) {
-			expected := listed.within(suiteName(release.Name, clients, suite))
-			results := tree.run(t, suite, suite.run)
-			repeatUnexpectedFailures(t, tree, suite, results, expected)
-			ranAll := !suite.isStories || selectedSDKs() == ""
-			for _, problem := range expected.judge(results, ranAll) {
-				t.Error(problem)
-			}
+		t.Run(s.name, func(t *testing.T) {
+			testSuite(t, newTree(t, release), clients, s, listed.within(suiteName(release.Name, clients, s)))
 		})
 	}
 }
 
-// maxRepeats keeps a broken checkout from running a whole suite again, one test at a time.
-const maxRepeats = 5
-
-// repeatUnexpectedFailures gives tests a second chance on their own. Nobody can repair a released test that depends on
-// timing, and a difference between the releases fails again.
-func repeatUnexpectedFailures(t *testing.T, tree *tree, s suite, results results, expected differences) {
-	unexpected := expected.unlistedFailures(results)
-	if len(unexpected) > maxRepeats {
-		return
-	}
-	for _, name := range unexpected {
-		again, ran := tree.run(t, s, exactly(name))[name]
-		if ran && again.passed {
-			t.Logf("%s passed only when it was repeated. The first run:\n%s", name, results[name].output)
-			results[name] = again
+func testSuite(t *testing.T, tr *tree, clients clients, s suite, expected differences) {
+	switch s.kind {
+	case guides, stories:
+		tr.buildRunner(t, s) // first, because it links the release's server, which needs its own clients/wire
+		tr.install(t, clients)
+		report(t, s, expected, tr.runGoTests(t, s))
+	case serverTests:
+		tr.install(t, clients)
+		tr.upgradeServer(t)
+		tr.buildRunner(t, s)
+		report(t, s, expected, tr.runGoTests(t, s))
+	case scripts:
+		tr.install(t, clients)
+		for _, script := range tr.findScripts(t, s) {
+			name, _, _ := strings.Cut(filepath.Base(script), ".")
+			t.Run(name, func(t *testing.T) { report(t, s, expected.within(name), tr.runScript(t, s, script)) })
 		}
+	case pythonExamples:
+		tr.install(t, clients)
+		checkPythonExamples(t, tr, s)
+	}
+}
+
+func report(t *testing.T, s suite, expected differences, results results) {
+	ranAll := *testsFlag == "" && skippedTests(s) == s.skip && (s.kind != stories || selectedSDKs() == "")
+	for _, problem := range expected.judge(results, ranAll) {
+		t.Error(problem)
 	}
 }
 
@@ -140,11 +110,10 @@ func selectedSDKs() string {
 	return *sdkFlag
 }
 
-// skippedStories returns the pattern of -test.skip for the stories.
-func skippedStories() string {
-	names := selfTests
+// skippedTests returns a suite's pattern for -test.skip.
+func skippedTests(s suite) string {
 	if isQuickRun() {
-		names += "|" + costlyStories
+		return s.quickSkip
 	}
-	return "^TestConformance$/^(" + names + ")$"
+	return s.skip
 }

@@ -4,12 +4,17 @@ package released
 
 import (
 	"bytes"
+	"cmp"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"muster/test/testkit"
 )
 
 // result is the outcome of one released test. A test that was skipped or never ended has not passed.
@@ -21,31 +26,64 @@ type result struct {
 // results holds the tests of one suite by name. A test with subtests is included only if it alone has failed.
 type results map[string]result
 
-// run runs those tests of a suite that match a pattern of -test.run.
-func (tr *tree) run(t *testing.T, s suite, pattern string) results {
-	cmd := exec.CommandContext(t.Context(), tr.runner(s), "-test.v=test2json", "-test.parallel=3", "-test.run="+pattern)
+// runGoTests runs the test binary of a suite.
+func (tr *tree) runGoTests(t *testing.T, s suite) results {
+	cmd := exec.CommandContext(t.Context(), tr.runner(s), "-test.v=test2json", "-test.parallel=3",
+		"-test.run="+cmp.Or(*testsFlag, s.run), "-test.skip="+skippedTests(s))
 	if deadline, ok := t.Deadline(); ok {
 		const timeToReport = 10 * time.Second
 		cmd.Args = append(cmd.Args, "-test.timeout="+(time.Until(deadline)-timeToReport).String())
 	}
-	if s.isStories {
-		cmd.Args = append(cmd.Args, "-sdk="+selectedSDKs(), "-test.skip="+skippedStories())
+	if s.kind == stories {
+		cmd.Args = append(cmd.Args, "-sdk="+selectedSDKs())
 	}
-	cmd.Dir = tr.path(s.folder)
-	cmd.Env = append(environment(), "PATH="+tr.path("bin")+":"+os.Getenv("PATH"))
-	// From 0.3 on, the tests take muster from this variable. Earlier ones start their own os.Args[0].
-	cmd.Env = append(cmd.Env, "TEST_MUSTER_BINARY="+tr.muster())
-	cmd.Args[0] = tr.muster()
+	if s.kind == guides {
+		cmd.Args[0] = tr.muster() // before 0.3, the tests start their own os.Args[0]
+	}
+	cmd.Dir = tr.path(s.path)
+	return tr.collectResults(t, cmd)
+}
 
+// findScripts returns the paths of a suite's scripts.
+func (tr *tree) findScripts(t *testing.T, s suite) []string {
+	files, err := filepath.Glob(tr.path(s.path))
+	check(t, err)
+	wanted := regexp.MustCompile(s.containing)
+	files = slices.DeleteFunc(files, func(file string) bool {
+		source, err := os.ReadFile(file)
+		check(t, err)
+		return !wanted.Match(source)
+	})
+	if len(files) == 0 {
+		t.Fatalf("found no tests in %s", s.path)
+	}
+	return files
+}
+
+// runScript runs one file with Node's test runner.
+func (tr *tree) runScript(t *testing.T, s suite, script string) results {
+	reporter := testkit.Path("test/released/testdata/reporter.mjs")
+	cmd := exec.CommandContext(t.Context(), "node", "--test-reporter="+reporter,
+		"--test-name-pattern="+cmp.Or(*testsFlag, s.run, "."), script)
+	cmd.Dir = tr.path("clients/js")
+	// A browser test restarts the server on the same port, which no other test may take in between.
+	cmd.Env = []string{"TEST_MUSTER_PORT=" + testkit.FreePort(t)}
+	return tr.collectResults(t, cmd)
+}
+
+// collectResults runs a command that reports its tests as -test.v=test2json does.
+func (tr *tree) collectResults(t *testing.T, cmd *exec.Cmd) results {
+	cmd.Env = append(environment(), cmd.Env...)
+	cmd.Env = append(cmd.Env, "PATH="+tr.path("bin")+":"+os.Getenv("PATH"), "TEST_MUSTER_BINARY="+tr.muster())
 	output, err := cmd.CombinedOutput()
 	results := parseResults(string(output))
 	// A runner that fails without this line has crashed, so tests may be missing, or it has leaked a goroutine.
 	finished := err == nil || bytes.Contains(output, []byte("\x16FAIL\n"))
 	if !finished || len(results) == 0 {
-		t.Fatalf("%s ran no test or did not finish: %v\n%s", tr.runner(s), err, output)
+		t.Fatalf("%s ran no test or did not finish: %v\n%s", cmd, err, output)
 	}
 	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-	t.Logf("%d tests of %s took %v of CPU time", len(results), pattern, cpu.Round(time.Second))
+	t.Logf("%d tests took %v of CPU time", len(results), cpu.Round(time.Second))
 	return results
 }
 
@@ -86,9 +124,4 @@ func (all results) withoutParents() results {
 		}
 	}
 	return kept
-}
-
-// exactly returns the pattern of -test.run for one test.
-func exactly(name string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -25,13 +26,18 @@ const (
 // so they stay.
 var sdkFiles = []string{
 	"go.mod", "go.sum", "clients/go", "clients/wire",
-	"package.json", "clients/js/package.json", "clients/js/dist", "clients/js/muster-sw.js",
+	"package.json", "clients/js/package.json", "clients/js/package-lock.json",
+	"clients/js/dist", "clients/js/embed.go", "clients/js/muster-sw.js",
 	"clients/csharp/Runtime",
 	"clients/dart/lib", "clients/dart/pubspec.yaml", "clients/dart/tool",
+	"clients/python/muster", "clients/python/pyproject.toml",
 }
 
+// serverSource holds the server's packages, except for node, whose folder also holds released tests.
+var serverSource = []string{"actors", "cluster", "cmd", "edge", "internal", "persistence"}
+
 // installed are the tools and libraries that the released tests borrow from this checkout.
-var installed = []string{"clients/js/node_modules", "bin/dart"}
+var installed = []string{"clients/js/node_modules", "node/testdata/pusher/node_modules", "bin/dart", "bin/prometheus"}
 
 // oldCLI is a muster whose commands are those of a release. Only the server, and the commands that read its directory
 // or its backups, come from this checkout, because a release refuses the rows of a later one.
@@ -63,25 +69,34 @@ func requireCommit(t *testing.T, release testkit.Release) {
 	}
 }
 
-func newTree(t *testing.T, release testkit.Release, clients clients) *tree {
+func newTree(t *testing.T, release testkit.Release) *tree {
+	requireCommit(t, release)
 	tr := &tree{dir: t.TempDir(), release: release}
 	archive := filepath.Join(t.TempDir(), "source.tar")
 	command(t, testkit.Path("."), "git", "archive", "-o", archive, release.Commit)
 	command(t, tr.dir, "tar", "-xf", archive)
-	tr.buildRunners(t)
-
-	check(t, os.Mkdir(tr.path("bin"), 0o755))
 	for _, name := range installed {
-		check(t, os.Symlink(testkit.Path(name), tr.path(name)))
+		tr.link(t, name)
 	}
+	return tr
+}
+
+// link replaces a file or folder with a link to this checkout's.
+func (tr *tree) link(t *testing.T, name string) {
+	check(t, os.RemoveAll(tr.path(name)))
+	check(t, os.MkdirAll(filepath.Dir(tr.path(name)), 0o755))
+	check(t, os.Symlink(testkit.Path(name), tr.path(name)))
+}
+
+// install provides bin/muster and the SDKs.
+func (tr *tree) install(t *testing.T, clients clients) {
 	if clients == oldClients {
-		script := fmt.Sprintf(oldCLI, testkit.Binary(t), testkit.ReleaseBinary(t, release.Name))
+		script := fmt.Sprintf(oldCLI, testkit.Binary(t), testkit.ReleaseBinary(t, tr.release.Name))
 		check(t, os.WriteFile(tr.muster(), []byte(script), 0o755))
-		return tr
+		return
 	}
 	check(t, os.Symlink(testkit.Binary(t), tr.muster()))
 	tr.upgradeSDKs(t)
-	return tr
 }
 
 func (tr *tree) path(name string) string { return filepath.Join(tr.dir, name) }
@@ -93,10 +108,33 @@ func (tr *tree) runner(s suite) string {
 	return testkit.Path(fmt.Sprintf("bin/releases/%s-%s.test", tr.release.Name, s.name))
 }
 
-// buildRunners must precede upgradeSDKs. The runners link the release's server, which needs its own clients/wire.
-func (tr *tree) buildRunners(t *testing.T) {
-	for _, s := range layouts[tr.release.Name].suites {
-		command(t, tr.dir, "go", "test", "-c", "-vet=off", "-o", tr.runner(s), "./"+s.folder)
+func (tr *tree) buildRunner(t *testing.T, s suite) {
+	command(t, tr.dir, "go", "test", "-c", "-vet=off", "-o", tr.runner(s), "./"+s.path)
+}
+
+// whiteBox matches a file with tests that see the unexported names of package node.
+var whiteBox = regexp.MustCompile(`(?ms)^package node$.*^func Test`)
+
+// upgradeServer replaces the server's source with this checkout's. The black-box tests and their helpers stay.
+func (tr *tree) upgradeServer(t *testing.T) {
+	for _, name := range serverSource {
+		tr.link(t, name)
+	}
+	released, err := filepath.Glob(tr.path("node/*.go"))
+	check(t, err)
+	for _, file := range released {
+		source, err := os.ReadFile(file)
+		check(t, err)
+		if !strings.HasSuffix(file, "_test.go") || whiteBox.Match(source) {
+			check(t, os.Remove(file))
+		}
+	}
+	current, err := os.ReadDir(testkit.Path("node"))
+	check(t, err)
+	for _, entry := range current {
+		if name := entry.Name(); name != "testdata" && !strings.HasSuffix(name, "_test.go") {
+			tr.link(t, "node/"+name)
+		}
 	}
 }
 
@@ -128,14 +166,16 @@ func environment() []string {
 	)
 }
 
-func command(t *testing.T, dir, name string, args ...string) {
+func command(t *testing.T, dir, name string, args ...string) (output string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
 	cmd.Env = environment()
-	if out, err := cmd.CombinedOutput(); err != nil {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
 		t.Fatalf("%s: %v\n%s", cmd, err, out)
 	}
+	return string(out)
 }
 
 func check(t *testing.T, err error) {
