@@ -9107,6 +9107,7 @@ var UploadQueue = class extends DurableQueue {
 const REPORT_AFTER = 5;
 const NOT_FAILURES = [111, 128];
 const ON_SCREEN = 3;
+const TOKEN_WAIT_MS = 1e3;
 const REGISTER_AGAIN_MS = 6e4;
 const denial = (message) => new MusterError({
 	code: 103,
@@ -9129,6 +9130,7 @@ var FullClient = class extends Client {
 	#userClaims;
 	#ownerToken = "";
 	#guess;
+	#guessTimer;
 	#dialed = NOBODY;
 	#position = positionIn(new IdentityStore(this.store, () => this.#dialed), "outbox");
 	ownStore = new IdentityStore(this.store, () => this.writes.owner);
@@ -9343,6 +9345,7 @@ var FullClient = class extends Client {
 	}
 	setConnection(connection) {
 		if (connection.state !== "closed") this.endedWith = void 0;
+		if (connection.state === "waiting") this.#actOnGuess();
 		this.chat.connectionChanged(connection);
 		this.#statuses.checkAll();
 		super.setConnection(connection);
@@ -9370,7 +9373,13 @@ var FullClient = class extends Client {
 	appGuessed(identity) {
 		if (!this.session.begun) return;
 		this.#guess = identity;
-		this.#assume(identity);
+		if (!(identity.app && identity.app !== "default") || this.session.connection.state === "waiting") return this.#actOnGuess();
+		clearTimeout(this.#guessTimer);
+		this.#guessTimer = setTimeout(() => this.#actOnGuess(), TOKEN_WAIT_MS);
+	}
+	#actOnGuess() {
+		const { app, user, usesUnowned } = this.writes.identity;
+		if (this.#guess?.user === user && !app && !usesUnowned) this.#assume(this.#guess);
 	}
 	signedOut(identity) {
 		this.writes.forgetSaved(identity);
@@ -9496,6 +9505,7 @@ var FullClient = class extends Client {
 		if (why === "otherApp") this.#cache?.close();
 		else this.#cache?.remove(this.writes.owner, isSignOut(why));
 		this.#ownerToken = "";
+		this.#guess = void 0;
 		this.#userClaims = void 0;
 		super.forgetUser(why, cause);
 		if (why === "otherTab" || why === "revoked") this.webPush.bye();
@@ -9542,6 +9552,7 @@ var FullClient = class extends Client {
 	ended(error) {
 		this.endedWith = error;
 		this.#token = "";
+		clearTimeout(this.#guessTimer);
 		super.ended(error);
 		abandonRequests(this.session, error);
 		this.casts.clear();

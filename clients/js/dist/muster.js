@@ -10009,6 +10009,7 @@ var UploadQueue = class extends DurableQueue {
 const REPORT_AFTER = 5;
 const NOT_FAILURES = [111, 128];
 const ON_SCREEN = 3;
+const TOKEN_WAIT_MS = 1e3;
 const REGISTER_AGAIN_MS = 6e4;
 const denial = (message) => new MusterError({
 	code: 103,
@@ -10032,6 +10033,7 @@ var FullClient = class extends Client {
 	#userClaims;
 	#ownerToken = "";
 	#guess;
+	#guessTimer;
 	#dialed = NOBODY;
 	#position = positionIn(new IdentityStore(this.store, () => this.#dialed), "outbox");
 	ownStore = new IdentityStore(this.store, () => this.writes.owner);
@@ -10251,6 +10253,7 @@ var FullClient = class extends Client {
 	}
 	setConnection(connection) {
 		if (connection.state !== "closed") this.endedWith = void 0;
+		if (connection.state === "waiting") this.#actOnGuess();
 		this.chat.connectionChanged(connection);
 		this.#statuses.checkAll();
 		super.setConnection(connection);
@@ -10278,7 +10281,13 @@ var FullClient = class extends Client {
 	appGuessed(identity) {
 		if (!this.session.begun) return;
 		this.#guess = identity;
-		this.#assume(identity);
+		if (!(identity.app && identity.app !== "default") || this.session.connection.state === "waiting") return this.#actOnGuess();
+		clearTimeout(this.#guessTimer);
+		this.#guessTimer = setTimeout(() => this.#actOnGuess(), TOKEN_WAIT_MS);
+	}
+	#actOnGuess() {
+		const { app, user, usesUnowned } = this.writes.identity;
+		if (this.#guess?.user === user && !app && !usesUnowned) this.#assume(this.#guess);
 	}
 	signedOut(identity) {
 		this.writes.forgetSaved(identity);
@@ -10410,6 +10419,7 @@ var FullClient = class extends Client {
 		if (why === "otherApp") this.#cache?.close();
 		else this.#cache?.remove(this.writes.owner, isSignOut(why));
 		this.#ownerToken = "";
+		this.#guess = void 0;
 		this.#userClaims = void 0;
 		super.forgetUser(why, cause);
 		if (why === "otherTab" || why === "revoked") this.webPush.bye();
@@ -10456,6 +10466,7 @@ var FullClient = class extends Client {
 	ended(error) {
 		this.endedWith = error;
 		this.#token = "";
+		clearTimeout(this.#guessTimer);
 		super.ended(error);
 		abandonRequests(this.session, error);
 		this.casts.clear();

@@ -38,6 +38,7 @@ import { type Departure, type Fields, type Write, type WriteData, isSignOut } fr
 const REPORT_AFTER = 5; // retryable errors in a row
 const NOT_FAILURES = [111, 128]; // RATE_LIMITED and BUSY end by themselves
 const ON_SCREEN = 3; // the most recently entered rooms, which load first
+const TOKEN_WAIT_MS = 1_000; // before the client acts on a guess at the app
 const REGISTER_AGAIN_MS = 60_000; // the retry delay if the server had no disk space to register the device
 
 const denial = (message: string) => new MusterError({ code: 103, name: "PERMISSION_DENIED", message });
@@ -60,6 +61,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   #userClaims: string[] | undefined; // those that named the user when the server last confirmed them
   #ownerToken = ""; // the one from which the queue has guessed its owner
   #guess: Identity | undefined; // its app comes from the cache, and no token has confirmed it
+  #guessTimer: ReturnType<typeof setTimeout> | undefined;
   #dialed = NOBODY; // the app of the latest token, whose outbox position is in use
   #position = positionIn(new IdentityStore(this.store, () => this.#dialed), "outbox");
   readonly ownStore: IdentityStore = new IdentityStore(this.store, () => this.writes.owner);
@@ -267,6 +269,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   }
   override setConnection(connection: Connection): void {
     if (connection.state !== "closed") this.endedWith = undefined;
+    if (connection.state === "waiting") this.#actOnGuess();
     this.chat.connectionChanged(connection);
     this.#statuses.checkAll();
     super.setConnection(connection);
@@ -294,7 +297,15 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   appGuessed(identity: Identity): void {
     if (!this.session.begun) return;
     this.#guess = identity;
-    this.#assume(identity);
+    // A named app suggests that there are others, so give the token a moment to name the right one.
+    const mayBeWrong = identity.app && identity.app !== DEFAULT_APP;
+    if (!mayBeWrong || this.session.connection.state === "waiting") return this.#actOnGuess();
+    clearTimeout(this.#guessTimer);
+    this.#guessTimer = setTimeout(() => this.#actOnGuess(), TOKEN_WAIT_MS);
+  }
+  #actOnGuess(): void {
+    const { app, user, usesUnowned } = this.writes.identity;
+    if (this.#guess?.user === user && !app && !usesUnowned) this.#assume(this.#guess);
   }
   signedOut(identity: Identity): void {
     this.writes.forgetSaved(identity);
@@ -405,6 +416,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     if (why === "otherApp") this.#cache?.close(); // one app never deletes another's data
     else this.#cache?.remove(this.writes.owner, isSignOut(why));
     this.#ownerToken = "";
+    this.#guess = undefined;
     this.#userClaims = undefined;
     super.forgetUser(why, cause);
     if (why === "otherTab" || why === "revoked") this.webPush.bye();
@@ -448,6 +460,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   override ended(error: MusterError): void {
     this.endedWith = error;
     this.#token = "";
+    clearTimeout(this.#guessTimer);
     super.ended(error);
     abandonRequests(this.session, error);
     this.casts.clear();

@@ -272,6 +272,15 @@ test("an offline start without an app opens the user's only one, and never sends
   await assertHas("acme", EVERYTHING);
 });
 
+test("a start without an app waits a second for the token before it shows the user's only app", async () => {
+  await fill("acme");
+  const tab = await offline(new Promise(() => {}), ALICE);
+  assert.deepEqual(tab.shown, []);
+  await pass(1_000);
+  await settle();
+  assert.deepEqual(tab.shown, EVERYTHING.shown);
+});
+
 test("an offline start does not guess among several apps", async () => {
   await fill("acme");
   await assertHas("globex", NOTHING);
