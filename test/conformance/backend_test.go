@@ -16,6 +16,7 @@ import (
 	"muster/clients/wire"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/flake"
 )
 
 // The requests in this file go directly to the servers, without an SDK or the proxy.
@@ -57,7 +58,7 @@ func (r *run) fetch(verb string, url func(*testkit.Member) string, bearer, body 
 func (r *run) fetchWith(
 	verb string, url func(*testkit.Member) string, headers map[string]string, body string,
 ) (response, rejection object) {
-	problem := poll(testkit.LongTimeout, func() string {
+	send := func() string {
 		req, err := http.NewRequestWithContext(r.ctx, verb, url(r.servers.node(0)), strings.NewReader(body))
 		if err != nil {
 			panic(err)
@@ -78,7 +79,14 @@ func (r *run) fetchWith(
 			response, rejection = nil, response
 		}
 		return when(rejection.flag("retryable"), "%s", text)
-	})
+	}
+	problem := send()
+	if problem != "" {
+		if !r.servers.disrupted.Load() {
+			flake.Report(r.t, "%s %s is sent again: %s", verb, url(r.servers.node(0)), problem)
+		}
+		problem = poll(testkit.LongTimeout, send)
+	}
 	if problem != "" {
 		r.fail("the server did not answer %s %s %s: %s", verb, url(r.servers.node(0)), body, problem)
 	}

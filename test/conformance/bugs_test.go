@@ -70,6 +70,18 @@ var bugStories = []story{
 		ann.goOffline()
 		ann.cancel(ann.send(team))
 	}, bug: bug{symptom: `although it was cancelled`, ignoreCancel: true}},
+	{name: "bugWrongApp", body: func(acme *run) {
+		acme.addApp()
+		acme.awaitResult(acme.open("ann").send(team))
+	}, bug: bug{symptom: `globex-m3 was posted in the wrong app`, command: replace("acme-", "globex-")}},
+	{name: "bugBriefLeak", body: reloadInAnotherApp, bug: bug{
+		symptom: `shows "globex-" of another user or app`,
+		view: func(t *tab, view object) {
+			if !t.signedIn {
+				view["reason"] = t.forbidden
+			}
+		},
+	}},
 	{name: "bugWrongView", body: sendTwo, bug: bug{
 		symptom: `ann/1: team:a message \d+\n.*client: .*"x".*\n.*server: .*"m1"`,
 		output:  replace(`"m1"`, `"x"`),

@@ -53,7 +53,7 @@ func TestConformance(t *testing.T) {
 		stories []story
 	}{ // those that take long come first
 		{"servers", serverStories}, {"random", randomStories()}, {"timelines", timelineStories},
-		{"forwards", forwardStories}, {"threads", threadStories},
+		{"forwards", forwardStories}, {"threads", threadStories}, {"apps", appStories},
 		{"sessions", sessionStories}, {"pace", paceStories}, {"uploads", uploadStories}, {"status", statusStories},
 		{"presence", presenceStories},
 		{"overload", overloadStories}, {"views", viewStories}, {"calls", callStories}, {"rules", ruleStories},
@@ -156,7 +156,7 @@ func runOnce(t *testing.T, s story, sdk *sdk, r *run) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.ctx, r.adapter, r.bug = t.Context(), adapter, s.bug
+	r.ctx, r.t, r.adapter, r.bug = t.Context(), t, adapter, s.bug
 	problem := r.play(func(r *run) {
 		if s.sharedApp {
 			r.together(r.createWorld)

@@ -7,6 +7,7 @@
 //
 // A check must not depend on timing. Wait for a condition with run.await, and never for a duration. Stories
 // about pace have the proxy announce other limits, and allow as many commands as fit in the time that has passed.
+// Waiting must not hide a violation of safety, such as a repeated or leaked message: check for those with forbid.
 //
 // # Files
 //
@@ -18,6 +19,7 @@
 //	stories_files_test.go                  stories about attachments
 //	stories_rules_test.go                  stories about the order, undo and expiry of writes
 //	stories_sessions_test.go               stories about how a session ends, and about errors
+//	stories_apps_test.go                   stories about one user ID in two apps
 //	stories_timelines_test.go              stories about the window of a long room
 //	stories_status_test.go                 stories about what a view shows while it is loading or offline
 //	stories_pace_test.go, stories_overload_test.go

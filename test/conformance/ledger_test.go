@@ -1,7 +1,6 @@
 package conformance
 
 import (
-	"fmt"
 	"slices"
 	"sync/atomic"
 )
@@ -26,7 +25,8 @@ type call struct {
 	result    atomic.Pointer[result]
 
 	abandoned   bool   // its client has stopped, so no result will come
-	cancelled   bool   // it must have no effect
+	cancelled   bool   // it must have no effect in the end
+	failed      bool   // the SDK has reported its failure, so it must never have an effect
 	doubtful    bool   // it may fail, or be discarded
 	unconfirmed bool   // the SDK may report its end before the server has it
 	harmless    string // an error that means that there was nothing to do
@@ -131,7 +131,8 @@ func (l *ledger) violations() string {
 	return joinLines(append(problems, l.wrongState()))
 }
 
-// wrongState compares the server's state with the calls, whether or not they have ended.
+// wrongState compares the server's state with the calls, whether or not they have ended. It returns what may yet become
+// right, and ends the run for anything else.
 func (l *ledger) wrongState() string {
 	var problems []string
 	for _, v := range l.variables {
@@ -149,8 +150,8 @@ func (l *ledger) wrongState() string {
 			continue
 		}
 		s := stream{e.log, e.call.sequence}
-		if positions[0] < latestAt[s] {
-			problems = append(problems, fmt.Sprintf("%s overtook %s", e.call.text, latest[s].call.text))
+		if earlier := latest[s]; earlier != nil {
+			forbid(positions[0] < latestAt[s], "%s overtook %s", e.call.text, earlier.call.text)
 		}
 		latest[s], latestAt[s] = e, positions[0]
 	}
@@ -222,12 +223,13 @@ type effect struct {
 }
 
 func (e *effect) wrongCount(n int) string {
-	switch outcome := e.call.outcome(); {
-	case outcome == never:
-		return when(n > 0, "%s took effect, although it was cancelled or rejected", e.call.text)
-	case n > 1:
-		return fmt.Sprintf("%s took effect %d times", e.call.text, n)
-	default:
-		return when(n == 0 && outcome == once, "%s did not take effect", e.call.text)
+	c := e.call
+	outcome := c.outcome()
+	forbid(n > 1, "%s took effect %d times", c.text, n)
+	if outcome != never {
+		return when(n == 0 && outcome == once, "%s did not take effect", c.text)
 	}
+	mayBeUndone := c.cancelled && !c.failed
+	forbid(n > 0 && !mayBeUndone, "%s took effect, although it failed", c.text)
+	return when(n > 0, "%s took effect, although it was cancelled", c.text)
 }

@@ -1,13 +1,16 @@
 package conformance
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"muster/test/testkit"
@@ -19,12 +22,15 @@ var patience = flag.Duration("patience", testkit.Timeout*2, "how long a check wa
 // run is one story with one SDK. Its users and rooms are in an app of their own, unless the story has sharedApp.
 type run struct {
 	ctx     context.Context
+	t       testing.TB // only for reporting flakes: a check fails through run.fail
 	app     string
 	adapter *adapter
 	servers *deployment
 	disrupt func(action func(*deployment)) // waits for the story's other SDKs; see runStory
-	prefix  string                         // of its markers, if it shares its app
+	prefix  string                         // of its markers, if it shares its app or has a second one
 	bug     bug
+
+	firstApp, secondApp *run // in a story with two apps, each run points to the other; see addApp
 
 	endlessTyping atomic.Bool  // the proxy keeps typing indicators from expiring
 	ticketShift   atomic.Int64 // the milliseconds that the proxy adds to the time of a ticket in a reply
@@ -59,7 +65,17 @@ func (r *run) nextSequence() int {
 	return r.sequences
 }
 
+// otherApp returns the run of the story's other app, or nil.
+func (r *run) otherApp() *run { return cmp.Or(r.firstApp, r.secondApp) }
+
+// apps returns the run, followed by that of its second app if it has one.
+func (r *run) apps() []*run { return choose(r.secondApp == nil, []*run{r}, []*run{r, r.secondApp}) }
+
 func (r *run) logf(format string, args ...any) {
+	if r.firstApp != nil {
+		r.firstApp.logf("in the second app, "+format, args...)
+		return
+	}
 	r.steps = append(r.steps, fmt.Sprintf("%4d  %s", len(r.steps)+1, abbreviate(fmt.Sprintf(format, args...))))
 }
 
@@ -71,6 +87,13 @@ func abbreviate(text string) string {
 }
 
 func (r *run) fail(format string, args ...any) { panic(failure(fmt.Sprintf(format, args...))) }
+
+// forbid ends the run if a violation of safety has been seen. Repeating the check could only hide it.
+func forbid(isViolated bool, format string, args ...any) {
+	if isViolated {
+		panic(failure(fmt.Sprintf(format, args...)))
+	}
+}
 
 // play runs a story to its end, where both promises must hold. It returns what went wrong, or "".
 func (r *run) play(body func(*run)) (problem string) {
@@ -84,20 +107,30 @@ func (r *run) play(body func(*run)) (problem string) {
 		default:
 			panic(p)
 		}
-		for _, t := range append(r.tabs, r.controls...) {
-			if t.client != "" {
-				t.link.hangUp()
-				_, _ = r.adapter.request(object{"op": "stop", "client": t.client}) // the run is over
-			}
+		for _, app := range r.apps() {
+			app.stopClients()
 		}
 		cancel()
-		for _, l := range r.links {
-			l.listener.Close()
+		for _, app := range r.apps() {
+			for _, l := range app.links {
+				l.listener.Close()
+			}
 		}
 	}()
 	body(r)
-	r.settle()
+	for _, app := range slices.Backward(r.apps()) {
+		app.settle()
+	}
 	return ""
+}
+
+func (r *run) stopClients() {
+	for _, t := range append(r.tabs, r.controls...) {
+		if t.client != "" {
+			t.link.hangUp()
+			_, _ = r.adapter.request(object{"op": "stop", "client": t.client}) // the run is over
+		}
+	}
 }
 
 // when returns the formatted text if the condition is true, and otherwise "".
@@ -175,6 +208,7 @@ func (r *run) deliverLateCopies() {
 
 // checkCalls checks the first promise.
 func (r *run) checkCalls() {
+	r.checkAppsApart()
 	if problem := r.attempt(r.ledger.violations); problem != "" {
 		r.fail("calls did not take effect once and in order:\n%s", problem)
 	}

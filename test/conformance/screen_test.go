@@ -101,7 +101,7 @@ func (r *run) awaitFailure(c *call) object {
 	if err == nil || err.flag("kept") {
 		r.fail("%s should have failed, but its error is %s", c.text, encode(err))
 	}
-	c.cancelled = true
+	c.cancelled, c.failed = true, true
 	return err
 }
 

@@ -37,6 +37,8 @@ type deployment struct {
 	down    atomic.Pointer[testkit.Member]
 	crashes int
 	backup  string
+
+	disrupted atomic.Bool // a story has killed a node, so requests are expected to fail
 }
 
 func startDeployment(t *testing.T, kind topology) *deployment {
@@ -96,6 +98,7 @@ func (d *deployment) crash() {
 			return when(status != http.StatusOK, "%d %s", status, text)
 		})
 	}
+	d.disrupted.Store(true)
 	d.down.Store(m)
 	m.Kill()
 }
@@ -121,6 +124,7 @@ func (d *deployment) backUp() {
 // restore replaces a single server with one that starts from the latest backup, at the same addresses.
 func (d *deployment) restore() {
 	t, m := d.cluster.T, d.nodes[0]
+	d.disrupted.Store(true)
 	m.Kill()
 	m.Args[slices.Index(m.Args, "--data")+1] = t.TempDir()
 	if _, err := testkit.Run(t, "restore", d.backup, "--data", m.Data()); err != nil {

@@ -305,17 +305,19 @@ func (t *tab) checkBecomesBob(unsent *call) {
 	t.run.awaitFailure(unsent)
 	t.user = "bob"
 	view := t.awaitView("show nothing of Ann's, and be closed or Bob's", func(view object) string {
+		isBob := view.flag("connected") && view.str("user") == "bob"
 		if strings.Contains(encode(view), privateText) {
+			forbid(isBob, "Bob sees a room of Ann's")
 			return "it shows her room"
 		}
-		isBob := view.flag("connected") && view.str("user") == "bob"
 		return when(!isBob && !view.flag("closed"), "it is %s", describe(view, "connected user"))
 	})
+	t.forbidden = privateText
 	if view.flag("closed") {
 		t.reload()
 	}
 	t.flushQueue()
-	t.user = "ann"
+	t.user, t.forbidden = "ann", ""
 	t.reload()
 	t.flushQueue()
 }
@@ -336,15 +338,16 @@ func otherUsersTokenAtReconnect(r *run) {
 	ann.checkBecomesBob(c)
 }
 
-// The proxy says that Ann's token expires in a moment, again and again. The server would accept it for hours.
-func otherUsersTokenAtRefresh(r *run) {
-	ann, isAnn := r.openPrivateRoom(), true
-	ann.link.play(script{
+// expiringUntil returns a script that rejects Ann's messages, and says again and again that her token expires in a
+// moment. The server would accept it for hours. The script ends when a field of a reply has the given value.
+func expiringUntil(field, value string) script {
+	isAnn := true
+	return script{
 		reject: func(method string, _ object) *wire.Error {
 			return choose(method == "send" && isAnn, wire.CodeBusy.Error("", 10*time.Millisecond), nil)
 		},
 		rewrite: func(output object) bool {
-			isAnn = isAnn && output.str("connect.user") != "bob"
+			isAnn = isAnn && output.str(field) != value
 			reply := asObject(output[methodOf(output)])
 			if !isAnn || reply["exp_at"] == nil {
 				return false
@@ -352,7 +355,12 @@ func otherUsersTokenAtRefresh(r *run) {
 			reply["exp_at"] = time.Now().Add(2 * time.Second).UnixMilli()
 			return true
 		},
-	})
+	}
+}
+
+func otherUsersTokenAtRefresh(r *run) {
+	ann := r.openPrivateRoom()
+	ann.link.play(expiringUntil("connect.user", "bob"))
 	ann.goOffline()
 	ann.goOnline()
 	c := ann.send(team)

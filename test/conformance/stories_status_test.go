@@ -1,9 +1,6 @@
 package conformance
 
-import (
-	"slices"
-	"strings"
-)
+import "slices"
 
 // statusStories are about what a view shows before things are quiet.
 var statusStories = storiesOf(sharedServers,
@@ -184,10 +181,10 @@ func opensFromTheDevice(r *run) {
 	ann.checkOpensAtUnread()
 
 	ann.user, ann.options["user"] = "eve", "eve"
+	ann.forbidden = cachedText
 	ann.reload()
-	if view := ann.awaitStatus("loading"); strings.Contains(encode(view), cachedText) {
-		r.fail("Eve sees a message of Ann's")
-	}
+	ann.awaitStatus("loading")
+	ann.forbidden = ""
 	ann.user, ann.options["user"] = "ann", "ann"
 	ann.reload()
 	ann.awaitMessage(team, "body", cachedText)

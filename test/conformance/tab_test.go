@@ -20,6 +20,8 @@ type tab struct {
 	thread  object // the open thread, or nil
 	options object // more fields for the operation start
 
+	forbidden string // a text of another user or app, which no view may contain even for a moment
+
 	client    string // its name in the adapter; "" while the tab is closed
 	link      *link
 	fault     fault
@@ -154,7 +156,13 @@ func (t *tab) sendScreen() {
 	t.request("show", object{"watch": append([]string{}, t.watch...), "rooms": append([]string{}, t.rooms...)})
 }
 
-func (t *tab) view() object { return t.run.rewriteView(t, t.request("view", object{}).obj("view")) }
+func (t *tab) view() object {
+	view := t.run.rewriteView(t, t.request("view", object{}).obj("view"))
+	if t.forbidden != "" {
+		forbid(strings.Contains(encode(view), t.forbidden), "%s shows %q of another user or app", t.name, t.forbidden)
+	}
+	return view
+}
 
 func (t *tab) awaitConnected() {
 	t.run.await(t.name+" to connect", func() string {
