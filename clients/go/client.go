@@ -41,7 +41,8 @@ type Client struct {
 	device        string // the device ID for the next connect
 	attempt       uint64
 	token         string
-	identity      identity // of the token of the last connect
+	app           string // the app of session.User
+	subNamesUser  bool   // the claim sub had the user's ID in the token of the last connect
 	rooms         map[string]*Room
 	lobbies       map[string]*Lobby // the newest Lobby for each room ID
 	threadLists   map[*UnreadThreadList]struct{}
@@ -139,6 +140,9 @@ func (c *Client) Session() Session {
 	return c.session
 }
 
+// App returns the ID of the user's app, which is "default" for a token without the claim app.
+func (c *Client) App() string { return c.identity().app }
+
 // Self returns the user's own presence, as of the last update.
 func (c *Client) Self() Self {
 	c.mu.Lock()
@@ -198,7 +202,7 @@ func (c *Client) Bye(ctx context.Context) error {
 	c.Close()
 	if stopped {
 		c.endViews()
-		c.queue.discardStored(c.Session().User)
+		c.queue.discardStored(c.identity())
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 
 // declaration records the state that one connect command declared, so that catchUp can send what is missing.
 type declaration struct {
+	token     identity // whom the token names
 	watch     []string // all watched users
 	inConnect int      // how many of them fit in the connect command
 	rooms     []*RoomOptions
@@ -32,7 +33,7 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.isForAnotherUser(token) {
+	if c.isSomeoneElse(identityOfToken(token)) {
 		return nil, ErrUserChanged
 	}
 	if s == nil {
@@ -45,7 +46,7 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 	err = s.start(ctx, cmd, func(r *wire.Reply) bool {
 		answer := r.GetConnect()
 		if !adopted {
-			if user := c.Session().User; user != "" && user != cmp.Or(answer.GetUser(), user) {
+			if c.identity().contradicts(identityOfReply(answer, d.token)) {
 				otherUser = true
 				return true
 			}
@@ -78,7 +79,7 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 			err = s.err
 		}
 		if closedWith(err, wire.CloseRevoked) && c.Session().User == "" { // otherwise the client is about to stop
-			c.queue.discardStored(identityOf(token).Sub)
+			c.queue.discardStored(d.token)
 		}
 		return nil, err
 	}
@@ -112,14 +113,13 @@ func (s *socket) signOut(ctx context.Context) {
 }
 
 func (c *Client) buildConnect(token string) (*declaration, *wire.Command) {
-	d := &declaration{watch: c.view.watched()}
+	d := &declaration{token: identityOfToken(token), watch: c.view.watched()}
 	if !c.bare {
 		d.inConnect = len(firstChunk(d.watch))
 	}
 	d.snapshot = c.view.snapshot(d.watch[:d.inConnect])
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.identity = identityOf(token)
 	c.attempt = max(c.attempt+1, uint64(time.Now().UnixMilli()))
 	d.inactive, d.lastInput = c.inactive, c.lastInput
 	idle := uint64(max(c.idle(), 0).Milliseconds())
@@ -179,6 +179,8 @@ func (c *Client) adoptSocket(s *socket, d *declaration, answer *wire.ConnectRepl
 	} else {
 		close(c.up)
 	}
+	c.app = identityOfReply(answer, d.token).app
+	c.subNamesUser = d.token.user == answer.GetUser()
 	c.session = Session{
 		ID: answer.GetSessionId(), User: answer.GetUser(), Device: c.device, Node: answer.GetNode(),
 		Resumed: answer.GetResumed(),

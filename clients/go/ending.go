@@ -1,10 +1,7 @@
 package muster
 
 import (
-	"encoding/base64"
-	"encoding/json"
 	"errors"
-	"strings"
 
 	"muster/clients/wire"
 )
@@ -17,7 +14,7 @@ const (
 	notEnded      ending = iota
 	endedByClose         // all writes stay stored, and the copies stay
 	endedByServer        // a refusal: only writes without a caller stay stored, and the copies stay
-	endedByToken         // of another user: likewise, but the copies are discarded
+	endedByToken         // of another user or app: likewise, but the copies are discarded
 	signedOut            // nothing stays
 )
 
@@ -61,29 +58,6 @@ func (c *Client) endViews() {
 		clear(c.sessionClaims)
 		c.mu.Unlock()
 	}
-}
-
-// identity is what a token says about its user. It is not verified, and empty unless the token is a JWT.
-type identity struct{ Sub, App string }
-
-func identityOf(token string) (id identity) {
-	if parts := strings.Split(strings.TrimSpace(token), "."); len(parts) == 3 {
-		payload, _ := base64.RawURLEncoding.DecodeString(parts[1])
-		_ = json.Unmarshal(payload, &id) // the server judges the token
-	}
-	return id
-}
-
-// isForAnotherUser reports whether a token can be seen to be for another user than the session's. The client then does
-// not connect with it, because connect carries this user's rooms and watches.
-func (c *Client) isForAnotherUser(token string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	was, now := c.identity, identityOf(token)
-	if was.Sub == "" || was.Sub != c.session.User || now.Sub == "" {
-		return false
-	}
-	return now.Sub != was.Sub || now.App != was.App && now.App != "" && was.App != ""
 }
 
 // report passes an error that has no caller to Options.OnError. It does not block.

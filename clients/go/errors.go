@@ -16,8 +16,8 @@ var ErrClosed = errors.New("muster: the client is closed")
 // period ends.
 var ErrNotConnected = errors.New("muster: not connected")
 
-// ErrUserChanged stops a client whose Options.TokenFunc has returned the token of another user. Everything that a
-// client holds belongs to one user, so Dial again.
+// ErrUserChanged stops a client whose Options.TokenFunc has returned the token of another user, or of another app.
+// Everything that a client holds belongs to one user in one app, so Dial again.
 var ErrUserChanged = errors.New("muster: the token is for another user")
 
 // ErrKept is part of the error of a write that was still queued when the client stopped, and stays in Options.Queue. It

@@ -48,7 +48,7 @@ type Options struct {
 	// DeviceID. Use new(MemoryPosition) if the position need not survive a restart.
 	Outbox PositionStore
 	// Queue, if not nil, keeps the commands that have no result yet across restarts, for example in a QueueDir. Dial
-	// sends those of its user again. Without it, they are lost when the program ends.
+	// sends those of its app and user again. Without it, they are lost when the program ends.
 	Queue QueueStore
 	// Grace, if not nil, overrides how long the user stays online after losing the connection.
 	Grace *time.Duration

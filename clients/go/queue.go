@@ -200,6 +200,7 @@ func (q *queue) add(ctx context.Context, key string, r record) *Call {
 	ctx, w.interrupt = context.WithCancel(ctx)
 	lanes, awaited := lanesOf(r.command, c.Session().User)
 	w.lanes, w.claim = lanes, c.takeClaim(claimID(r.command))
+	stored := q.stored()
 	q.mu.Lock()
 	if q.closed {
 		q.mu.Unlock()
@@ -207,7 +208,7 @@ func (q *queue) add(ctx context.Context, key string, r record) *Call {
 		return failedCall(r.command, c.Err())
 	}
 	q.number++
-	w.key = cmp.Or(key, keyOf(q.number))
+	w.key = cmp.Or(key, stored.keyOf(q.number))
 	for _, lane := range slices.Concat(awaited, lanes) {
 		if earlier := q.last[lane]; earlier != nil {
 			w.after = append(w.after, earlier)

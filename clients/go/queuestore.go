@@ -11,13 +11,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 
 	"muster/clients/wire"
 )
 
 // QueueStore keeps the commands that have no result yet, so that they survive a restart. It is a key-value store for
-// each user. Only one running Client may use a user's part of it. Its methods are called concurrently.
+// each user. For each app, only one running Client may use a user's part of it. The client keeps the apps apart.
+// Its methods are called concurrently.
 type QueueStore interface {
 	// Load returns all of a user's values by key. Dial calls it, and so does a sign-out.
 	Load(user string) (map[string][]byte, error)
@@ -78,14 +78,8 @@ func (d QueueDir) Delete(user, key string) error {
 	return nil
 }
 
-// storedWrite is a value in a QueueStore.
-type storedWrite struct {
-	record
-	Command string `json:"command"` // as text, because a retry must have the same bytes
-}
-
-// keyOf returns the key of the nth write. Keys sort in the order of the queue.
-func keyOf(n uint64) string { return fmt.Sprintf("%016x", n) }
+// stored returns the client's part of Options.Queue.
+func (q *queue) stored() storedQueue { return storedQueue{q.c.o.Queue, q.c.identity()} }
 
 // Restored returns the calls that Dial has loaded from Options.Queue, in order. Use it to learn their results.
 func (c *Client) Restored() []*Call { return slices.Clone(c.queue.restored) }
@@ -96,14 +90,13 @@ func (q *queue) restore() error {
 	if c.o.Queue == nil {
 		return nil
 	}
-	values, err := c.o.Queue.Load(c.Session().User)
+	values, err := q.stored().load(c.report)
 	if err != nil {
 		return fmt.Errorf("muster: cannot load the queue: %w", err)
 	}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		n, _ := strconv.ParseUint(key, 16, 64)
 		q.mu.Lock()
-		q.number = max(q.number, n)
+		q.number = max(q.number, numberOfKey(key))
 		q.mu.Unlock()
 		stored := storedWrite{record: record{command: new(wire.Command)}}
 		err := json.Unmarshal(values[key], &stored)
@@ -121,16 +114,12 @@ func (q *queue) restore() error {
 }
 
 // discardStored deletes all stored writes of a user who has signed out, including those that no Dial has restored.
-func (q *queue) discardStored(user string) {
-	store := q.c.o.Queue
-	if store == nil || user == "" {
+func (q *queue) discardStored(id identity) {
+	stored := storedQueue{q.c.o.Queue, id}
+	if stored.store == nil || id.user == "" {
 		return
 	}
-	values, err := store.Load(user)
-	for key := range values {
-		err = errors.Join(err, store.Delete(user, key))
-	}
-	if err != nil {
+	if err := stored.clear(); err != nil {
 		q.c.report(fmt.Errorf("muster: cannot delete the stored commands: %w", err))
 	}
 }
@@ -143,11 +132,7 @@ func (q *queue) save(w *Call) {
 	if store == nil || w.forgotten {
 		return
 	}
-	value, err := json.Marshal(storedWrite{r, string(r.command.AppendJSON(nil))})
-	if err == nil {
-		err = store.Save(q.c.Session().User, w.key, value)
-	}
-	if err != nil {
+	if err := q.stored().save(w.key, storedWrite{record: r, Command: string(r.command.AppendJSON(nil))}); err != nil {
 		q.c.report(fmt.Errorf("muster: cannot store a %s: %w", r.command.Name(), err))
 	}
 }
@@ -157,8 +142,8 @@ func (q *queue) forget(w *Call) {
 	defer w.storeMu.Unlock()
 	was := w.forgotten
 	w.forgotten = true
-	if store := q.c.o.Queue; store != nil && !was {
-		if err := store.Delete(q.c.Session().User, w.key); err != nil {
+	if q.c.o.Queue != nil && !was {
+		if err := q.stored().delete(w.key); err != nil {
 			q.c.report(fmt.Errorf("muster: cannot delete a stored command: %w", err))
 		}
 	}

@@ -62,7 +62,7 @@ func (c *Client) run(s *socket) {
 	}
 	c.queue.stop()
 	if c.ending() == signedOut {
-		c.queue.discardStored(c.Session().User)
+		c.queue.discardStored(c.identity())
 	}
 	c.background.Wait()
 	c.callbacks.stop()
