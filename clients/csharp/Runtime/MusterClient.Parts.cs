@@ -27,7 +27,8 @@ namespace Muster {
 		readonly Receipting receipts;
 		readonly Outbox outbox;
 		readonly HashSet<string> pendingStale = new HashSet<string>(); // Stale events that have yet to be raised
-		List<string> userClaims = new List<string>(); // those that named the user in the last accepted token
+		Identity identity = Identity.Unknown; // of the last connection
+		Identity hint = Identity.Unknown; // the same, unless a later token names someone else
 		int signOuts;
 		bool hasUserData; // a user has connected, and has not been forgotten since
 
@@ -89,12 +90,11 @@ namespace Muster {
 
 		internal void Welcome(Connect connect, ConnectReply reply) {
 			var link = Session.Link;
-			if (User != "" && reply.User != User) SwitchUser(reply.User);
-			User = reply.User;
+			var connected = Identity.OfReply(reply, connect.Token);
+			if (identity.Contradicts(connected)) SwitchIdentity(connected);
+			identity = hint = connected;
 			hasUserData = true;
-			userClaims = Token.ClaimsOf(connect.Token).Members.Where(claim => claim.Value.AsString == User)
-				.Select(claim => claim.Key).ToList();
-			Sending.Connected(reply.User);
+			Sending.Connected(identity);
 			if (!reply.Resumed) Claims.Lose();
 			Take(reply.Self, reconnected: true);
 			Claims.Restore(link);
@@ -112,25 +112,34 @@ namespace Muster {
 			Writes.SendReady();
 		}
 
-		/// <summary>Called before each connect with the user that the token names, which may be null.</summary>
-		internal void ExpectUser(string user, bool changed) {
-			if (changed) outbox?.SignOut();
-			// Another user's unsent messages must not appear in this user's rooms.
-			if (Sending.Now.User == null && user != null && (!hasUserData || user == User)) Writes.Preview(user);
+		/// <summary>Acts on what the token of the next connect shows, without waiting for the server.</summary>
+		internal void ExpectIdentity(string token) {
+			if (Session.Link != null) return; // the server has accepted this token
+			var named = identity.ReadToken(token);
+			if (hasUserData && identity.RulesOut(named)) {
+				SwitchIdentity(named);
+				Sending.Begin();
+			}
+			var term = Sending.Now;
+			if (term.Identity != null) return;
+			if (hint.Contradicts(named)) outbox?.SignOut();
+			if (term.Hint.Contradicts(named)) {
+				Casts.Clear();
+				Writes.End(WrongUser(named, term.Hint), Queued.FailCallers);
+				ForgetUser();
+			}
+			term.Hint = hint = named;
+			// Someone else's unsent messages must not appear in this user's rooms.
+			if (named.User != "" && !(hasUserData && identity.Contradicts(named))) Writes.Preview(named);
 		}
 
-		/// <summary>Forgets the user without waiting for the server if a token's claims name someone else.</summary>
-		internal void LeaveForOtherUser(JsonValue claims) {
-			var values = userClaims.ConvertAll(name => claims[name].AsString);
-			if (!hasUserData || values.Count == 0 || values.Any(value => value == "" || value == User)) return;
-			SwitchUser(values[0]);
-			Sending.Begin();
-		}
+		static MusterException WrongUser(Identity actual, Identity expected) =>
+			new MusterException("WRONG_USER", $"the token is for {actual}, but {expected} was signed in");
 
-		/// <summary>Forgets the previous user. It is an error unless the client was closed in between.</summary>
-		void SwitchUser(string user) {
-			if (Sending.Now.User != null) {
-				var error = new MusterException("WRONG_USER", $"the token is for {user}, but {User} was signed in");
+		/// <summary>Forgets the previous identity. It is an error unless the client was closed in between.</summary>
+		void SwitchIdentity(Identity next) {
+			if (Sending.Now.Identity != null) {
+				var error = WrongUser(next, identity);
 				Report(error);
 				Sending.End(error, Queued.FailCallers);
 			}
@@ -148,9 +157,9 @@ namespace Muster {
 		}
 
 		void SignOut(MusterException error) {
-			var user = Sending.Now.User ?? Session.TokenUser ?? User;
+			var leaving = hint.User == "" && !identity.Contradicts(hint) ? identity : hint;
 			Session.End(error, Queued.Discard, resumable: false);
-			if (user != "") Writes.Discard(user);
+			if (leaving.User != "") Writes.Discard(leaving);
 			outbox?.SignOut();
 			ForgetUser(error.Code == Codes.Revoked ? LeftReasons.Revoked : LeftReasons.Detached);
 		}

@@ -20,8 +20,8 @@ namespace Muster {
 		/// <summary>Raised for an error that no task reports. The client keeps running.</summary>
 		public event Action<MusterException> Error;
 		/// <summary>
-		/// Raised when the client has discarded a user's data: after Bye or a revocation, or because another user has
-		/// connected. Discard what you have kept of it, too.
+		/// Raised when the client has discarded a user's data: after Bye or a revocation, or because the user or the
+		/// app has changed. Discard what you have kept of it, too.
 		/// </summary>
 		public event Action SignedOut;
 		/// <summary>Raised with a watched user's new and previous presence.</summary>
@@ -52,7 +52,9 @@ namespace Muster {
 
 		public Connection Connection => Session.Connection;
 		/// <summary>The user ID of the last connection, or "" before the first.</summary>
-		public string User { get; private set; } = "";
+		public string User => identity.User;
+		/// <summary>The app of that user, which is "default" for a token without the claim app.</summary>
+		public string App => identity.App;
 		/// <summary>The user's own presence, including their claims and whether they are invisible.</summary>
 		public Self Me { get; private set; }
 		/// <summary>The server's time in Unix milliseconds. Use it for countdowns such as LobbyStatus.Until.</summary>

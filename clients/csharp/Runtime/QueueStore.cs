@@ -7,6 +7,7 @@ namespace Muster {
 	/// <summary>
 	/// Persistent storage for the commands that the server has not confirmed yet. Only one running client at a time may
 	/// use a user's queue. The client calls the methods on its own thread, and reports an exception as STORAGE_FAILED.
+	/// Treat the argument user as an opaque name of up to 262 bytes: it can also contain the app, to keep apps apart.
 	/// </summary>
 	public interface IQueueStore {
 		/// <summary>Returns the text that was last saved for the user, or null or "" if there is none.</summary>

@@ -9,10 +9,13 @@ namespace Muster.Internal {
 	/// </summary>
 	sealed class Sending {
 		/// <summary>
-		/// Lasts from a connect until the client is closed or another user connects. No call outlives it.
+		/// Lasts from a connect until the client is closed or its identity changes. No call outlives it.
 		/// </summary>
 		public sealed class Term {
-			public string User;
+			/// <summary>Whom the server has connected, or null before that.</summary>
+			public Identity Identity;
+			/// <summary>Whom the last token names.</summary>
+			public Identity Hint = Identity.Unknown;
 			public MusterException Ended;
 		}
 
@@ -35,10 +38,10 @@ namespace Muster.Internal {
 			if (Now.Ended != null) Now = new Term();
 		}
 
-		public void Connected(string user) {
+		public void Connected(Identity identity) {
 			Begin();
-			Now.User = user;
-			writes.Restore(user);
+			Now.Identity = identity;
+			writes.Restore(identity);
 		}
 
 		public void End(MusterException reason, Queued queued) {

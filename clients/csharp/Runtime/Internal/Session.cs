@@ -40,8 +40,6 @@ namespace Muster.Internal {
 		public Pace Pace { get; }
 		public Patience Patience { get; }
 		public RepeatedFailures Failures { get; }
-		/// <summary>The user that the last token names, or null. Only a connect reply confirms it.</summary>
-		public string TokenUser { get; private set; }
 		/// <summary>How many tokens in a row were refused.</summary>
 		public int Refusals { get; private set; }
 		/// <summary>Whether ServerTime is reliable: no clock has jumped since the server reported its time.</summary>
@@ -185,10 +183,7 @@ namespace Muster.Internal {
 
 		void Open() {
 			dial = null;
-			var before = TokenUser;
-			TokenUser = Token.UserOf(token.Current);
-			if (Link == null) client.LeaveForOtherUser(Token.ClaimsOf(token.Current));
-			client.ExpectUser(TokenUser, before != null && before != TokenUser);
+			client.ExpectIdentity(token.Current);
 			next = new Link(client.Options.Socket?.Invoke(url) ?? OpenDefaultSocket(), this, loop, Pace);
 		}
 

@@ -25,12 +25,6 @@ namespace Muster.Internal {
 			this.loop = loop;
 		}
 
-		/// <summary>Returns the claim sub of a JWT without verifying it, or null.</summary>
-		public static string UserOf(string token) {
-			var user = ClaimsOf(token)["sub"].AsString;
-			return user == "" ? null : user;
-		}
-
 		/// <summary>Returns the claims of a JWT without verifying it. An opaque token has none.</summary>
 		public static JsonValue ClaimsOf(string token) {
 			var claims = (token.Split('.').ElementAtOrDefault(1) ?? "").Replace('-', '+').Replace('_', '/');

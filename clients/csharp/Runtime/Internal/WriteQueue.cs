@@ -30,7 +30,7 @@ namespace Muster.Internal {
 		readonly Dictionary<string, ulong> lastTickets = new Dictionary<string, ulong>();
 		List<Write> dormant = new List<Write>(); // what the store holds for a user who has not connected; never sent
 		long saves; // the number of the last successful save
-		string owner; // the user whose stored queue has been loaded, or null
+		StoredQueue stored; // that of the connected identity, or null before it has connected
 		bool unsaved, storeFailed;
 		long nextReadAt;
 
@@ -305,7 +305,7 @@ namespace Muster.Internal {
 			unsaved |= writes.RemoveAll(write => queued == Queued.Discard ||
 				(queued == Queued.FailCallers && write.OnError != null && !write.Cancelled)) > 0;
 			Save();
-			if (owner != null) dormant = all.Where(IsStored).ToList();
+			if (stored != null) dormant = all.Where(IsStored).ToList();
 			writes.Clear();
 			foreach (var write in all) {
 				write.Removed = true;
@@ -313,7 +313,7 @@ namespace Muster.Internal {
 				if (IsStored(write)) write.OnError(Describe(reason, write));
 				else Fail(write, Describe(reason, write));
 			}
-			owner = null;
+			stored = null;
 			client.Rooms.UnsentChanged();
 		}
 
@@ -327,50 +327,51 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>Shows the stored writes of a user who has yet to connect as unsent, or none for null.</summary>
-		public void Preview(string user) {
-			dormant = user == null || owner != null ? new List<Write>() : Load(user, out var found);
+		public void Preview(Identity identity) {
+			var isShown = identity != null && stored == null;
+			dormant = isShown ? Load(StoredQueueOf(identity).Peek, out var found) : new List<Write>();
 			client.Rooms.UnsentChanged();
 		}
 
 		/// <summary>Loads a user's stored writes, ahead of those that were enqueued before they connected.</summary>
-		public void Restore(string user) {
-			if (owner == user) return;
-			owner = user;
-			var restored = Load(user, out var found);
+		public void Restore(Identity identity) {
+			if (stored != null) return; // End precedes every change of identity
+			stored = StoredQueueOf(identity);
+			var restored = Load(stored.Load, out var found);
 			writes.InsertRange(0, restored.Where(write => !write.IsObsolete(Session.ServerTime)));
 			unsaved = writes.Count > 0 || found;
 			Preview(null);
 		}
 
-		List<Write> Load(string user, out bool found) {
+		StoredQueue StoredQueueOf(Identity identity) => new StoredQueue(client.Options.QueueStore, identity);
+
+		List<Write> Load(Func<string[]> read, out bool found) {
 			var loaded = new List<Write>();
-			var text = "";
-			UseStore(store => text = store.Load(user) ?? "");
-			foreach (var line in text.Split(new[] { '\n' }, StringSplitOptions.RemoveEmptyEntries)) {
-				UseStore(store => loaded.Add(Write.Parse(line)));
-			}
-			found = text != "";
+			var lines = new string[0];
+			UseStore(() => lines = read());
+			foreach (var line in lines) UseStore(() => loaded.Add(Write.Parse(line)));
+			found = lines.Length > 0;
 			return loaded;
 		}
 
-		/// <summary>Deletes a user's stored writes.</summary>
-		public void Discard(string user) => UseStore(store => store.Save(user, ""));
+		/// <summary>Deletes an identity's stored writes.</summary>
+		public void Discard(Identity identity) => UseStore(StoredQueueOf(identity).Clear);
 
 		void Save() {
-			if (!unsaved || owner == null) return;
+			if (!unsaved || stored == null) return;
 			unsaved = false;
-			UseStore(store => {
-				store.Save(owner, string.Join("\n", writes.Select(write => write.Serialize())));
+			UseStore(() => {
+				stored.Save(writes.Select(write => write.Serialize()));
 				saves++;
 				foreach (var write in writes) write.SavedIn = saves;
 			});
 		}
 
 		/// <summary>A failing store is reported once, and the queue continues in memory.</summary>
-		void UseStore(Action<IQueueStore> use) {
+		void UseStore(Action use) {
 			if (client.Options.QueueStore == null) return;
 			try {
-				use(client.Options.QueueStore);
+				use();
 			} catch (Exception e) {
 				if (!storeFailed) client.Report(new MusterException(ErrorNames.StorageFailed, e.Message, cause: e));
 				storeFailed = true;
