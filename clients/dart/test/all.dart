@@ -1,5 +1,6 @@
 // Runs the tests whose names contain the argument, or all of them. Run it in the package's directory.
 import 'access_tests.dart' as access;
+import 'app_tests.dart' as apps;
 import 'client_tests.dart' as client;
 import 'limit_tests.dart' as limits;
 import 'phone_tests.dart' as phone;
@@ -16,6 +17,7 @@ Future<void> main(List<String> arguments) {
   phone.main();
   push.main();
   access.main();
+  apps.main();
   views.main();
   limits.main();
   stalls.main();

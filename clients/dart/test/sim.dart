@@ -94,7 +94,10 @@ final class Sim implements Transport, MusterClock {
   List<Conversation> Function() conversations = () => const [];
   SessionLimits? limits;
   ErrorReply? rejectsConnect;
-  String user = 'ann';
+  String user = 'ann', app = '';
+
+  /// The token function of the next clients. By default, tokens are opaque.
+  FutureOr<String> Function()? token;
   int tokens = 0, tokenLifetime = 0, revision = 1;
   bool isReachable = true, resumes = true;
   int openMs = 0; // how long a handshake takes
@@ -119,7 +122,7 @@ final class Sim implements Transport, MusterClock {
   MusterClient client({QueueStore? store, CacheStore? cache, FutureOr<void> Function(Delivery)? onOutbox}) =>
       MusterClient(
         Uri.parse('wss://muster.example/v1/ws'),
-        token: () => 'token${++tokens}',
+        token: token ?? () => 'token${++tokens}',
         options: MusterOptions(
           deviceId: 'phone',
           queueStore: store,
@@ -186,6 +189,7 @@ final class Sim implements Transport, MusterClock {
         sessionId: 'session',
         resumed: resumes && sessionId.isNotEmpty,
         user: user,
+        app: app,
         expAt: expAt,
         serverAt: serverTime,
         pingMs: 20000,

@@ -4,6 +4,9 @@ import 'dart:async';
 ///
 /// The client makes one call at a time. If a method throws or takes more than 5 seconds, the client reports
 /// `STORAGE_FAILED` once and carries on. Losing a value is harmless.
+///
+/// Treat `user` as an opaque name of up to 262 bytes. The client derives some names from a user's ID, to keep Muster
+/// apps apart.
 abstract interface class CacheStore {
   /// Returns all values of [user], by key.
   FutureOr<Map<String, String>> load(String user);
@@ -16,12 +19,13 @@ abstract interface class CacheStore {
 }
 
 /// A user's sign-out. With `revoked`, the server has ended the session, and tells other connected clients itself.
+/// `user` is an opaque name, as in [CacheStore].
 typedef SignOutNote = ({String user, bool revoked});
 
 /// A [CacheStore] that several running clients use, such as the tabs of a browser. A user who signs out in one of them
 /// is signed out in all.
 abstract interface class SharedCacheStore implements CacheStore {
-  /// Makes [signOuts] emit [note] for all clients of the store.
+  /// Makes [signOuts] emit [note] for all clients of the store, in order.
   void announceSignOut(SignOutNote note);
 
   /// The sign-outs of all clients, as a broadcast stream. If it also emits to the client that has called

@@ -17,7 +17,7 @@ final class FileQueueStore implements QueueStore {
   @override
   Future<void> save(String user, String queue) => _replace(_fileOf(user), queue);
 
-  File _fileOf(String user) => File('${directory.path}/${_encodeName(user)}.jsonl');
+  File _fileOf(String user) => File('${directory.path}/${_pathOf(user)}.jsonl');
 }
 
 /// Stores each user's cache in a directory, with one file for each key. The files are not encrypted.
@@ -48,7 +48,7 @@ final class FileCacheStore implements CacheStore {
   @override
   Future<void> clear(String user) => _ifExists(_directoryOf(user).delete(recursive: true));
 
-  Directory _directoryOf(String user) => Directory('${directory.path}/${_encodeName(user)}');
+  Directory _directoryOf(String user) => Directory('${directory.path}/${_pathOf(user)}');
 }
 
 const _unfinished = '.new';
@@ -70,6 +70,13 @@ Future<void> _replace(File file, String text) async {
   await file.parent.create(recursive: true);
   final written = await File('${file.path}$_unfinished').writeAsString(text, flush: true);
   await written.rename(file.path);
+}
+
+/// Returns the relative path for a name. One with a long app and a long user ID needs two levels.
+String _pathOf(String name) {
+  const maxLength = 240;
+  final encoded = _encodeName(name);
+  return encoded.length <= maxLength ? encoded : '${encoded.substring(0, maxLength)}-/${encoded.substring(maxLength)}';
 }
 
 // An ID can contain slashes, or differ from another only in case. In base 36, up to 160 bytes fit in a file name.

@@ -5,7 +5,7 @@ import 'cache_store.dart';
 
 /// Stores caches in the browser's IndexedDB. All tabs of an origin share it, so a sign-out reaches each of them.
 final class IndexedDbCacheStore implements SharedCacheStore {
-  /// Uses the database with the given [name]. Give each Muster app on one origin a name of its own.
+  /// Uses the database with the given [name]. Give each Muster cluster that one origin uses a name of its own.
   IndexedDbCacheStore([this.name = 'muster.dart']) : _channel = _Channel(name) {
     _channel.on('message', (event) {
       if (event.data.dartify() case [final String user, final bool revoked]) {

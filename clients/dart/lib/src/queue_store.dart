@@ -5,6 +5,9 @@ import 'dart:async';
 /// The client makes one call at a time, and stores a write before it sends it. If a method throws or takes more than
 /// 5 seconds, the client reports `STORAGE_FAILED` once and sends the write anyway. Only one running client at a time
 /// may use a user's queue.
+///
+/// Treat `user` as an opaque name of up to 262 bytes. The client derives some names from a user's ID, to keep Muster
+/// apps apart.
 abstract interface class QueueStore {
   /// Returns the text that was last saved for [user], or null if there is none.
   FutureOr<String?> load(String user);

@@ -60,6 +60,9 @@ final class MusterClient {
   /// The ID of the signed-in user, or null while it is not known.
   String? get user => _engine.user.isEmpty ? null : _engine.user;
 
+  /// The Muster app of [user], or null while it is not known. It is `default` for a token without the claim `app`.
+  String? get app => _engine.identity.app.isEmpty ? null : _engine.identity.app;
+
   /// The server's time. Use it for countdowns such as [LobbyStatus.until].
   DateTime get serverTime => DateTime.fromMillisecondsSinceEpoch(_engine.session.serverTime);
 
@@ -69,11 +72,12 @@ final class MusterClient {
   /// rejected tokens in a row, although the client then keeps trying with new ones.
   ///
   /// If you know whom the token will name, pass their ID as [user]. The client then loads their queue and cache
-  /// before it has a token or a connection, which an app that starts offline needs.
+  /// before it has a token or a connection, which an app that starts offline needs. If the device is used with several
+  /// Muster apps, also pass the token's [app].
   ///
-  /// The client never changes its user by itself: a token for another user closes it with `WRONG_USER`, and empties
-  /// all views. To change the user, call [signOut] first, or [close] and then pass the new [user].
-  Future<void> connect({String? user}) => _engine.connect(user);
+  /// The client never changes its identity by itself: a token for another user or app closes it with `WRONG_USER`, and
+  /// empties all views. To change either, call [signOut] first, or [close] and then pass the new [user] and [app].
+  Future<void> connect({String? user, String? app}) => _engine.connect(user, app);
 
   /// Call this when the app goes to the background. It waits up to [drain] for queued writes, and closes the socket.
   ///
@@ -132,12 +136,13 @@ final class MusterClient {
   /// [unregisterPush] first.
   ///
   /// It also clears the user's cache, and signs out all their clients that share it. If the client has not
-  /// connected since the app started, it does not know whose stored data to delete, so pass the [user].
-  Future<void> signOut({String? user}) {
+  /// connected since the app started, it does not know whose stored data to delete, so pass the [user] and their
+  /// [app]. If it knows no app, it signs the user out of all of them.
+  Future<void> signOut({String? user, String? app}) {
     _suspending = null;
     _engine
       ..goOffline(Ending.signOut)
-      ..identity.signOut(announce: true, ifUnknown: user ?? '');
+      ..identity.signOut(announce: true, ifUnknown: (app: app ?? '', user: user ?? ''));
     return _engine.whenSaved();
   }
 

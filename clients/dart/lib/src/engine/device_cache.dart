@@ -5,20 +5,21 @@ import '../cache_store.dart';
 import '../message.dart';
 import '../wire.g.dart';
 import 'engine.dart';
+import 'identity_storage.dart';
 import 'scheduler.dart';
 import 'store_access.dart';
 
 /// Mirrors the conversation list and the saved windows in the app's [CacheStore], as the protocol's JSON.
 final class DeviceCache {
-  DeviceCache(this._engine) : _access = StoreAccess(_engine.options.cacheStore, 'cache store', _engine.report);
+  DeviceCache(this._engine) : _access = _engine.stores.cache;
 
   static const _delayMs = 500; // changes within this time are written together
   static const _listKey = 'conversations', _claimsKey = 'claims', _roomPrefix = 'room ';
 
   final Engine _engine;
-  final StoreAccess<CacheStore> _access;
+  final StoreAccess _access;
   final _changed = <String>{};
-  String? _owner;
+  IdentityStorage? _owner;
   Object? _loading; // identifies the running load
   Alarm? _alarm;
   bool _isWriting = false;
@@ -26,21 +27,22 @@ final class DeviceCache {
   /// Whether anything from the device may be on screen.
   bool hasRestored = false;
 
-  /// Shows what is stored for [user], and stores their changes from now on.
-  Future<void> open(String user) async {
-    if (_owner == user || _access.store == null) return;
-    await _load(_owner = user);
+  /// Shows what is stored for [owner], and stores the changes from now on.
+  Future<void> open(IdentityStorage owner) async {
+    if (_owner == owner || !_access.exists) return;
+    await _load(_owner = owner);
   }
 
   /// Adopts the rooms that other clients have stored since the load, so that erasures reach those too.
   void connected() {
-    if (_owner case final user? when _access.store is SharedCacheStore && _loading == null) unawaited(_load(user));
+    final isShared = _engine.options.cacheStore is SharedCacheStore;
+    if (_owner case final owner? when isShared && _loading == null) unawaited(_load(owner));
   }
 
-  Future<void> _load(String user) async {
+  Future<void> _load(IdentityStorage owner) async {
     final loading = _loading = Object();
     var values = const <String, String>{};
-    await _access.use((store) async => values = await store.load(user));
+    await owner.useCache((part) async => values = await part.load());
     if (_loading != loading) return;
     _loading = null;
     final claims = _engine.session.link == null ? values[_claimsKey] : null;
@@ -87,7 +89,7 @@ final class DeviceCache {
     _alarm?.cancel();
     for (final key in _changed) {
       final value = key == _claimsKey ? _engine.identity.userClaims.join('\n') : _valueOf(key)?.toString() ?? '';
-      unawaited(_access.use((store) async => store.save(owner, key, value)));
+      unawaited(owner.useCache((part) => part.save(key, value)));
     }
     _changed.clear();
     _isWriting = true;
@@ -114,10 +116,9 @@ final class DeviceCache {
     _changed.clear();
   }
 
-  /// Deletes what is stored for [user].
-  void erase(String user) {
+  /// Closes without writing the changes, because what is stored is about to be deleted.
+  void abandon() {
     _changed.clear();
     close();
-    unawaited(_access.use((store) async => store.clear(user)));
   }
 }

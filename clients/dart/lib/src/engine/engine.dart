@@ -25,8 +25,10 @@ import 'rooms.dart';
 import 'saved_windows.dart';
 import 'scheduler.dart';
 import 'session.dart';
+import 'store_access.dart';
 import 'term.dart';
 import 'tickets.dart';
+import 'tokens.dart';
 import 'typists.dart';
 import 'unread_threads.dart';
 import 'user_activity.dart';
@@ -57,6 +59,7 @@ final class Engine {
   late final UserActivity activity;
   late final Identity identity;
   late Term term;
+  late final stores = Stores(options, report);
   late final writes = WriteQueue(this);
   late final views = Views(this);
   late final cache = DeviceCache(this);
@@ -96,14 +99,16 @@ final class Engine {
     if (!errors.isClosed) errors.add(error);
   }
 
-  Future<void> connect(String? expectedUser) {
+  Future<void> connect(String? expectedUser, String? expectedApp) {
     if (errors.isClosed) throw StateError('the client has been disposed');
-    final id = expectedUser ?? user;
+    final expected = (app: expectedApp ?? '', user: expectedUser ?? user);
+    if (expected.user.isEmpty && expected.app.isNotEmpty) throw ArgumentError('connect needs the user with the app');
     if (term.ended != null) term = Term(this);
-    if (term.user case final current? when current != id) {
-      return Future.error(clientError('WRONG_USER', 'the client is running as "$current": call signOut first'));
+    if (term.user != null && expected.contradicts(identity.current)) {
+      final current = identity.current.description;
+      return Future.error(clientError('WRONG_USER', 'the client is running as $current: call signOut first'));
     }
-    if (id.isNotEmpty) identity.identify(id);
+    if (expected.user.isNotEmpty) identity.expect(expected);
     return term.run(null, session.start);
   }
 
@@ -114,7 +119,10 @@ final class Engine {
   }
 
   /// Completes when the stores have the queue and the cache as they are now.
-  Future<void> whenSaved() => (writes.whenSaved(), cache.flush()).wait;
+  Future<void> whenSaved() {
+    identity.stopWaitingForToken();
+    return (writes.whenSaved(), cache.flush()).wait;
+  }
 
   /// Sends what is still owed to the server, because the socket is about to close.
   void flush() {
@@ -206,9 +214,7 @@ final class Engine {
   );
 
   void connected(Link link, Connect connect, ConnectReply reply) {
-    identity
-      ..identify(reply.user, isConfirmed: true)
-      ..tokenAccepted(connect.token);
+    identity.confirm(reply, connect.token);
     if (!reply.resumed) claims.lose();
     files.clear();
     _selfReceived(reply.self, isSnapshot: true);

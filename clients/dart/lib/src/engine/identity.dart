@@ -1,11 +1,16 @@
 import 'dart:async';
 
 import '../cache_store.dart';
+import '../errors.dart';
+import '../wire.g.dart';
 import 'engine.dart';
+import 'identity_storage.dart';
+import 'store_part.dart';
 import 'term.dart';
 import 'tokens.dart';
 
-/// Decides whose data the client holds, and discards it when that changes. Nothing of one user reaches the next.
+/// Decides whose data the client holds, and discards it when that changes. An identity is a user in a Muster app, and
+/// nothing of one reaches the next.
 final class Identity {
   Identity(this._engine) {
     if (_engine.options.cacheStore case final SharedCacheStore store) {
@@ -14,12 +19,21 @@ final class Identity {
   }
 
   final Engine _engine;
+  final _repeatedNotes = <String>[]; // the users whose next note without an app repeats one that had it
   StreamSubscription<void>? _notes;
-  String _named = ''; // until the user is known, the one whom the token names
+  Completer<void>? _tokenWait;
   bool _isInDoubt = false; // a token for someone else has been seen, so only the server can confirm the user
 
-  /// The user whom the app or the server has named, or an empty string.
+  /// The storage of the identity whose data may be on screen. Until [user] is known, the token selects it.
+  IdentityStorage? storage;
+
+  /// The user whom the application or the server has named, or an empty string.
   String user = '';
+
+  /// The app of [user], or an empty string until the application, a token or the server has named it.
+  String get app => user.isEmpty ? '' : storage!.app;
+
+  Who get current => (app: app, user: user);
 
   /// Counts the users who have been forgotten, so that an object can tell whether its user is still signed in.
   int signOuts = 0;
@@ -27,70 +41,133 @@ final class Identity {
   /// The claims that named [user] in the last token that the server accepted. One of them is where it finds the user.
   List<String> userClaims = const [];
 
-  /// The user whose data may be on screen.
-  String get _holder => user.isEmpty ? _named : user;
+  /// Returns whom the server has connected. Before 0.6, only the token names the app.
+  static Who ofReply(ConnectReply reply, String token) =>
+      (app: reply.app.isNotEmpty ? reply.app : claimsOf(token)['app'] ?? defaultApp, user: reply.user);
 
-  /// Takes the user whom the app expects, or with [isConfirmed] the server's, and loads their queue and cache.
-  void identify(String id, {bool isConfirmed = false}) {
-    // The server can take the user from another claim than `sub`.
-    if (_holder != id && (user.isNotEmpty || _engine.cache.hasRestored)) _forget();
-    user = _engine.term.user = id;
-    if (isConfirmed) _isInDoubt = false;
-    if (_isInDoubt) return;
-    unawaited(_engine.writes.restore(id));
-    unawaited(_engine.cache.open(id));
+  /// Takes the identity that the application expects, and loads its queue and cache.
+  void expect(Who who) {
+    final storage = _select(who);
+    user = _engine.term.user = who.user;
+    if (who.app.isNotEmpty) storage.listApp();
+    if (!_isInDoubt) _load(storage);
   }
 
-  /// Takes the token with which the server has confirmed [user].
-  void tokenAccepted(String token) {
-    userClaims = [...claimsOf(token).entries.where((claim) => claim.value == user).map((claim) => claim.key)];
+  /// Takes the identity that the server has connected with [token].
+  void confirm(ConnectReply reply, String token) {
+    final storage = _select(ofReply(reply, token)), claims = claimsOf(token);
+    user = _engine.term.user = reply.user;
+    _isInDoubt = false;
+    if (reply.app.isNotEmpty || claims.isNotEmpty) storage.listApp(); // otherwise the app is only a guess
+    _load(storage);
+    userClaims = [...claims.keys.where((name) => claims[name] == user)];
     _engine.cache.claimsChanged();
   }
 
-  /// Returns someone else's ID if all of [userClaims] have another value in a token, and otherwise null.
-  String? otherUserOf(String token) {
-    final claims = claimsOf(token), values = userClaims.map((name) => claims[name]);
-    return user.isEmpty || values.any((value) => value == null || value == user) ? null : values.firstOrNull;
+  void _load(IdentityStorage storage) {
+    unawaited(_engine.writes.restore(storage));
+    unawaited(_engine.cache.open(storage));
   }
 
-  /// Shows the cache of the user whom the next connect will probably return.
-  void tokenNames(String id) {
-    if (user.isNotEmpty || id.isEmpty || id == _named) return;
-    if (_engine.cache.hasRestored) _forget();
-    unawaited(_engine.cache.open(_named = id));
-  }
-
-  /// Discards the user's stored queue and data. Call it after the term has ended.
-  void signOut({required bool announce, bool revoked = false, String ifUnknown = ''}) {
-    final id = user.isEmpty && ifUnknown.isNotEmpty ? ifUnknown : _holder;
-    if (id.isNotEmpty) {
-      _engine.writes.discard(id);
-      _engine.cache.erase(id);
+  /// Sets [storage], after discarding what the client holds of anyone else.
+  IdentityStorage _select(Who who) {
+    if (storage case final held?) {
+      if (who.contradicts((app: held.app, user: held.user))) {
+        // The server can take the user from another claim than `sub`.
+        if (user.isNotEmpty || _engine.cache.hasRestored) _forget();
+      } else if (who.app.isEmpty || held.app.isNotEmpty) {
+        return held;
+      } else if (who.contradicts((app: held.likelyApp, user: held.user))) {
+        _failWrites(who);
+        _engine
+          ..cache.close()
+          ..discardCopies();
+      }
     }
+    who.app.isEmpty ? _waitForToken() : stopWaitingForToken();
+    return storage = IdentityStorage(_engine.stores, who.app, who.user);
+  }
+
+  /// Holds the stores for one turn of the event loop, so that no app is assumed if the token is at hand.
+  void _waitForToken() {
+    _engine.stores.waitFor((_tokenWait ??= Completer()).future);
+    _engine.scheduler.after(0, stopWaitingForToken);
+  }
+
+  void stopWaitingForToken() {
+    _tokenWait?.complete();
+    _tokenWait = null;
+  }
+
+  /// Fails the writes that were made while the client seemed to belong to someone else.
+  void _failWrites(Who actual) => _engine
+    ..writes.end(Ending.refusal, clientError('WRONG_USER', 'the token is for ${actual.description}'))
+    ..outgoingCasts.clear();
+
+  /// Returns whom a token names if it has another app, or another value in all of [userClaims]. Otherwise it is null.
+  Who? otherOf(String token) {
+    final claims = claimsOf(token), values = userClaims.map((name) => claims[name]);
+    final mayBeUser = values.isEmpty || values.any((value) => value == null || value == user);
+    final named = (app: hintOf(token).app, user: mayBeUser ? user : values.first!);
+    return named.contradicts(current) ? named : null;
+  }
+
+  /// Takes the token of the next connect as a hint at what is not known yet.
+  void tokenFetched(String token) {
+    final hint = hintOf(token);
+    if (user.isNotEmpty) {
+      // Someone else's token must not adopt this user's data for its app.
+      if (app.isEmpty && claimsOf(token).containsValue(user)) expect((app: hint.app, user: user));
+      return;
+    }
+    if (_engine.term.hint?.contradicts(hint) ?? false) _failWrites(hint);
+    _engine.term.hint = hint;
+    if (hint.user.isNotEmpty) unawaited(_engine.cache.open(_select(hint)));
+  }
+
+  /// Discards the identity's stored queue and data. Call it after the term has ended.
+  void signOut({required bool announce, bool revoked = false, Who ifUnknown = (app: '', user: '')}) {
+    final id = user.isEmpty && ifUnknown.user.isNotEmpty ? ifUnknown.user : storage?.user ?? '';
+    final apps = [app, ifUnknown.app, if (storage case final held? when held.user == id) held.likelyApp];
+    final from = apps.firstWhere((app) => app.isNotEmpty, orElse: () => '');
+    _engine.cache.abandon();
     _forget();
-    if (_engine.options.cacheStore case final SharedCacheStore store when announce && id.isNotEmpty) {
-      store.announceSignOut((user: id, revoked: revoked));
+    if (id.isEmpty) return;
+    IdentityStorage(_engine.stores, from, id).erase();
+    if (_engine.options.cacheStore case final SharedCacheStore store when announce) {
+      if (from.isNotEmpty) store.announceSignOut((user: nameOf(from, id), revoked: revoked));
+      store.announceSignOut((user: id, revoked: revoked)); // clients before 0.6 understand only this one
     }
   }
 
   void _signedOutElsewhere(SignOutNote note) {
-    if (note.user != _holder || (note.revoked && _engine.session.link != null)) return;
+    final who = parseName(note.user), held = storage;
+    if (who.app.isEmpty && _repeatedNotes.remove(who.user)) return;
+    if (who.app.isNotEmpty) _repeatedNotes.add(who.user);
+    if (held == null || who.contradicts((app: held.likelyApp, user: held.user))) return;
+    if (note.revoked && _engine.session.link != null) return;
     _engine.goOffline(Ending.signOut);
-    signOut(announce: false);
+    signOut(announce: false, ifUnknown: who);
   }
 
-  /// Discards what the user has seen, because the token is someone else's. The client still belongs to the user.
-  void wrongUserSeen() {
+  /// Discards what is on screen, because the token is for [other]. The client keeps its identity. Another user's token
+  /// also deletes the cache.
+  void wrongUserSeen(Who other) {
     _isInDoubt = true;
-    _engine
-      ..cache.erase(user)
-      ..discardCopies();
+    if (other.user == user) {
+      _engine.cache.close();
+    } else {
+      _engine.cache.abandon();
+      storage?.useCache((part) => part.clear()).ignore();
+    }
+    _engine.discardCopies();
   }
 
   void _forget() {
     if (user.isNotEmpty) signOuts++;
     _engine.cache.close();
-    user = _named = '';
+    user = '';
+    storage = null;
     userClaims = const [];
     _isInDoubt = false;
     _engine.discardCopies();

@@ -6,6 +6,7 @@ import '../live.dart';
 import '../snapshots.dart';
 import '../wire.g.dart';
 import 'engine.dart';
+import 'identity.dart';
 import 'link.dart';
 import 'pacer.dart';
 import 'scheduler.dart';
@@ -226,7 +227,7 @@ final class Session {
       if (_isTokenNew) _tokens.use(token);
       _fetching = null;
       if (rejectTokenOfOtherUser()) return;
-      engine.identity.tokenNames(subjectOf(token));
+      engine.identity.tokenFetched(token);
       _nextToken = token;
       _next = Link(engine.transport, engine.url, this, _scheduler, pacer);
     } on MusterException catch (error) {
@@ -263,9 +264,10 @@ final class Session {
   }
 
   void _accepted(Link accepted, Connect connect, ConnectReply reply, int jumps) {
-    if (engine.term.user case final expected? when expected != reply.user) {
+    final connected = Identity.ofReply(reply, connect.token);
+    if (connected.contradicts(engine.identity.current)) {
       accepted.notify(const Bye()); // the token has started a session
-      return _rejectUser(reply.user, expected);
+      return _rejectUser(connected);
     }
     link?.discard();
     pacer.adopt(reply.limits);
@@ -289,15 +291,16 @@ final class Session {
 
   /// Closes the client without waiting for the server if the token is someone else's. Returns whether it is.
   bool rejectTokenOfOtherUser() {
-    final other = link == null && isRunning ? engine.identity.otherUserOf(_tokens.usable ?? '') : null;
-    if (other != null) _rejectUser(other, engine.user);
+    final other = link == null && isRunning ? engine.identity.otherOf(_tokens.usable ?? '') : null;
+    if (other != null) _rejectUser(other);
     return other != null;
   }
 
-  void _rejectUser(String user, String expected) {
-    final reason = 'the token is for "$user", but the client belongs to "$expected"';
+  void _rejectUser(Who other) {
+    final expected = engine.identity.current;
+    final reason = 'the token is for ${other.description}, but the client belongs to ${expected.description}';
     end(Ending.refusal, reason: reason, error: _announce(clientError('WRONG_USER', reason)));
-    engine.identity.wrongUserSeen();
+    engine.identity.wrongUserSeen(other);
   }
 
   void pushed(Link from, Push push) {

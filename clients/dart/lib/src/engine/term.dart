@@ -6,6 +6,7 @@ import '../message.dart';
 import 'encoding.dart';
 import 'engine.dart';
 import 'link.dart';
+import 'tokens.dart';
 
 /// The ways in which a session ends. See "Sessions" in docs/internals/writing-an-sdk.md.
 enum Ending {
@@ -30,6 +31,9 @@ final class Term {
 
   /// The user, once they are known.
   String? user;
+
+  /// Until then, whom the last token names.
+  Who? hint;
 
   /// Why the term has ended, or null while it lasts.
   MusterException? ended;

@@ -8,14 +8,30 @@ import 'link.dart';
 import 'scheduler.dart';
 import 'session.dart';
 
-/// Returns the string claims of a JWT without verifying it. An opaque token has none.
+/// The app of a token without the claim `app`.
+const defaultApp = 'default';
+
+/// A user in a Muster app. A part that is unknown is empty.
+typedef Who = ({String app, String user});
+
+extension WhoMethods on Who {
+  /// Whether the two differ in a part that both know.
+  bool contradicts(Who other) {
+    bool differ(String a, String b) => a.isNotEmpty && b.isNotEmpty && a != b;
+    return differ(app, other.app) || differ(user, other.user);
+  }
+
+  String get description => app.isEmpty || app == defaultApp ? '"$user"' : '"$user" in the app "$app"';
+}
+
+/// Returns the string and integer claims of a JWT without verifying it. An opaque token has none.
 Map<String, String> claimsOf(String token) {
   try {
     final payload = base64Url.decode(base64Url.normalize(token.split('.').elementAtOrNull(1) ?? ''));
     if (jsonDecode(utf8.decode(payload)) case final Map<String, Object?> claims) {
       return {
         for (final MapEntry(:key, :value) in claims.entries)
-          if (value is String) key: value,
+          if (value is String || value is int) key: '$value',
       };
     }
   } on FormatException {
@@ -24,8 +40,11 @@ Map<String, String> claimsOf(String token) {
   return const {};
 }
 
-/// Returns the claim `sub` of a JWT, or an empty string.
-String subjectOf(String token) => claimsOf(token)['sub'] ?? '';
+/// Returns whom a JWT probably names. An opaque token names nobody.
+Who hintOf(String token) {
+  final claims = claimsOf(token);
+  return (app: claims['app'] ?? (claims.isEmpty ? '' : defaultApp), user: claims['sub'] ?? '');
+}
 
 /// Holds the session's token, and replaces it before it expires.
 final class Tokens {

@@ -7,6 +7,7 @@ import '../message.dart';
 import '../wire.g.dart';
 import 'encoding.dart';
 import 'engine.dart';
+import 'identity_storage.dart';
 import 'link.dart';
 import 'replacing.dart';
 import 'saved_queue.dart';
@@ -20,7 +21,7 @@ import 'write.dart';
 /// A write is sent only when all earlier writes that it depends on have a final result, and it is retried under one ID
 /// until it has its own. The store has that ID before the server does, so a restart repeats the write harmlessly.
 final class WriteQueue {
-  WriteQueue(this._engine) : _saved = SavedQueue(_engine.options.queueStore, _engine.report);
+  WriteQueue(this._engine) : _saved = SavedQueue(_engine.stores.queue);
 
   static const _maxWrites = 2000;
   static const _readIntervalMs = 1000;
@@ -30,9 +31,10 @@ final class WriteQueue {
   final SavedQueue _saved;
   final _writes = <Write>[];
   final _parked = <Write, String>{}; // while the client is closed, the writes that the store has, with their lines
+  final _reloading = <Write, String>{}; // the writes that the running load may return again, with their lines
   final _awaitingEmpty = <Completer<void>>[];
   late final _pass = Batched(_sendReady);
-  String? _owner; // the user whose queue this is, once they are known
+  IdentityStorage? _owner; // whose queue this is, once the user is known
   Object? _loading; // identifies the running load
   bool _unsaved = false, _saving = false;
   int _nextReadAt = 0;
@@ -103,7 +105,7 @@ final class WriteQueue {
   /// Fails the caller at once. A write that may have arrived stays in its place until it is withdrawn or undone.
   void cancel(Write write) {
     if (_parked.containsKey(write) && !write.isCancelled) {
-      unawaited(_saved.cancel(_engine.user, write));
+      unawaited(_saved.cancel(_engine.identity.storage!, write));
       return _engine.rooms.unsentChanged(write);
     }
     // A write that was parked has been restored as a new object.
@@ -287,14 +289,29 @@ final class WriteQueue {
     }
   }
 
-  /// Loads a user's stored writes, ahead of those that were added before the user was known.
-  Future<void> restore(String user) async {
-    if (_owner == user) return;
-    _owner = user;
+  /// Loads an identity's stored writes, ahead of those that were added before it was known.
+  ///
+  /// If the user is known before their app, it runs twice. Nothing is sent in between.
+  Future<void> restore(IdentityStorage owner) async {
+    if (_owner == owner) return;
+    if (_owner case final earlier? when _loading == null) {
+      _reloading.addAll({for (final write in _writes) write: write.encode()});
+      if (_unsaved) unawaited(_saved.replace(earlier, _writes));
+    }
+    _owner = owner;
     final loading = _loading = Object();
-    final restored = await _saved.load(user);
+    final restored = await _saved.load(owner);
     if (_loading != loading) return;
     _loading = null;
+    _reloading.forEach((write, line) {
+      final index = restored.indexWhere((other) => other.encode() == line);
+      if (index >= 0) {
+        restored.removeAt(index);
+      } else {
+        write.isRestored ? _remove(write) : _changed(write); // another app has adopted it, or it was never stored
+      }
+    });
+    _reloading.clear();
     for (final write in restored.where((_) => _parked.isNotEmpty)) {
       final line = write.encode(), parked = _parked.entries.where((entry) => entry.value == line).firstOrNull?.key;
       if (_parked.remove(parked) == null) continue;
@@ -324,15 +341,21 @@ final class WriteQueue {
       Ending.refusal => !_hasCaller(write),
       Ending.signOut => false,
     };
-    final kept = owner != null && _saved.exists ? ended.where(stays).toList() : <Write>[];
-    if (owner != null) unawaited(_loading != null ? _saved.append(owner, kept) : _saved.replace(owner, kept));
+    final kept = owner != null && !owner.isAmbiguous && _saved.exists ? ended.where(stays).toList() : <Write>[];
+    if (owner != null && _loading == null) {
+      unawaited(_saved.replace(owner, kept));
+    } else if (owner != null) {
+      unawaited(_saved.append(owner, kept, without: _reloading.values.toSet()));
+    }
+    _reloading.clear();
     _owner = _loading = null;
     ended.forEach(_remove);
     _parked.addAll({for (final write in kept) write: write.encode()});
     for (final write in ended.where((write) => !write.isCancelled)) {
-      final error = write.ended(reason, kept: kept.contains(write));
+      // The storage may find out only now that it cannot tell the app.
+      void fail() => write.onError?.call(write.ended(reason, kept: kept.contains(write) && !owner!.isAmbiguous));
       // A read position's caller is the conversation list, which must hear of it before its user is forgotten.
-      write.isMergeable ? write.onError?.call(error) : unawaited(_saved.idle.then((_) => write.onError?.call(error)));
+      write.isMergeable ? fail() : unawaited(_saved.idle.then((_) => fail()));
     }
     _notifyEmpty();
   }
@@ -344,7 +367,4 @@ final class WriteQueue {
     _parked.keys.forEach(_engine.rooms.unsentChanged);
     _parked.clear();
   }
-
-  /// Deletes a user's stored writes.
-  void discard(String user) => unawaited(_saved.replace(user, const []));
 }

@@ -4,11 +4,14 @@ import '../queue_store.dart';
 
 /// Who is signed in on this phone. Only the main isolate writes it; a background isolate reads it for each push.
 final class Account {
-  const Account({this.user, this.hasStaleToken = false});
+  const Account({this.user, this.app, this.hasStaleToken = false});
 
   static const _key = 'account';
 
   final String? user;
+
+  /// The Muster app, if `signIn` has named it.
+  final String? app;
 
   /// Whether the push token may still be registered for a user who has signed out.
   final bool hasStaleToken;
@@ -16,16 +19,24 @@ final class Account {
   /// Whether the pushes that arrive are for [user].
   bool get acceptsPushes => user != null && !hasStaleToken;
 
+  Account withStaleToken(bool isStale) => Account(user: user, app: app, hasStaleToken: isStale);
+
   static Future<Account> load(QueueStore store) async {
     final text = await store.load(_key);
     if (text == null) return const Account();
     return switch (tryDecode(text)) {
+      {'user': final String user, 'app': final String app, 'stale': final bool stale} => Account(
+        user: user,
+        app: app,
+        hasStaleToken: stale,
+      ),
       {'user': final String? user, 'stale': final bool stale} => Account(user: user, hasStaleToken: stale),
       _ => const Account(hasStaleToken: true), // damaged, so the token's owner is unknown
     };
   }
 
-  Future<void> save(QueueStore store) async => store.save(_key, jsonEncode({'user': user, 'stale': hasStaleToken}));
+  Future<void> save(QueueStore store) async =>
+      store.save(_key, jsonEncode({'user': user, 'app': ?app, 'stale': hasStaleToken}));
 }
 
 /// Decodes JSON, or returns null if it is damaged.

@@ -48,6 +48,7 @@ final class MusterPhone {
   }
 
   static const _deviceKey = 'device';
+  static const _appKey = 'app'; // the Muster app that the push token and the user's data belong to
   static const _leavingKey = 'leaving'; // a user whose queue and cache have yet to be deleted
   static const _unregisterTimeout = Duration(seconds: 2), _platformTimeout = Duration(seconds: 30);
   static const _readyPoll = Duration(milliseconds: 250), _readyPolls = 20;
@@ -113,12 +114,14 @@ final class MusterPhone {
   }
 
   /// Signs in [user] until [signOut], also across restarts. It signs out any other user first, and does not wait for
-  /// a connection.
-  Future<void> signIn(String user) async {
+  /// a connection. If the phone is used with several Muster apps, pass the token's [app]: the same ID in another one is
+  /// another user.
+  Future<void> signIn(String user, {String? app}) async {
     if (user.isEmpty) throw ArgumentError.value(user, 'user', 'must not be empty');
     await _accountChanges.run(() async {
-      if (_account.user != user) await _signOut();
-      await _setAccount(Account(user: user, hasStaleToken: _account.hasStaleToken));
+      if (_account.user != user || (app != null && await _isOtherApp(app))) await _signOut();
+      if (app != null) await _store.save(_appKey, app);
+      await _setAccount(Account(user: user, app: app, hasStaleToken: _account.hasStaleToken));
       _user.value = user;
       _connect();
       _updateToken();
@@ -157,8 +160,24 @@ final class MusterPhone {
   }
 
   Future<void> _discardData(String user) async {
-    await client.signOut(user: user);
+    await client.signOut(user: user, app: await _store.load(_appKey));
     await _store.save(_leavingKey, '');
+    await _store.save(_appKey, '');
+  }
+
+  Future<bool> _isOtherApp(String app) async => ![null, '', app].contains(await _store.load(_appKey));
+
+  /// Records the app of a connection. If it has changed, the token is replaced, because the previous app still has it.
+  Future<void> _recordApp() async {
+    final app = client.app;
+    if (app == null || _account.user == null || await _store.load(_appKey) == app) return;
+    if (await _isOtherApp(app)) {
+      await _setAccount(_account.withStaleToken(true));
+      _registered = _tapped = null;
+      await _silence();
+      _updateToken();
+    }
+    await _store.save(_appKey, app);
   }
 
   Future<void> _setAccount(Account account) async {
@@ -179,7 +198,7 @@ final class MusterPhone {
     if (!_isForeground || _account.user == null) return;
     client
       ..resume()
-      ..connect(user: _account.user).catchError(_reportUnlessClosed).ignore();
+      ..connect(user: _account.user, app: _account.app).catchError(_reportUnlessClosed).ignore();
   }
 
   void _reportUnlessClosed(Object error) {
@@ -187,6 +206,7 @@ final class MusterPhone {
   }
 
   void _connectionChanged(Connection connection) {
+    if (connection.isConnected) _accountChanges.run(_recordApp).catchError(_onError).ignore();
     if (connection.status == ConnectionStatus.closed && connection.code == Codes.revoked) {
       signOut().catchError(_onError).ignore();
     }
@@ -239,7 +259,7 @@ final class MusterPhone {
 
   Future<void> _deleteStaleToken() async {
     await _platform.deleteToken().timeout(_platformTimeout);
-    await _accountChanges.run(() => _setAccount(Account(user: _account.user)));
+    await _accountChanges.run(() => _setAccount(_account.withStaleToken(false)));
   }
 
   Future<void> _registerToken() async {
