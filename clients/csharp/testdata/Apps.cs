@@ -35,6 +35,17 @@ static class Apps {
 		}
 	}
 
+	public static void TheAppThatShowsTheOldQueueOfflineKeepsIt() {
+		var store = StoreOfRelease05();
+		var acme = new Sim(options => {
+			options.QueueStore = store;
+			options.Token = () => TokenWith("{'sub':'ann','app':'acme'}");
+		});
+		acme.Client.ConnectAsync();
+		acme.Asked("connect");
+		Want.Equal($"{Unsent(acme)} [{Unsent(In("globex", store))}]", "m2 []");
+	}
+
 	public static void AnAppGivesUpTheAdoptedEntryOnceItIsEmpty() {
 		var store = StoreOfRelease05();
 		var acme = In("acme", store);

@@ -77,6 +77,17 @@ void _storage() {
     });
   }
 
+  simTest('apps: a token that adopts the cache adopts the queue too', (sim) async {
+    final device = _Device.ofRelease05(sim);
+    sim
+      ..isReachable = false
+      ..token = () => _jwt({'sub': 'ann', 'app': 'acme'});
+    expect(await device.shown(sim.client(store: device.queue, cache: device.cache)..connect().ignore()), 'm1');
+    sim.token = null;
+    final globex = sim.client(store: device.queue)..connect(user: 'ann', app: 'globex').ignore();
+    expect([await device.shown(globex), await device.visit('acme')], ['', 'm1 m2']);
+  });
+
   simTest('apps: of two clients that start together, one adopts the queue', (sim) async {
     final device = _Device.ofRelease05(sim);
     expect(await [device.visit('acme'), device.visit('globex')].wait, ['m1 m2', '']);

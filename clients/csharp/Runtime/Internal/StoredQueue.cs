@@ -27,9 +27,6 @@ namespace Muster.Internal {
 			isDefaultApp = identity.App == Identity.DefaultApp;
 		}
 
-		/// <summary>Returns the lines that Load would, without adopting any.</summary>
-		public string[] Peek() => Find(out var entry);
-
 		public string[] Load() {
 			lock (adoption) {
 				var lines = Find(out var entry);

@@ -329,7 +329,7 @@ namespace Muster.Internal {
 		/// <summary>Shows the stored writes of a user who has yet to connect as unsent, or none for null.</summary>
 		public void Preview(Identity identity) {
 			var isShown = identity != null && stored == null;
-			dormant = isShown ? Load(StoredQueueOf(identity).Peek, out var found) : new List<Write>();
+			dormant = isShown ? Load(StoredQueueOf(identity), out var found) : new List<Write>();
 			client.Rooms.UnsentChanged();
 		}
 
@@ -337,7 +337,7 @@ namespace Muster.Internal {
 		public void Restore(Identity identity) {
 			if (stored != null) return; // End precedes every change of identity
 			stored = StoredQueueOf(identity);
-			var restored = Load(stored.Load, out var found);
+			var restored = Load(stored, out var found);
 			writes.InsertRange(0, restored.Where(write => !write.IsObsolete(Session.ServerTime)));
 			unsaved = writes.Count > 0 || found;
 			Preview(null);
@@ -345,10 +345,10 @@ namespace Muster.Internal {
 
 		StoredQueue StoredQueueOf(Identity identity) => new StoredQueue(client.Options.QueueStore, identity);
 
-		List<Write> Load(Func<string[]> read, out bool found) {
+		List<Write> Load(StoredQueue from, out bool found) {
 			var loaded = new List<Write>();
 			var lines = new string[0];
-			UseStore(() => lines = read());
+			UseStore(() => lines = from.Load());
 			foreach (var line in lines) UseStore(() => loaded.Add(Write.Parse(line)));
 			found = lines.Length > 0;
 			return loaded;

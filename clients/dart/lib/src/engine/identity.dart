@@ -122,7 +122,10 @@ final class Identity {
     }
     if (_engine.term.hint?.contradicts(hint) ?? false) _failWrites(hint);
     _engine.term.hint = hint;
-    if (hint.user.isNotEmpty) unawaited(_engine.cache.open(_select(hint)));
+    final before = storage;
+    if (hint.user.isEmpty || _select(hint) == before) return;
+    unawaited(storage!.useQueue((part) => part.load())); // the app that adopts an old cache must get the queue too
+    unawaited(_engine.cache.open(storage!));
   }
 
   /// Discards the identity's stored queue and data. Call it after the term has ended.
