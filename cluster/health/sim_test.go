@@ -30,6 +30,11 @@ func block(path Path) fault                 { return func(n *node, _ time.Durati
 
 func keepRejoining(n *node, since time.Duration) { n.blocked[Gossip] = since%(4*second) < 50*step }
 
+func fallBehind(n *node, since time.Duration) {
+	slowDisk(n, since)
+	n.status.Behind = true
+}
+
 // starve is throttle with a gap that is long enough to count as an outage.
 func starve(n *node, since time.Duration) {
 	throttle(n, since)
@@ -69,7 +74,19 @@ var scenarios = []struct {
 	{"flapping", (*world).flap},
 	{"relapses", (*world).relapse},
 	{"another node fails", (*world).failAnother},
+	{"a flapping core node is needed", becomesNeeded(isCore)},
+	{"a flapping edge node is needed", becomesNeeded(takesClients)},
+	{"no director renews a verdict", (*world).abandonVerdict},
+	{"a minority fails during an election", (*world).loseMinority},
+	{"a minority cannot reach a node", (*world).blindMinority},
+	{"overload slows one store first", overloadsStores(slowDisk)},
+	{"overload stalls one store first", overloadsStores(hangDisk)},
+	{"slow disk that falls behind", sickens(isCore, fallBehind, SlowDisk)},
 }
+
+// The seeds run all scenarios on one layout after another. Separate roles come first, because on a node with both, the
+// rule for one role can hide a mistake in the rule for the other.
+var layouts = []layout{{3, 2}, {3, 0}, {5, 0}}
 
 // checkInnocent fails if any node but the faulty ones has a verdict or refuses clients.
 func (w *world) checkInnocent(faulty ...*node) {
@@ -274,11 +291,33 @@ func (w *world) relapse() {
 	}
 }
 
-// failAnother quarantines a node, and then stops others of its kind until the cluster needs it.
 func (w *world) failAnother() {
 	n := w.pick(anyNode)
 	w.run(10*second, func(time.Duration) { n.blocked[Gossip] = true })
 	w.checkOut(n, GossipPort)
+	w.checkServesWhenNeeded(n)
+}
+
+// crashRepeatedly earns a node a verdict that lasts for over 30 s, whatever its witnesses see.
+func (w *world) crashRepeatedly(n *node) {
+	for range 4 {
+		w.run(w.shown(n).Remaining()+second, idle) // a crash during a verdict is no new strike
+		w.start(n)
+		w.run(4*second, idle)
+	}
+}
+
+func becomesNeeded(suits func(*node) bool) func(*world) {
+	return func(w *world) {
+		n := w.pick(suits)
+		w.crashRepeatedly(n)
+		w.checkOut(n, Flapping)
+		w.checkServesWhenNeeded(n)
+	}
+}
+
+// checkServesWhenNeeded stops other nodes of a quarantined node's kind, until the cluster cannot spare it.
+func (w *world) checkServesWhenNeeded(n *node) {
 	for range len(w.cores) / 2 {
 		w.pick(func(other *node) bool { return other != n && other.Core == n.Core && !other.off }).off = true
 	}
@@ -289,9 +328,53 @@ func (w *world) failAnother() {
 	})
 }
 
+// abandonVerdict requires that a verdict outlasts an election, but not a lasting lack of a director.
+func (w *world) abandonVerdict() {
+	n := w.pick(anyNode)
+	w.crashRepeatedly(n)
+	w.run(5*second, func(time.Duration) { w.preventElection() })
+	w.checkOut(n, Flapping)
+	w.run(7*second, func(time.Duration) { w.preventElection() })
+	if !serves(n) || w.shown(n).Cause != "" {
+		simtest.Fail("%v: %s has not recovered without a director: %+v", w.now, n.Name, w.shown(n))
+	}
+}
+
+// loseMinority requires that nodes which hear a majority keep serving, even without a director.
+func (w *world) loseMinority() {
+	for range len(w.cores) / 2 {
+		w.pick(func(n *node) bool { return n.Core && !n.off }).off = true
+	}
+	w.run(15*second, func(time.Duration) {
+		w.preventElection()
+		w.checkInnocent()
+	})
+}
+
+func (w *world) blindMinority() {
+	n := w.pick(isCore)
+	for range len(w.cores) / 2 {
+		w.pick(func(other *node) bool { return other != n && other.Core && other.blindTo == nil }).blindTo = n
+	}
+	w.runInnocent(20 * second)
+}
+
+// overloadsStores puts all stores behind. One shows it first, but moving its work would only overload the next.
+func overloadsStores(inject fault) func(*world) {
+	return func(w *world) {
+		for _, n := range w.nodes {
+			n.status.Behind = n.Core
+		}
+		inject(w.pick(isCore), 0)
+		w.runInnocent(20 * second)
+	}
+}
+
 func simulator(b bugs) simtest.Simulator {
 	return func(_ *testing.T, seed uint64) (trace, failure string) {
-		w, scenario := newWorld(seed, b), scenarios[seed%uint64(len(scenarios))]
+		run := int(seed - 1)
+		scenario := scenarios[run%len(scenarios)]
+		w := newWorld(seed, layouts[run/len(scenarios)%len(layouts)], b)
 		defer func() {
 			trace = strings.Join(w.trace, "\n")
 			if failure != "" {
@@ -306,7 +389,8 @@ func simulator(b bugs) simtest.Simulator {
 }
 
 func TestSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 100, RepeatEvery: 11}, simulator(bugs{}))
+	seeds := uint64(len(scenarios) * len(layouts))
+	simtest.Run(t, simtest.Options{Seeds: seeds, IgnoreShort: true, RepeatEvery: 11}, simulator(bugs{}))
 }
 
 func injectedBugs() []simtest.Bug {
@@ -315,7 +399,8 @@ func injectedBugs() []simtest.Bug {
 		{Name: "recovery", Says: "has not recovered"}, {Name: "needed node serves", Says: "is needed"},
 	}
 	bug := func(name, by string, b bugs) simtest.Bug {
-		return simtest.Bug{Name: name, In: "health", By: by, Within: 200, Sample: 100, Try: checkers.Try(simulator(b))}
+		try := checkers.Try(simulator(b))
+		return simtest.Bug{Name: name, In: "health", By: by, Within: uint64(len(scenarios)), Sample: 100, Try: try}
 	}
 	return []simtest.Bug{
 		bug("one witness convicts", "no false verdict", bugs{oneWitness: true}),

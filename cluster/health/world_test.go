@@ -33,6 +33,7 @@ type condition struct {
 	off, paused, isolated bool
 	blocked               [Paths]bool
 	cutFrom               *node
+	blindTo               *node         // only its own probes of that node fail
 	lag, sync             time.Duration // the mean delay of an answer, and of a commit
 	diskStalled           bool
 }
@@ -56,11 +57,11 @@ type probe struct {
 	due     time.Duration
 }
 
-func newWorld(seed uint64, b bugs) *world {
+type layout struct{ cores, edges int }
+
+func newWorld(seed uint64, l layout, b bugs) *world {
 	w := &world{rand: rand.New(rand.NewPCG(seed, 0)), bugs: b}
-	layouts := []struct{ cores, edges int }{{3, 0}, {3, 0}, {3, 2}, {5, 0}}
-	layout := layouts[w.rand.IntN(len(layouts))]
-	w.populate(layout.cores, layout.edges)
+	w.populate(l.cores, l.edges)
 	return w
 }
 
@@ -125,7 +126,7 @@ func connected(from, to *node, path Path) bool {
 	}
 	relayed := path == Actor || path == Gossip
 	cut := !relayed && (from.cutFrom == to || to.cutFrom == from)
-	if cut || from.isolated || to.isolated || to.off || to.blocked[path] {
+	if cut || from.blindTo == to || from.isolated || to.isolated || to.off || to.blocked[path] {
 		return false
 	}
 	if path.Dials() {
@@ -173,6 +174,12 @@ func (w *world) elect() {
 	w.director = w.pick(w.canLead)
 	w.ledAt = w.now
 	w.term++
+}
+
+// preventElection leaves the cluster without a director for the next step.
+func (w *world) preventElection() {
+	w.director = nil
+	w.ledAt = w.now
 }
 
 func (w *world) tick(n *node) {

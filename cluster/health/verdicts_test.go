@@ -1,0 +1,172 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestQuarantineSparesNeededNodes(t *testing.T) {
+	type state struct {
+		record Record
+		seen   Observation
+	}
+	var (
+		well     = state{}
+		slow     = state{record: Record{Symptom: Slow, Cause: Slow}}
+		dead     = state{record: Record{Symptom: Unreachable, Cause: Unreachable}}
+		hung     = state{record: Record{Symptom: HungDisk, Cause: HungDisk}}
+		leaving  = state{record: Record{Leaving: true}}
+		yielding = state{seen: Observation{Status: Status{Yielding: true}}}
+		silent   = state{seen: Observation{Delays: Delays{Actor: {Silent: 5 * second}}}}
+	)
+	for _, c := range []struct {
+		name         string
+		cores, edges []state
+		want         []int // the quarantined nodes, counting the core nodes first
+	}{
+		{"the other two are well", []state{slow, well, well}, nil, []int{0}},
+		{"another is slow", []state{slow, slow, well}, nil, nil},
+		{"another is dead", []state{slow, dead, well}, nil, []int{1}},
+		{"another is leaving", []state{slow, leaving, well}, nil, nil},
+		{"another is yielding", []state{slow, yielding, well}, nil, nil},
+		{"another is silent, without a verdict", []state{slow, silent, well}, nil, nil},
+		{"a hung disk helps no majority", []state{hung, dead, well}, nil, []int{0, 1}},
+		{"half is no majority", []state{slow, slow, well, well}, nil, nil},
+		{"three of five are well", []state{slow, slow, well, well, well}, nil, []int{0, 1}},
+		{"edge nodes have no vote", []state{slow, slow, well}, []state{well, well}, nil},
+		{"half of the edge nodes are well", []state{well}, []state{slow, well}, []int{1}},
+		{"most edge nodes are slow", []state{well}, []state{slow, slow, well}, nil},
+		{"the last edge node", []state{well}, []state{slow, dead}, []int{2}},
+		{"dead edge nodes do not count", []state{well}, []state{slow, dead, well}, []int{1, 2}},
+	} {
+		e := &evidence{}
+		board := Board{Records: map[string]Record{}}
+		for i, n := range slices.Concat(c.cores, c.edges) {
+			s := &subject{name: fmt.Sprint(i), Observation: n.seen}
+			s.Core = i < len(c.cores)
+			s.Status.Clients = !s.Core
+			if s.Core {
+				e.cores = append(e.cores, s.name)
+			}
+			e.nodes = append(e.nodes, s)
+			board.Records[s.name] = n.record
+		}
+		board.quarantine(e)
+		var got []int
+		for i, s := range e.nodes {
+			if board.Records[s.name].Quarantined {
+				got = append(got, i)
+			}
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: the nodes %v are quarantined, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestVerdictEndsAfterAnyNumberOfRelapses(t *testing.T) {
+	r := Record{Symptom: Unreachable}
+	for i := range 20 {
+		r = r.convict()
+		if r.Remaining() > MaxHold {
+			t.Fatalf("verdict %d lasts for %v", i+1, r.Remaining())
+		}
+		r = r.recover(r.Remaining())
+		if r.Cause != "" {
+			t.Fatalf("verdict %d has outlasted its hold: %+v", i+1, r)
+		}
+	}
+}
+
+func TestNewDirectorKeepsVerdicts(t *testing.T) {
+	w := calmWorld(1, 3)
+	n := w.pick(func(n *node) bool { return n != w.director })
+	w.crashRepeatedly(n)
+	w.director = nil
+	w.run(10*second, func(since time.Duration) {
+		if serves(n) {
+			t.Fatalf("the quarantine ended %v after the director's term", since)
+		}
+	})
+}
+
+func TestOlderBoardIsIgnored(t *testing.T) {
+	m := NewMonitor(Peer{Name: "n1", Core: true})
+	m.Answer(0, "n2", Probe{Board: Board{Term: 2, Seq: 1}}, Status{})
+	m.Answer(0, "n3", Probe{Board: Board{Term: 1, Seq: 9}}, Status{})
+	m.Tick(0, Status{}, 1) // as a deposed director
+	if got := m.Board(0); got.Term != 2 {
+		t.Errorf("the board is %+v, want that of term 2", got)
+	}
+}
+
+func TestTestimonyOfADeadWitnessExpires(t *testing.T) {
+	w := calmWorld(1, 3)
+	w.pick(func(n *node) bool { return n != w.director }).off = true
+	w.run(3*second, idle)
+	director := w.director.monitor.gatherEvidence(w.now, w.director.status).nodes[0]
+	if got := len(director.seen[Actor]); got != 1 {
+		t.Errorf("the director has %d witnesses, want 1", got)
+	}
+}
+
+func TestVerdictOfARemovedNodeExpires(t *testing.T) {
+	w := calmWorld(1, 3)
+	n := w.pick(func(n *node) bool { return n != w.director })
+	n.off = true
+	m := w.director.monitor
+	unlist := func(time.Duration) { m.SetPeers(w.now, w.cores, nil) }
+	w.run(time.Minute, unlist)
+	if r := m.Board(w.now).Records[n.Name]; r.Cause != Unreachable {
+		t.Errorf("after a minute, the operator sees %+v", r)
+	}
+	w.run(5*time.Minute, unlist)
+	if r, ok := m.Board(w.now).Records[n.Name]; ok {
+		t.Errorf("after six minutes, the operator still sees %+v", r)
+	}
+}
+
+// A majority that agrees is needed even if the other witnesses have nothing to say.
+func TestLoneWitnessConvictsNobody(t *testing.T) {
+	silent := Delay{Silent: time.Minute}
+	for _, c := range []struct {
+		name string
+		seen []Delays // by each witness
+		want Cause
+	}{
+		{"one witness", []Delays{{Actor: silent}}, ""},
+		{"two witnesses", []Delays{{Actor: silent}, {Actor: silent}}, Unreachable},
+		{"one has ever reached the port", []Delays{{Actor: {}, Client: silent}, {Actor: {}}}, ""},
+		{"both have reached the port", []Delays{{Actor: {}, Client: silent}, {Actor: {}, Client: silent}}, ClientPort},
+	} {
+		e := &evidence{cores: []string{"n1", "n2", "n3"}}
+		s := &subject{name: "e1"}
+		for i, delays := range c.seen {
+			s.add(e.cores[i], Observation{Delays: delays})
+		}
+		s.agree(e.majority())
+		if got := e.diagnose(s); got != c.want {
+			t.Errorf("%s: the symptom is %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// If the others have exited, no majority serves elsewhere, and they may be back in a moment.
+func TestLastNodeWaitsForRestartingPeers(t *testing.T) {
+	w := calmWorld(1, 3)
+	last := w.nodes[0]
+	for _, n := range w.nodes[1:] {
+		n.off = true
+		last.monitor.Exited(n.Name)
+	}
+	w.run(6*second, idle)
+	if !serves(last) {
+		t.Errorf("after 6 s, it has %+v", last.monitor.Standing())
+	}
+	w.run(3*second, idle)
+	if serves(last) {
+		t.Error("it still serves after 9 s")
+	}
+}
