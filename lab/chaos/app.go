@@ -24,8 +24,8 @@ type app interface {
 	play(ctx context.Context, lobby string, think time.Duration) error
 	// queue creates a ticket that matches no other.
 	queue(ctx context.Context, pool string) error
-	// send sends a durable message, and waits for its acknowledgement.
-	send(ctx context.Context, to string) error
+	// send sends a durable message with the body 1, and waits for its acknowledgement.
+	send(ctx context.Context, to, clientID string) error
 	// close ends the client without a goodbye.
 	close()
 }
@@ -110,8 +110,8 @@ func (a *goApp) queue(ctx context.Context, pool string) error {
 	return err
 }
 
-func (a *goApp) send(ctx context.Context, to string) error {
-	_, err := a.client.Publish(ctx, to, sdk.Message{Body: 1})
+func (a *goApp) send(ctx context.Context, to, clientID string) error {
+	_, err := a.client.Publish(ctx, to, sdk.Message{ID: clientID, Body: 1})
 	return err
 }
 

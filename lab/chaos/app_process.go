@@ -39,6 +39,8 @@ type appRequest struct {
 	Users   []string `json:"users,omitempty"`
 	Visitor bool     `json:"visitor,omitempty"`
 	ThinkMs int64    `json:"think_ms,omitempty"`
+
+	ClientID string `json:"client_id,omitempty"` // for "send"
 }
 
 // appMessage is the reply to a request or, without an ID, an event of the app of User.
@@ -160,8 +162,8 @@ func (a remoteApp) queue(ctx context.Context, pool string) error {
 	return a.call(ctx, appRequest{Op: "queue", Target: pool})
 }
 
-func (a remoteApp) send(ctx context.Context, to string) error {
-	return a.call(ctx, appRequest{Op: "send", Target: to})
+func (a remoteApp) send(ctx context.Context, to, clientID string) error {
+	return a.call(ctx, appRequest{Op: "send", Target: to, ClientID: clientID})
 }
 
 func (a remoteApp) close() { a.process.write(appRequest{Op: "close", User: a.user}) }

@@ -400,12 +400,17 @@ func (c *campaign) settle(ctx context.Context) verdict {
 		v.fail("%s", text)
 	}
 	v.Note = fmt.Sprintf("after %v; allowed %v", time.Since(begin).Round(time.Millisecond), allowed)
+	c.settleMessages(ctx)
+	return v
+}
+
+// settleMessages waits until the readers have received all messages, and checks the final state of the rooms.
+func (c *campaign) settleMessages(ctx context.Context) {
 	deliveryCtx, cancel := context.WithTimeout(ctx, c.opt.Settle)
 	defer cancel()
 	for c.load.countUndelivered()+c.load.chat.countBehind() > 0 && sleep(deliveryCtx, pollInterval) {
 	}
 	c.load.checkFinalChat(ctx, c.persistentRooms(), c.opt.Settle)
-	return v
 }
 
 // awaitStatuses waits until watchers have received every status that was set under load, because later changes would

@@ -17,12 +17,19 @@ import (
 
 // runCheckers runs all checkers on the history.
 func (c *campaign) runCheckers(acks []auditEntry) []verdict {
-	if c.scenario.formation {
-		return []verdict{c.formations.finish(), c.processVerdict()}
+	processes := []verdict{checkLeaks(c.samples), c.processVerdict()}
+	if c.scenario.formation { // it has no clients
+		return append([]verdict{c.formations.finish()}, processes...)
 	}
-	if c.scenario.drill {
-		return append(c.verdicts, checkLeaks(c.samples), c.processVerdict())
+	all := slices.Concat(c.verdicts, c.checkData(acks))
+	if !c.scenario.drill { // a drill has judged these by what its residents saw
+		all = append(all, c.checkPresenceAndService()...)
 	}
+	return append(all, processes...)
+}
+
+// checkData runs the checkers of stored data, which apply to every scenario with clients.
+func (c *campaign) checkData(acks []auditEntry) []verdict {
 	stale := time.Duration(0)
 	if len(c.top.cores()) > 1 {
 		stale = staleReads
@@ -31,6 +38,15 @@ func (c *campaign) runCheckers(acks []auditEntry) []verdict {
 	for name, n := range c.nodes {
 		ids[name] = n.clusterIDs()
 	}
+	return append(c.load.chat.verdicts(),
+		checkAckedSet(c.sends, c.devices, c.deliveries), checkStreamOrder(c.sends, c.deliveries),
+		checkLinearizable(c.ops, stale, c.diagramSaver("status")),
+		checkOutboxReads(c.sends, c.deliveries, c.outboxReads, stale), checkFencing(acks, c.sends),
+		checkOneCluster(ids))
+}
+
+// checkPresenceAndService runs the checkers of the main workload's watchers and probes.
+func (c *campaign) checkPresenceAndService() (all []verdict) {
 	isolated := isolationSpans(c.faults)
 	falseOffline := checkFalseOffline("false offline", c.views, c.spans, isolated)
 	falseLeave := checkFalseOffline("false leave", c.roomViews, c.spans, isolated)
@@ -38,7 +54,6 @@ func (c *campaign) runCheckers(acks []auditEntry) []verdict {
 		c.saveViews()
 	}
 	killed := slices.ContainsFunc(c.faults, func(f faultSpan) bool { return f.Fault == killEdge })
-	all := append(c.verdicts, c.load.chat.verdicts()...)
 	if c.scenario.retries {
 		all = append(all, checkRetriedWrites(c.sends, c.devices))
 	}
@@ -46,16 +61,12 @@ func (c *campaign) runCheckers(acks []auditEntry) []verdict {
 		all = append(all, checkOverloadHarmless(c.overloads, c.lost), checkOverloadRecovery(c.overloads, c.probes))
 	}
 	return append(all,
-		checkAckedSet(c.sends, c.devices, c.deliveries), checkStreamOrder(c.sends, c.deliveries),
-		checkLinearizable(c.ops, stale, c.diagramSaver("status")),
-		checkOutboxReads(c.sends, c.deliveries, c.outboxReads, stale), checkFencing(acks, c.sends),
 		checkMonotonic(c.views), falseOffline, falseLeave,
 		checkOfflineInTime(c.views, c.absences, earliestOffline(), killed),
 		checkAvailability(c.probes, link.Shards),
 		checkLiveness(findGaps(c.probes), c.connects, c.ops, livenessLimits{
 			outages: findOutages(c.faults, c.top), ordinary: normalLimit + c.opt.Slack, afterOutage: c.opt.Settle,
-		}),
-		checkOneCluster(ids), checkLeaks(c.samples), c.processVerdict())
+		}))
 }
 
 // processVerdict returns the violations that were recorded directly, such as crashes and permanent rejections.

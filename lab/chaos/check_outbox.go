@@ -6,17 +6,14 @@ import (
 )
 
 // checkAckedSet requires that every acknowledged message reached all devices of its user exactly once, and that nothing
-// else arrived. A gap is allowed only at the start of a device's stream, where another device may already have
-// acknowledged the entries. Messages to users without a device are not examined.
+// else arrived. A gap is allowed only at the start of a device's stream, for entries that another device has
+// received. Messages to users without a device are not examined.
 func checkAckedSet(sends []send, devices []device, steps []delivery) verdict {
 	v := verdict{Checker: "acked set", Of: "acknowledged messages"}
 	sent := map[string]send{}
-	offsets := map[string]uint64{}
+	offsets := map[string]uint64{} // of the messages that a device received
 	for _, s := range sends {
 		sent[s.id] = s
-		if s.offset > 0 {
-			offsets[s.id] = s.offset
-		}
 	}
 	reads := map[string]bool{}
 	for _, d := range devices {
@@ -50,7 +47,7 @@ func checkAckedSet(sends []send, devices []device, steps []delivery) verdict {
 		for _, d := range devices {
 			if d.user == s.user && !got[d][s.id] && !inGap(gaps[d], offsets[s.id]) {
 				v.fail("lost: %s for %s was acknowledged (offset %d) at %v and never reached device %s",
-					s.id, s.user, offsets[s.id], s.ret, d.name)
+					s.id, s.user, cmp.Or(s.offset, offsets[s.id]), s.ret, d.name)
 			}
 		}
 	}

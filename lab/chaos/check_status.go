@@ -12,6 +12,9 @@ import (
 // porcupineTimeout limits the linearizability search for one user or lobby.
 var porcupineTimeout = 20 * time.Second
 
+// Undecided is the exemption under which a report counts the histories whose search has timed out.
+const Undecided = "users whose history could not be decided"
+
 // register is the sequential specification of a status text: a read returns the last value written.
 var register = porcupine.Model{
 	Init: func() any { return "" },
@@ -88,7 +91,7 @@ func checkLinearizable(
 				user, len(operations), stale)
 		case porcupine.Unknown:
 			undecided++
-			v.exempt("users whose history could not be decided")
+			v.exempt(Undecided)
 		}
 	}
 	if undecided > 0 {

@@ -33,6 +33,7 @@ type drill struct {
 // runDrill starts the backend, the cluster, the proxy and the clients' process, and runs the drill on them.
 func (c *campaign) runDrill(ctx context.Context) error {
 	d := &drill{campaign: c, plan: planDrill(c.enabledFaults[0], c.opt), seen: newDrillHistory(c.now)}
+	c.load.receivers = recipients
 	backend, err := d.startBackend()
 	if err != nil {
 		return err
@@ -63,7 +64,11 @@ func (c *campaign) runDrill(ctx context.Context) error {
 		d.process = process
 		d.roomsOnly = hello.RoomsOnly
 	}
-	return d.execute(ctx)
+	if err := d.execute(ctx); err != nil {
+		return err
+	}
+	c.verdicts = append(c.verdicts, c.compareReplicas(ctx)) // now that the games no longer write
+	return ctx.Err()
 }
 
 func (d *drill) connect(ctx context.Context, user string) (app, error) {
@@ -81,6 +86,9 @@ func (d *drill) serverFlags(name, backend string) []string {
 		"--pools", fmt.Sprintf("%[1]s:equal=key,%[1]s:client=key", drillPool), "--sync-file", d.syncFile(name),
 		"--room-defaults", drillPool + ":lobby.capacity=2",
 	}
+	if d.top.spec(name).isCore() {
+		flags = append(flags, "--audit", d.auditFile(name))
+	}
 	if d.opt.Proxy != "" {
 		flags = append(flags, "--trusted-proxy", d.net.hostIP())
 	}
@@ -93,6 +101,7 @@ func (d *drill) serverFlags(name, backend string) []string {
 
 // execute sets up the residents, injects the fault and records the verdicts.
 func (d *drill) execute(ctx context.Context) error {
+	defer d.load.running.Wait()
 	ctx, cancel := context.WithCancel(ctx) // ends the apps
 	defer cancel()
 	d.awaitStableLeaders(ctx) // the setup does not retry when a shard moves
@@ -122,12 +131,16 @@ func (d *drill) execute(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.sampleProcesses(ctx)
 	d.outcome, d.verdicts = d.seen.judge(drillFacts{
 		fault: span, before: before, after: after, quarantines: quarantines, slack: d.opt.Slack,
 	})
 	d.verdicts = append(d.verdicts, served)
 	d.outcome.Stall = d.stall
+	d.settleMessages(ctx)
+	if err := d.load.readBackOutboxes(ctx, d.opt.Settle); err != nil {
+		d.failf("%v", err)
+	}
+	d.sampleProcesses(ctx)
 	return nil
 }
 
@@ -148,7 +161,10 @@ func (d *drill) observeFault(ctx context.Context) (faultSpan, error) {
 	defer abandon()
 	work, stop := context.WithCancel(ctx)
 	defer stop()
+	d.load.startChat(work, ctx, d.persistentRooms())
+	d.load.startStatusOps(work, ctx)
 	var active sync.WaitGroup
+	active.Go(func() { d.load.runBackendSender(work) })
 	active.Go(func() { d.measureStall(work) })
 	active.Go(func() { d.runVisitors(work, requests) })
 	for _, name := range d.top.cores() {

@@ -202,9 +202,6 @@ func (d *drill) timeRequest(ctx context.Context, r request, try func() error) {
 	r.ret = d.now()
 	r.served = err == nil
 	d.seen.recordRequest(r)
-	if !r.visit { // for the report's chart
-		d.withLock(func() { d.sends = append(d.sends, send{call: r.call, ret: r.ret, acked: r.served}) })
-	}
 }
 
 func (d *drill) runSender(work, ctx context.Context, g *group) {
@@ -213,7 +210,7 @@ func (d *drill) runSender(work, ctx context.Context, g *group) {
 	interval := d.sendInterval()
 	for pause := time.Duration(rnd.Int64N(int64(interval))); sleep(work, pause); pause = interval {
 		to := fmt.Sprint("r", rnd.IntN(recipients))
-		d.timeRequest(ctx, request{user: r.name}, func() error { return r.send(ctx, to) })
+		d.timeRequest(ctx, request{user: r.name}, func() error { return d.load.sendFrom(ctx, r, to) })
 	}
 }
 
@@ -256,7 +253,7 @@ func (d *drill) visit(ctx context.Context, name string, g *group) error {
 	if d.roomsOnly {
 		return nil
 	}
-	return a.send(ctx, "for-"+name)
+	return d.load.sendFrom(ctx, a, "for-"+name)
 }
 
 // callRoll requires that every resident who has stayed is connected and can send.
@@ -268,7 +265,7 @@ func (d *drill) callRoll(ctx context.Context) verdict {
 		for _, r := range d.groups[i].members[:leaver] {
 			err := d.awaitConnected(ctx, r.name)
 			if err == nil && !d.roomsOnly {
-				err = r.send(ctx, "for-"+r.name)
+				err = d.load.sendFrom(ctx, r, "for-"+r.name)
 			}
 			if err != nil {
 				d.withLock(func() { v.fail("%s: %v", r.name, err) })

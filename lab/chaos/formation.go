@@ -37,6 +37,7 @@ func (c *campaign) runFormations(ctx context.Context) error {
 		span.Whole = span.To
 		took = append(took, span.To-span.From)
 		c.withLock(func() { c.faults = append(c.faults, span) })
+		c.sampleProcesses(ctx)
 		c.destroyCluster()
 	})
 	c.formations.Note = "complete after " + newMeasure("", 0, took).summary()

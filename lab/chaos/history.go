@@ -45,6 +45,7 @@ type outboxRead struct {
 	call, ret    time.Duration
 	linearizable bool              // the read had ?linearizable=true
 	head         uint64            // the last offset
+	entries      int               // how many it stores
 	devices      map[string]uint64 // each device's read offset
 }
 

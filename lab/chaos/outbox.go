@@ -194,8 +194,19 @@ func (l *workload) pollOutboxes(work context.Context) {
 	}
 }
 
+// awaitOutboxRead repeats a linearizable read of an outbox, through the frontends in turn, until it succeeds.
+func (l *workload) awaitOutboxRead(ctx context.Context, user string) (outboxRead, error) {
+	for i := l.nextFrontend.Add(1); ctx.Err() == nil; i++ {
+		if r, ok := l.readOutbox(user, l.frontends[i%uint64(len(l.frontends))], true); ok {
+			return r, nil
+		}
+		sleep(ctx, probeRetry)
+	}
+	return outboxRead{}, ctx.Err()
+}
+
 // readOutbox reads the state of one outbox and records the result.
-func (l *workload) readOutbox(user string, front nodeSpec, linearizable bool) (ok bool) {
+func (l *workload) readOutbox(user string, front nodeSpec, linearizable bool) (_ outboxRead, ok bool) {
 	r := outboxRead{user: user, call: l.now(), linearizable: linearizable, devices: map[string]uint64{}}
 	path := "/v1/users/" + user + "/outbox"
 	if linearizable {
@@ -203,18 +214,20 @@ func (l *workload) readOutbox(user string, front nodeSpec, linearizable bool) (o
 	}
 	var state struct {
 		Head    uint64
+		Entries int
 		Devices []struct {
 			Device string
 			Offset uint64
 		}
 	}
 	if l.call(l.ctx, front, callTimeout, http.MethodGet, path, "", &state) != nil {
-		return false
+		return r, false
 	}
 	r.ret, r.head = l.now(), state.Head
+	r.entries = state.Entries
 	for _, d := range state.Devices {
 		r.devices[d.Device] = d.Offset
 	}
 	l.withLock(func() { l.outboxReads = append(l.outboxReads, r) })
-	return true
+	return r, true
 }

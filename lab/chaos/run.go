@@ -178,6 +178,14 @@ func (c *campaign) fillResult(res *Result, err error) {
 		"faults": c.injected, "sends": len(c.sends), "acknowledged": acked, "deliveries": len(c.deliveries),
 		"status operations": len(c.ops), "views": len(c.views), "probes": len(c.probes),
 	}
+	for _, op := range c.ops {
+		switch {
+		case op.linearizable:
+			res.Counts["linearizable reads"]++
+		case op.write && !op.unknown:
+			res.Counts["status writes"]++
+		}
+	}
 	if err == nil {
 		res.Verdicts = c.runCheckers(acks)
 	}

@@ -139,7 +139,8 @@ func (l *workload) probeAll(ctx context.Context, limit time.Duration) {
 					}
 				}
 			}
-			for !l.readOutbox(user, l.frontends[shard%len(l.frontends)], true) && sleep(ctx, probeRetry) {
+			if _, err := l.awaitOutboxRead(ctx, user); errors.Is(err, context.DeadlineExceeded) {
+				l.recordError(user, "has an unreadable outbox", err)
 			}
 		})
 	}

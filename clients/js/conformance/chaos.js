@@ -20,6 +20,7 @@ import WebSocket from "ws";
  * @property {string[]} users
  * @property {boolean} [visitor]
  * @property {number} think_ms
+ * @property {string} client_id
  *
  * @typedef {Partial<Record<Request["op"], (request: Request) => unknown>>} App
  */
@@ -95,7 +96,7 @@ function musterApp({ user, target: url, token }) {
       await lobby.ready();
     },
     queue: ({ target }) => muster.lobbies.queue({ pool: target, attributes: { key: user }, ttl_ms: 3_600_000 }),
-    send: ({ target }) => muster.publish(target, 1),
+    send: ({ target, client_id }) => muster.publish(target, 1, { client_id }),
     close: () => muster.close(),
   };
 }

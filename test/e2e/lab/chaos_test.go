@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"muster/lab/chaos"
 	"muster/test/testkit"
+	"muster/test/testkit/flake"
 )
 
 // TestChaos runs a short campaign against one server on loopback. It needs no root.
@@ -42,24 +44,74 @@ func TestChaosPowerLoss(t *testing.T) {
 	if os.Geteuid() != 0 {
 		scenario = "freeze" // closes no socket either, and needs no network namespaces
 	}
-	dir := t.TempDir()
-	p := testkit.Start(t, "chaos", scenario, "--seed=1", "--cores=0", "--edges=0", "--both=3", "--sessions=30",
-		"--sends=10", "--hold=50s", "--settle=2m", "--report", dir)
-	p.WaitWithin(2 * testkit.LongTimeout)
-	passed := map[string]bool{}
-	for _, v := range readReport(t, dir).Results[0].Verdicts {
-		passed[v.Checker] = len(v.Violations) == 0
+	result := runOnThreeNodes(t, scenario, "--sessions=30", "--sends=10", "--hold=50s")
+	requireExamined(t, result, map[string]int{
+		"false offline": 1, "false leave": 1, "lost seat": 1, "changed owner": 1, "lost ticket": 1,
+		"game lost on time": 1, "served in the end": 1, "processes": 3, "acked set": 100, "rooms": 50,
+	})
+}
+
+// A leader is cut off from its peers but not from its clients, which keep writing and reading through all nodes.
+func TestChaosLinearizability(t *testing.T) {
+	t.Parallel()
+	scenario := "partition"
+	if os.Geteuid() != 0 {
+		scenario = "pause" // also deposes a leader without its knowledge, and needs no network namespaces
 	}
-	for _, checker := range []string{
-		"false offline", "false leave", "lost seat", "changed owner", "lost ticket", "game lost on time",
-		"served in the end", "processes",
-	} {
-		if !passed[checker] {
-			t.Errorf("the check %q did not pass", checker)
+	result := runOnThreeNodes(t, scenario, "--faults=1", "--hold=6s", "--sessions=12", "--watches=4", "--changes=1",
+		"--sends=50")
+	requireExamined(t, result, map[string]int{"linearizability": 60, "outbox reads": 1, "acked set": 1, "fence": 1})
+	if result.Counts["status writes"] < 20 || result.Counts["linearizable reads"] < 20 || len(result.Leaders) == 0 {
+		t.Errorf("the history proves too little: %v, %d changes of leader", result.Counts, len(result.Leaders))
+	}
+	for _, v := range result.Verdicts {
+		if v.Exempt[chaos.Undecided] > 0 {
+			t.Errorf("%s: %s", v.Checker, v.Note)
 		}
 	}
-	if t.Failed() {
-		t.Log(p.Output())
+}
+
+// speedCheckers measure how fast the nodes are, which depends on the load of this machine.
+var speedCheckers = []string{"liveness", "offline in time", "operator", "false quarantine", "balance"}
+
+// runOnThreeNodes runs a scenario, and requires that all checkers pass except those of speed.
+func runOnThreeNodes(t *testing.T, scenario string, flags ...string) chaos.Result {
+	t.Helper()
+	dir := t.TempDir()
+	args := []string{
+		"chaos", scenario, "--seed=1", "--cores=0", "--edges=0", "--both=3", "--settle=2m", "--slack=2m",
+		"--report", dir,
+	}
+	p := testkit.Start(t, append(args, flags...)...)
+	p.WaitWithin(2 * testkit.LongTimeout)
+	t.Log(p.Output())
+	result := readReport(t, dir).Results[0]
+	if result.Error != "" || len(result.Faults) == 0 {
+		t.Fatalf("the scenario ended after %d faults: %s", len(result.Faults), result.Error)
+	}
+	for _, v := range result.Verdicts {
+		switch {
+		case len(v.Violations) == 0:
+		case slices.Contains(speedCheckers, v.Checker):
+			flake.Report(t, "%s: %s", v.Checker, v.Violations[0])
+		default:
+			t.Errorf("%s: %q", v.Checker, v.Violations)
+		}
+	}
+	return result
+}
+
+// requireExamined requires that each of the checkers has examined at least the given number of cases.
+func requireExamined(t *testing.T, result chaos.Result, least map[string]int) {
+	t.Helper()
+	examined := map[string]int{}
+	for _, v := range result.Verdicts {
+		examined[v.Checker] = v.Examined
+	}
+	for checker, want := range least {
+		if examined[checker] < want {
+			t.Errorf("%s examined %d cases, want at least %d", checker, examined[checker], want)
+		}
 	}
 }
 
