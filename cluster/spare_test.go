@@ -117,6 +117,9 @@ func TestFollowerSpares(t *testing.T) {
 		if times, took := slow.store.WriteStalls(); times > 0 || slow.store.Stalled() {
 			t.Errorf("Pebble held its writes up %d times, for %v", times, took)
 		}
+		if !slow.engine.StoreBehind() || leader.engine.StoreBehind() {
+			t.Error("only the follower's store must be reported as behind")
+		}
 		close(gate)
 		if _, ok := <-waits; !ok || slow.get(0, "k0") != value {
 			t.Error("it has not caught up")
