@@ -21,6 +21,7 @@ import (
 	"muster/node"
 	"muster/node/push/native/providertest"
 	"muster/test/testkit"
+	"muster/test/testkit/flake"
 	"muster/test/testkit/wait"
 )
 
@@ -140,6 +141,7 @@ func TestNativePushOfMatchesAndInvites(t *testing.T) {
 	p.register("ann", "apns", "aa")
 	p.register("cy", "fcm", "cy")
 	var match providertest.Push
+	queued := map[string]bool{}
 	p.await("a match", func() bool { // queues again, in case a slow machine lets the reservation expire first
 		for _, push := range p.server.Accepted("aa") {
 			if match = push; match.Data["lobby"] != "" {
@@ -147,7 +149,11 @@ func TestNativePushOfMatchesAndInvites(t *testing.T) {
 			}
 		}
 		for _, user := range []string{"ann", "bob"} {
-			if !strings.Contains(p.call("GET", "/users/"+user+"/seats", ""), `"duel:`) {
+			if seats := p.call("GET", "/users/"+user+"/seats", ""); !strings.Contains(seats, `"duel:`) {
+				if queued[user] && !strings.Contains(seats, `"duel"`) {
+					flake.Report(t, "%s has neither a ticket nor a seat, and no push has arrived", user)
+				}
+				queued[user] = true
 				postSoon(p.ctx, p.api, "/v1/pools/duel/tickets?user="+user, `{}`)
 			}
 		}

@@ -22,6 +22,7 @@ import (
 	"muster/node"
 	"muster/test/testkit"
 	"muster/test/testkit/chrome"
+	"muster/test/testkit/flake"
 )
 
 var screenshots = flag.String("screenshots", "", "a folder for screenshots of the console and the demos")
@@ -123,6 +124,7 @@ func insist(t *testing.T, try func() error) {
 		if time.Now().After(end) {
 			t.Fatal(err)
 		}
+		flake.Report(t, "the set-up failed: %v", err)
 		<-time.After(100 * time.Millisecond)
 	}
 }
@@ -406,6 +408,7 @@ func confirm(tb *chrome.Tab) {
 		if tb.Eval("String("+noDialog+")") == "true" {
 			return
 		}
+		flake.Report(tb.T, "the action failed: %s", tb.Eval(`String(document.querySelector("dialog")?.textContent)`))
 	}
 	tb.T.Fatal(tb.Text())
 }

@@ -14,6 +14,7 @@ import (
 	"muster/node"
 	"muster/persistence"
 	"muster/test/testkit"
+	"muster/test/testkit/flake"
 )
 
 // One backup on two nodes, as an operator does who wants the cluster back: the second one does not become a cluster of
@@ -171,9 +172,11 @@ func TestBackupOfAStoppedCore(t *testing.T) {
 		if err == nil {
 			return
 		}
-		if try == 3 { // a stop waits for a second only, which a busy machine may need
+		// A stop waits for only a second, which a busy machine may need. Any other error fails at once.
+		if try == 3 || !strings.Contains(err.Error(), "stop it cleanly") {
 			t.Fatal(err)
 		}
+		flake.Report(t, "the backup of a stopped node failed: %v", err)
 		f.Start(n3)
 		n3.WaitLine("ready listen=")
 	}

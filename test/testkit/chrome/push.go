@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"muster/node/push/web/pushtest"
+	"muster/test/testkit/flake"
 	"muster/test/testkit/wait"
 )
 
@@ -74,6 +75,9 @@ func (tab *Tab) AwaitPush(service *pushtest.Service, want string, trigger func()
 	defer tick.Stop()
 	for polls := 0; tab.Eval("String("+Notifications("["+Literal(want)+"]")+")") != "true"; polls++ {
 		if polls%6 == 0 {
+			if polls > 0 {
+				flake.Report(tab.T, "the browser does not list the notification %q", want)
+			}
 			DevTools(tab, serviceworker.DeliverPushMessage, push)
 		}
 		<-tick.C
