@@ -202,8 +202,10 @@ func playGrace(t *testing.T, seed uint64, bug func(*graceConfig)) (trace, failur
 	return trace, failure
 }
 
+const graceSeeds = 20
+
 func TestGraceSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 15}, func(t *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: graceSeeds}, func(t *testing.T, seed uint64) (trace, failure string) {
 		return playGrace(t, seed, func(*graceConfig) {})
 	})
 }
@@ -215,7 +217,7 @@ func graceDefects() (all []simtest.Bug) {
 	}
 	add := func(name string, bug func(*graceConfig)) {
 		try := checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) { return playGrace(t, seed, bug) })
-		all = append(all, simtest.Bug{Name: name, In: "core", Within: 20, Sample: 20, Try: try})
+		all = append(all, simtest.Bug{Name: name, In: "core", Within: graceSeeds, Sample: 20, Try: try})
 	}
 	add("failure grace is shorter than a client's return", func(c *graceConfig) {
 		c.Presence.GraceNodeLost = 15 * time.Second

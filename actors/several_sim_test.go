@@ -306,8 +306,10 @@ var severalBugs = []severalBug{
 	{name: "no grace period after an edge dies", config: func(c *Config) { c.Presence.GraceNodeLost = 0 }},
 }
 
+const severalSeeds = 50 // few seeds depose a leader just after a user has arrived
+
 func TestSeveralSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: severalSeeds}, func(t *testing.T, seed uint64) (trace, failure string) {
 		return play(t, seed, severalBug{})
 	})
 }
@@ -315,7 +317,7 @@ func TestSeveralSim(t *testing.T) {
 func defects() (all []simtest.Bug) {
 	checkers := simtest.Checkers{{Name: "false offline", Says: "is offline at"}, {Name: "newest conn wins", Says: "is to close the newest conn"}, {Name: "presence convergence", Says: "truth is"}}
 	for _, b := range severalBugs {
-		all = append(all, simtest.Bug{Name: b.name, In: b.in(), Within: 300, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
+		all = append(all, simtest.Bug{Name: b.name, In: b.in(), Within: severalSeeds, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
 			return play(t, seed, b)
 		})})
 	}

@@ -211,8 +211,10 @@ func playTalk(t *testing.T, seed uint64, bug talkBug) (trace, failure string) {
 	return trace, failure
 }
 
+const talkSeeds = 20
+
 func TestTalkSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: talkSeeds}, func(t *testing.T, seed uint64) (trace, failure string) {
 		return playTalk(t, seed, talkBug{})
 	})
 }
@@ -226,7 +228,7 @@ func talkDefects() (all []simtest.Bug) {
 		try := checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
 			return playTalk(t, seed, b)
 		})
-		all = append(all, simtest.Bug{Name: b.name, In: b.in, Within: 100, Sample: 50, Try: try})
+		all = append(all, simtest.Bug{Name: b.name, In: b.in, Within: talkSeeds, Sample: 50, Try: try})
 	}
 	return all
 }

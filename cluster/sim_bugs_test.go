@@ -19,6 +19,7 @@ func defect(name, in string, set func(*simBugs), within, byUser uint64) simtest.
 			return "", ""
 		}
 	}
+	within = min(within, simSeeds)
 	return simtest.Bug{Name: name, In: in, Within: within, Sample: 100, Try: try(false), Outcome: try(true), OutcomeWithin: byUser}
 }
 

@@ -9,12 +9,14 @@ import (
 	"muster/test/testkit/simtest"
 )
 
+const simSeeds = 2000
+
 // TestSim runs the seeds. Each 20th runs twice and must leave the same trace.
 //
 //muster:kind pure
 //muster:tier more
 func TestSim(t *testing.T) {
-	options := simtest.Options{Seeds: 2000, RepeatEvery: 20}
+	options := simtest.Options{Seeds: simSeeds, RepeatEvery: 20}
 	_, _, replay := simtest.Seeds(t, options.Seeds)
 	var total stats
 	ran := map[uint64]bool{}

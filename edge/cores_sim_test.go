@@ -264,8 +264,10 @@ func play(t *testing.T, seed uint64, f faults) (trace, failure string) {
 	return trace, failure
 }
 
+const coreSeeds = 24
+
 func TestCoresSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 24}, func(t *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: coreSeeds}, func(t *testing.T, seed uint64) (trace, failure string) {
 		return play(t, seed, faults{})
 	})
 }
@@ -311,7 +313,7 @@ func (k *forgetful) Up(m *link.Up) {
 func defect(name string, f func() faults) simtest.Bug {
 	checkers := simtest.Checkers{{Name: "false offline", Says: "is shown offline and"}, {Name: "monotone presence", Says: " after "}, {Name: "presence convergence", Says: "has a socket"}, {Name: "presence convergence", Says: "never shown"},
 		{Name: "presence convergence", Says: "not let in"}}
-	return simtest.Bug{Name: name, In: "edge", Within: 20, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
+	return simtest.Bug{Name: name, In: "edge", Within: coreSeeds, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
 		return play(t, seed, f())
 	})}
 }

@@ -217,8 +217,10 @@ func playTalk(t *testing.T, seed uint64, f faults) (trace, failure string) {
 	return trace, failure
 }
 
+const talkSeeds = 24
+
 func TestTalkSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 24}, func(t *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: talkSeeds}, func(t *testing.T, seed uint64) (trace, failure string) {
 		return playTalk(t, seed, faults{})
 	})
 }
@@ -243,7 +245,7 @@ func talkDefect(name string, alter func(*link.Down)) simtest.Bug {
 	try := checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
 		return playTalk(t, seed, f)
 	})
-	return simtest.Bug{Name: name, In: "edge", Within: 100, Sample: 50, Try: try}
+	return simtest.Bug{Name: name, In: "edge", Within: talkSeeds, Sample: 50, Try: try}
 }
 
 var talkDefects = []simtest.Bug{

@@ -214,14 +214,16 @@ func offsetsOf(lease *wire.BotLease) (offsets []uint64) {
 	return offsets
 }
 
+const simSeeds = 60
+
 func TestSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 60, RepeatEvery: 15}, func(t *testing.T, seed uint64) (string, string) {
+	simtest.Run(t, simtest.Options{Seeds: simSeeds, RepeatEvery: 15}, func(t *testing.T, seed uint64) (string, string) {
 		return simulate(t, seed, bug{})
 	})
 }
 
 func defect(name, by string, b bug) simtest.Bug {
-	return simtest.Bug{Name: name, In: "bots", By: by, Within: 20, Sample: 50,
+	return simtest.Bug{Name: name, In: "bots", By: by, Within: simSeeds, Sample: 50,
 		Try: checkers.Try(func(t *testing.T, seed uint64) (string, string) { return simulate(t, seed, b) })}
 }
 

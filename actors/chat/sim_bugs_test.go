@@ -29,7 +29,7 @@ var checkers = simtest.Checkers{
 }
 
 func defect(name, by string, b bug) simtest.Bug {
-	return simtest.Bug{Name: name, In: "room", By: by, Within: 20, Sample: 50,
+	return simtest.Bug{Name: name, In: "room", By: by, Within: simSeeds, Sample: 50,
 		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 			return simulate(seed, b)
 		})}
@@ -37,7 +37,7 @@ func defect(name, by string, b bug) simtest.Bug {
 
 // threadDefect is a defect that loses some writes in the simulation of threads.
 func threadDefect(name, by string, lost func(core.Put) bool) simtest.Bug {
-	return simtest.Bug{Name: name, In: "room", By: by, Within: 10, Sample: 10,
+	return simtest.Bug{Name: name, In: "room", By: by, Within: threadSeeds, Sample: 10,
 		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 			return simulateThreads(seed, bug{out: actorstest.LoseWrites(lost)})
 		})}

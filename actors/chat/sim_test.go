@@ -390,9 +390,12 @@ func simulate(seed uint64, b bug) (trace, wrong string) {
 	return trace, wrong
 }
 
+const simSeeds = 40
+
 // TestSim runs seeds, each twice with the same trace.
 func TestSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 40, RepeatEvery: 1}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	options := simtest.Options{Seeds: simSeeds, RepeatEvery: 1}
+	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulate(seed, bug{})
 	})
 }

@@ -354,8 +354,11 @@ func simulateThreads(seed uint64, b bug) (trace, wrong string) {
 	return trace, wrong
 }
 
+const threadSeeds = 10
+
 func TestThreadSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 10, RepeatEvery: 5}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	options := simtest.Options{Seeds: threadSeeds, RepeatEvery: 5}
+	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulateThreads(seed, bug{})
 	})
 }

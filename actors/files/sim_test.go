@@ -203,7 +203,9 @@ func simulate(bug func(*kernel.Input, *kernel.Output)) simtest.Simulator {
 	}
 }
 
-func TestSim(t *testing.T) { simtest.Run(t, simtest.Options{Seeds: 400}, simulate(nil)) }
+const simSeeds = 400
+
+func TestSim(t *testing.T) { simtest.Run(t, simtest.Options{Seeds: simSeeds}, simulate(nil)) }
 
 // Each history is repeated with a crash before and after the commit of each of its steps.
 func TestCrashAtEveryStep(t *testing.T) {
@@ -263,6 +265,6 @@ func TestInjectedBugs(t *testing.T) {
 		"a refund is lost":            loseMessages(func(m *files.Message) bool { return m.GetRefund() != nil }),
 	} {
 		try := simtest.Checkers{{Name: "model"}}.Try(simulate(bug))
-		simtest.Found(t, []simtest.Bug{{Name: name, Within: 100, Try: try}})
+		simtest.Found(t, []simtest.Bug{{Name: name, Within: simSeeds, Try: try}})
 	}
 }

@@ -34,7 +34,7 @@ var lobbyCheckers = simtest.Checkers{
 }
 
 func lobbyDefect(name, by string, b lobbyBug) simtest.Bug {
-	return simtest.Bug{Name: name, In: "lobby", By: by, Within: 50, Sample: 50,
+	return simtest.Bug{Name: name, In: "lobby", By: by, Within: simSeeds, Sample: 50,
 		Try: lobbyCheckers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 			return simulateLobby(seed, b)
 		})}

@@ -407,9 +407,12 @@ func simulateLobby(seed uint64, b lobbyBug) (trace, wrong string) {
 	return trace, wrong
 }
 
+const simSeeds = 30
+
 // TestLobbySim runs seeds, each twice with the same trace.
 func TestLobbySim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 20, RepeatEvery: 1}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	options := simtest.Options{Seeds: simSeeds, RepeatEvery: 1}
+	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulateLobby(seed, lobbyBug{})
 	})
 }

@@ -149,14 +149,16 @@ func simulateRoles(seed uint64, bug func(*actor, *kernel.Input, *kernel.Output))
 	return fmt.Sprint(s.rnd.Uint64(), s.now.UnixMilli(), s.rooms), s.said
 }
 
+const roleSeeds = 30
+
 func TestRoleSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 30}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: roleSeeds}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulateRoles(seed, nil)
 	})
 }
 
 func roleDefect(name, in, by string, bug func(*actor, *kernel.Input, *kernel.Output)) simtest.Bug {
-	return simtest.Bug{Name: name, In: in, By: by, Within: 100, Sample: 50,
+	return simtest.Bug{Name: name, In: in, By: by, Within: roleSeeds, Sample: 50,
 		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) { return simulateRoles(seed, bug) })}
 }
 

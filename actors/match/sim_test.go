@@ -226,14 +226,16 @@ func simulate(seed uint64, bug func(*actor, *kernel.Input, *kernel.Output)) (tra
 	return fmt.Sprint(s.rnd.Uint64(), s.now.UnixMilli(), s.members, s.matches), s.said
 }
 
+const simSeeds = 100
+
 func TestSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 100}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: simSeeds}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulate(seed, nil)
 	})
 }
 
 func defect(name, in, by string, bug func(*actor, *kernel.Input, *kernel.Output)) simtest.Bug {
-	return simtest.Bug{Name: name, In: in, By: by, Within: 100, Sample: 50,
+	return simtest.Bug{Name: name, In: in, By: by, Within: simSeeds, Sample: 50,
 		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 			return simulate(seed, bug)
 		})}

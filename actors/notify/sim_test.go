@@ -328,9 +328,11 @@ func simulatePush(seed uint64, bug pushBug) *pushSim {
 	return s
 }
 
+const simSeeds = 150
+
 func TestSimOfPush(t *testing.T) {
 	events := 0
-	seeds := simtest.Run(t, simtest.Options{Seeds: 150}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	seeds := simtest.Run(t, simtest.Options{Seeds: simSeeds}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		s := simulatePush(seed, pushBug{})
 		events += s.events
 		return fmt.Sprint(s.rnd.Uint64(), s.now, s.events, s.heads, s.badges), s.said
@@ -355,7 +357,7 @@ var pushCheckers = simtest.Checkers{
 func pushDefect(name, by string, b pushBug) simtest.Bug {
 	return simtest.Bug{Name: name, In: map[string]string{chat.RoomKind: "room", NotifierKind: "notifier"}[b.kind],
 		By:     by,
-		Within: 20, Sample: 50, Try: pushCheckers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+		Within: simSeeds, Sample: 50, Try: pushCheckers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 			return "", simulatePush(seed, b).said
 		})}
 }

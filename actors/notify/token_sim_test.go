@@ -112,15 +112,17 @@ func simulateToken(seed uint64, bug func(*kernel.Input, *kernel.Output)) (trace,
 	return fmt.Sprint(rnd.Uint64(), s.now.UnixMilli(), s.rows), s.said
 }
 
+const tokenSeeds = 1000
+
 func TestSimOfTokens(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 1000}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: tokenSeeds}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulateToken(seed, func(*kernel.Input, *kernel.Output) {})
 	})
 }
 
 func tokenDefect(name string, bug func(*kernel.Input, *kernel.Output)) simtest.Bug {
 	const checker = "a push token has one user"
-	return simtest.Bug{Name: name, In: "token", By: checker, Within: 20, Sample: 50,
+	return simtest.Bug{Name: name, In: "token", By: checker, Within: tokenSeeds, Sample: 50,
 		Try: simtest.Checkers{{Name: checker}}.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 			return simulateToken(seed, bug)
 		})}

@@ -192,7 +192,7 @@ func TestSimOfModes(t *testing.T) { runSeeds(t, bug{grows: true}) }
 // ofModes is a defect that meddles with a room that grows after each step. was is its mode before.
 func ofModes(name, by string, after func(r *Room, was Mode, out *Output)) simtest.Bug {
 	b := broken(name, "modes", bug{grows: true, after: after})
-	b.By, b.Within = by, 300 // few seeds stay in Merged for long
+	b.By = by
 	return b
 }
 

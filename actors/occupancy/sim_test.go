@@ -457,8 +457,10 @@ func simulate(seed int64, b bug) (trace, wrong string) {
 // TestSim runs seeds, each twice with the same trace.
 func TestSim(t *testing.T) { runSeeds(t, bug{}) }
 
+const simSeeds = 120 // few seeds stay in Merged for long
+
 func runSeeds(t *testing.T, kind bug) {
-	simtest.Run(t, simtest.Options{Seeds: 60, RepeatEvery: 1}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: simSeeds, RepeatEvery: 2}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulate(int64(seed), kind)
 	})
 }
@@ -477,7 +479,7 @@ func broken(name, in string, b bug) simtest.Bug {
 	try := checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 		return simulate(int64(seed), b)
 	})
-	return simtest.Bug{Name: name, In: in, Within: 20, Sample: 100, Try: try}
+	return simtest.Bug{Name: name, In: in, Within: simSeeds, Sample: 100, Try: try}
 }
 
 var defects = append([]simtest.Bug{

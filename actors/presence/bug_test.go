@@ -117,7 +117,7 @@ func defect(b bug) simtest.Bug {
 		failure, _, _ = strings.Cut(failure, "\n") // later lines could match another checker
 		return trace, failure
 	})
-	return simtest.Bug{Name: b.name, In: "core", Within: 60, Sample: 100, Try: try}
+	return simtest.Bug{Name: b.name, In: "core", Within: simSeeds, Sample: 100, Try: try}
 }
 
 func defects() (all []simtest.Bug) {

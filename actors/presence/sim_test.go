@@ -310,8 +310,10 @@ func (s *sim) fault() {
 	}
 }
 
+const simSeeds = 100
+
 func TestSim(t *testing.T) {
-	options := simtest.Options{Seeds: 100, RepeatEvery: 1}
+	options := simtest.Options{Seeds: simSeeds, RepeatEvery: 1}
 	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return run(int64(seed), 250, bug{})
 	})

@@ -38,7 +38,7 @@ var checkers = simtest.Checkers{
 }
 
 func defect(name, by string, b bug) simtest.Bug {
-	return simtest.Bug{Name: name, In: "turns", By: by, Within: 100, Sample: 50,
+	return simtest.Bug{Name: name, In: "turns", By: by, Within: simSeeds, Sample: 50,
 		Try: checkers.Try(func(_ *testing.T, seed uint64) (string, string) { return simulate(seed, b) })}
 }
 

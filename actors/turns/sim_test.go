@@ -243,8 +243,10 @@ func (s *sim) sleep() {
 	s.crashes = crashes
 }
 
+const simSeeds = 120
+
 func TestSim(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 120, RepeatEvery: 20}, func(_ *testing.T, seed uint64) (string, string) {
+	simtest.Run(t, simtest.Options{Seeds: simSeeds, RepeatEvery: 20}, func(_ *testing.T, seed uint64) (string, string) {
 		return simulate(seed, bug{})
 	})
 }

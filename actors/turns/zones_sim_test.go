@@ -130,14 +130,17 @@ func (s *sim) standOff() {
 	}
 }
 
+const zoneSeeds = 120
+
 func TestSimZones(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 120, RepeatEvery: 20}, func(_ *testing.T, seed uint64) (string, string) {
+	options := simtest.Options{Seeds: zoneSeeds, RepeatEvery: 20}
+	simtest.Run(t, options, func(_ *testing.T, seed uint64) (string, string) {
 		return simulateZones(seed, bug{})
 	})
 }
 
 func zoneDefect(name, by string, b bug) simtest.Bug {
-	return simtest.Bug{Name: name, In: "turns", By: by, Within: 200, Sample: 50,
+	return simtest.Bug{Name: name, In: "turns", By: by, Within: zoneSeeds, Sample: 50,
 		Try: checkers.Try(func(_ *testing.T, seed uint64) (string, string) { return simulateZones(seed, b) })}
 }
 

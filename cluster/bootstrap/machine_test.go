@@ -15,9 +15,11 @@ func simulate(w *world) (trace, failure string) {
 	return fmt.Sprint(w.rng.Uint64(), w.now.UnixMilli(), w.trace), ""
 }
 
+const simSeeds = 3000
+
 func TestOneBirth(t *testing.T) {
 	met := map[string]int{}
-	options := simtest.Options{Seeds: 3000, IgnoreShort: true}
+	options := simtest.Options{Seeds: simSeeds, IgnoreShort: true}
 	seeds := simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
 		w := newWorld(seed-1, faults{}) // worlds are numbered from 0
 		trace, failure = simulate(w)
@@ -60,7 +62,7 @@ func defect(name, in, by string, f faults) simtest.Bug {
 		{Name: "liveness", Says: "did not get in"},
 	}
 	try := checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) { return simulate(newWorld(seed, f)) })
-	return simtest.Bug{Name: name, In: in, By: by, Within: 10_000, Sample: 1000, Try: try}
+	return simtest.Bug{Name: name, In: in, By: by, Within: simSeeds, Sample: 1000, Try: try}
 }
 
 var defects = []simtest.Bug{

@@ -93,9 +93,11 @@ func history(seed uint64, bug func(*table)) (trace, failure string) {
 	return trace, failure
 }
 
+const simSeeds = 100
+
 //muster:kind pure
 func TestTableHistories(t *testing.T) {
-	options := simtest.Options{Seeds: 100, IgnoreShort: true}
+	options := simtest.Options{Seeds: simSeeds, IgnoreShort: true}
 	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
 		return history(seed-1, nil) // histories are numbered from 0
 	})
@@ -105,7 +107,7 @@ func defect(name string, bug func(*table)) simtest.Bug {
 	checkers := simtest.Checkers{{Name: "departure told", Says: "departed and was not there"}, {Name: "goodbye kept", Says: "came back"}, {Name: "members", Says: "shown"},
 		{Name: "status", Says: " is "}, {Name: "stillness", Says: "step"}}
 	try := checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) { return history(seed, bug) })
-	return simtest.Bug{Name: name, In: "table", Within: 300, Sample: 100, Try: try}
+	return simtest.Bug{Name: name, In: "table", Within: simSeeds, Sample: 100, Try: try}
 }
 
 var defects = []simtest.Bug{

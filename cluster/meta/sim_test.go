@@ -420,9 +420,11 @@ func (m *model) active() (ids []uint64) {
 // fingerprint stands in for a trace, because the model logs no steps. It draws a random number, so call it last.
 func (m *model) fingerprint() string { return fmt.Sprint(m.r.Uint64(), m.at.UnixMilli(), m.given) }
 
+const simSeeds = 60
+
 //muster:kind pure
 func TestHistories(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 60}, func(_ *testing.T, seed uint64) (trace, failure string) {
+	simtest.Run(t, simtest.Options{Seeds: simSeeds}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		m := history(seed, "")
 		return m.fingerprint(), strings.Join(m.wrong, "\n")
 	})
@@ -437,7 +439,7 @@ var checkers = simtest.Checkers{{Name: "no hasty replacement", Says: "is replace
 	{Name: "throttle", Says: "snapshots"}, {Name: "liveness", Says: "not converged"}, {Name: "liveness", Says: "has no leader"}, {Name: "stillness", Says: "it moves although"}}
 
 func defect(name, in, by string) simtest.Bug {
-	return simtest.Bug{Name: name, In: in, By: by, Within: 100, Sample: 100, Try: func(_ *testing.T, seed uint64) (checker, said string) {
+	return simtest.Bug{Name: name, In: in, By: by, Within: simSeeds, Sample: 100, Try: func(_ *testing.T, seed uint64) (checker, said string) {
 		for _, wrong := range history(seed, name).wrong { // by, if it is among them
 			if checker == "" || checkers.Of(wrong) == by && checker != by {
 				checker, said = checkers.Of(wrong), wrong

@@ -101,15 +101,17 @@ func isolation(wrap func(queue.Provider) queue.Provider) simtest.Simulator {
 	}
 }
 
+const isolationSeeds = 8
+
 func TestHealthyPhonesNeverWait(t *testing.T) {
-	simtest.Run(t, simtest.Options{Seeds: 8}, isolation(nil))
+	simtest.Run(t, simtest.Options{Seeds: isolationSeeds}, isolation(nil))
 }
 
 func TestIsolationFindsBugs(t *testing.T) {
 	bug := func(name, answer string, v queue.Verdict) simtest.Bug {
 		wrap := func(p queue.Provider) queue.Provider { return overreach{p, answer, v} }
 		checkers := simtest.Checkers{{Name: "isolation", Says: "a healthy phone"}}
-		return simtest.Bug{Name: name, Within: 8, Try: checkers.Try(isolation(wrap))}
+		return simtest.Bug{Name: name, Within: isolationSeeds, Try: checkers.Try(isolation(wrap))}
 	}
 	pause := queue.Verdict{Scope: queue.ScopeKey, Outcome: queue.Retrying, Pause: time.Minute}
 	simtest.Found(t, []simtest.Bug{

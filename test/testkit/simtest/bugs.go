@@ -7,6 +7,9 @@ import (
 )
 
 // Bug is a defect that a test injects, one at a time.
+//
+// Set Within to the constant that the simulator's own test passes as Options.Seeds. Finding the bug with a later seed
+// would not prove that this test notices the same mistake in the real code.
 type Bug struct {
 	Name   string
 	In     string // the component that has it
