@@ -65,6 +65,8 @@ func TestInjectedBugs(t *testing.T) {
 		{"whispers have no limit", `xxxxxxxx+`, `x`, floodOfWhispers, "reach/bounded"},
 		{"whispers stay on", `"private_messages":false`, ``, whispersTurnedOff, "reach/turned-off"},
 		{"an override becomes a mark", "\u202e", "\u200f", disguisedText, "text/name"},
+		{"a write ignores its app", `-twin$`, ``, twoApps, "apps/content-entered"},
+		{"a read ignores its app", `-twin$`, ``, twoApps, "apps/content-left"},
 	} {
 		t.Run(bug.name, func(t *testing.T) {
 			pattern := regexp.MustCompile(bug.pattern)

@@ -121,6 +121,7 @@ func blocksChanged(r *run, s *step) {
 		if row := r.contactRow(s.user, other); row.flag("blocked") != s.user.blocks[other] {
 			r.violate("truth/block", "the contact list has %s", encode(row))
 		}
+		other.awaitStanding()
 		r.observe(s, r.directRoom(s.user, other))
 	}
 }

@@ -18,13 +18,14 @@
 // A check must not depend on timing. Wait for an asynchronous effect with run.eventually. Check that something is
 // absent only if it must never appear. Skip what a lobby's timers can change unless room.timersIdle.
 //
-// A seed fixes the steps, but not the server's timing. The brief test therefore fails only if a second run of the same
-// seed also finds a violation, while `make model` and replays report every one.
+// A seed fixes the steps, but not the server's timing, so a violation may not repeat. It fails the test all the same,
+// unless its severity is liveness: an outage, or a timeout of run.awaitSetup.
 //
 // # Files
 //
 //	model_test.go, run_test.go         the tests and their report; one step
 //	campaign_test.go                   the long run of `make model`
+//	retry_test.go                      which violations allow another attempt
 //	bugs_test.go                       an injected bug for each rule
 //	random_test.go                     choosing steps, and helpers for generators and openings
 //	commands_users_test.go, commands_rooms_test.go, commands_messages_test.go, commands_lobbies_test.go,

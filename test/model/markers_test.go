@@ -76,6 +76,9 @@ func (r *run) recordVisibleTo(viewers ...*viewer) {
 // That step is the current one for a fresh read, and the previous one for the reply to a command. It is the first one
 // for a push, which may have been in flight when a right ended. Markers in the text sent are exempt.
 func (r *run) scan(v *viewer, since int, what, text, sent string) {
+	if strings.Contains(text, twinPrefix) {
+		r.violate("apps/content-entered", "%s received in %s: %s", v.name, what, excerpt(text, twinPrefix))
+	}
 	found := slices.Concat(markerPattern.FindAllString(text, -1), userPattern.FindAllString(text, -1),
 		codePattern.FindAllString(text, -1))
 	for _, name := range found {

@@ -69,21 +69,16 @@ func scenarios(from, to uint64, brief bool) (all []scenario) {
 }
 
 // TestModel plays every opening and a few seeds.
-//
-// A seed fixes the steps but not the timing of the server. So that the test gives the same result on any machine, a
-// violation fails it only if a second run of the scenario confirms it. TestCampaign reports every violation.
 func TestModel(t *testing.T) {
 	from, to, replay := simtest.Seeds(t, briefSeeds)
 	brief := !*survey && !replay
-	results := &results{confirm: brief}
+	results := &results{}
 	results.playAll(t, startCluster(t), scenarios(from, to, brief))
 	results.report(t)
 }
 
 // results collects the outcome of runs.
 type results struct {
-	confirm bool
-
 	mu        sync.Mutex
 	runs      int
 	steps     int
@@ -110,10 +105,6 @@ func (all *results) play(t *testing.T, c *cluster, s scenario) {
 		}
 	}
 	r := playUndisturbed(t, c, s, configure)
-	if all.confirm && len(r.violations) > 0 {
-		t.Logf("playing the scenario again to confirm this:\n%s", describe(s, r.violations[0]))
-		r = playUndisturbed(t, c, s, configure)
-	}
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if all.runs++; all.runs == 1 {
@@ -162,20 +153,18 @@ func describe(s scenario, v violation) string {
 		s, ruleTitles[rule], v.check, v.detail, strings.Join(v.trace, "\n"), s.seed)
 }
 
-// playUndisturbed plays a scenario, and starts it again if the cluster was unavailable, as it can be on an overloaded
-// machine. What must hold during an outage is the subject of package chaos.
+// playUndisturbed plays a scenario, each attempt in a new app.
 func playUndisturbed(t *testing.T, c *cluster, s scenario, configure func(*run)) *run {
-	for attempt := 1; ; attempt++ {
+	r := playWithRetries(t, func() *run {
 		r := newRun(t, c, s.seed)
 		configure(r)
-		disturbed := r.playScenario(s)
-		if disturbed == "" || len(r.violations) > 0 {
-			return r
-		}
-		if t.Logf("the cluster was unavailable after step %d: %s", r.stepNumber, disturbed); attempt == 4 {
-			t.Fatalf("last steps:\n%s\nserver log:\n%s", strings.Join(r.lastSteps(), "\n"), c.nodes[0].Output())
-		}
+		r.runToEnd(s.playIn)
+		return r
+	})
+	if r.hasViolated(unavailableCheck) {
+		t.Logf("server log:\n%s", c.nodes[0].Output())
 	}
+	return r
 }
 
 func newRun(t *testing.T, c *cluster, seed uint64) *run {
@@ -190,7 +179,10 @@ func newRun(t *testing.T, c *cluster, seed uint64) *run {
 	}
 }
 
-func (r *run) playScenario(s scenario) (disturbed outage) {
+const unavailableCheck = "truth/unavailable"
+
+// runToEnd calls play, records why it has ended early, and closes the run's sockets.
+func (r *run) runToEnd(play func(*run)) {
 	defer func() {
 		for _, socket := range append(r.sockets, r.unscanned...) {
 			_ = socket.ws.CloseNow()
@@ -198,12 +190,16 @@ func (r *run) playScenario(s scenario) (disturbed outage) {
 		switch value := recover().(type) {
 		case nil, stopped:
 		case outage:
-			disturbed = value
+			r.record(violation{check: unavailableCheck, detail: string(value), severity: liveness})
 		default: // usually an answer that the model does not expect, so show the steps
 			detail := fmt.Sprintf("%v\n%s", value, debug.Stack())
-			r.violations = append(r.violations, violation{"truth/unexpected-answer", detail, r.lastSteps()})
+			r.record(violation{check: "truth/unexpected-answer", detail: detail})
 		}
 	}()
+	play(r)
+}
+
+func (s scenario) playIn(r *run) {
 	for _, name := range []string{"ann", "bob", "cat", "dan"} {
 		r.addUser(name)
 	}
@@ -213,6 +209,8 @@ func (r *run) playScenario(s scenario) (disturbed outage) {
 			r.rand.Uint64()
 		}
 	}
+	if s.steps > 0 {
+		r.startTwin()
+	}
 	r.play(s.steps)
-	return ""
 }

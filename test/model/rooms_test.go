@@ -214,7 +214,7 @@ func (r *run) observeRoom(m *room) {
 		v.text += p.text
 		return p
 	}
-	r.await("the lobby to finish its last change", func() bool {
+	r.awaitSetup("the lobby to finish its last change", func() bool {
 		v.text = ""
 		v.state = read("room.get", object{}).object
 		return !v.isChanging()

@@ -130,7 +130,7 @@ func endlessLobbies(r *run) {
 		r.violate("quotas/endless-lobbies", "one user created %d lobbies that never end", tooMany)
 	}
 	// Nobody has ever connected to these lobbies. The list may lag, so a wrong seat is certain but a refusal is not.
-	r.await("the lobbies to be listed", func() bool {
+	r.awaitSetup("the lobbies to be listed", func() bool {
 		return r.callAPI(0, "", "lobby.list", object{"kind": "spam", "limit": 1}).num("total") >= int64(len(lobbies))
 	})
 	r.eventually("quotas/quick-join-abandoned", func() string {
@@ -145,7 +145,7 @@ func manyScheduledMessages(r *run) {
 	schedule := func(int) reply {
 		return author("send", object{"room": id, "body": strings.Repeat("x", largestContent-2), "due": inHours(5)})
 	}
-	r.await("the room to become a conversation", func() bool { return schedule(0).ok() })
+	r.awaitSetup("the room to become a conversation", func() bool { return schedule(0).ok() })
 	want := 1 + len(r.flood("a user schedules large messages", 50, schedule))
 	listed := 0
 	for args := (object{"limit": 100}); ; {

@@ -119,7 +119,7 @@ func (r *run) events(types string) (all []object) {
 
 // awaitPushDecision waits until the server has decided whether to notify a user about a room.
 func (r *run) awaitPushDecision(userID, roomID string) {
-	r.await("a decision about a notification", func() bool {
+	r.awaitSetup("a decision about a notification", func() bool {
 		return r.get("/v1/explain/"+userID).index("pushes", "about")[roomID] != nil
 	})
 }

@@ -50,7 +50,7 @@ func (r *run) newScene(settings object) *scene {
 	create := object{"room": s.room, "settings": settings, "members": []string{s.bob.id, s.cat.id}}
 	r.require(r.callAPI(0, s.ann.id, "room.create", create))
 	for _, a := range []*actor{s.ann, s.bob, s.cat} {
-		r.await("the room to become a conversation", func() bool { return a.conversation() != nil })
+		r.awaitSetup("the room to become a conversation", func() bool { return a.conversation() != nil })
 	}
 	return s
 }
@@ -105,7 +105,7 @@ func expiredParent(r *run) {
 	fill()
 	last := s.bob.post(parent, s.ann.id)
 	fill()
-	r.await("the parent to expire", func() bool { return s.ann.thread(parent).num("first") > parent+1 })
+	r.awaitSetup("the parent to expire", func() bool { return s.ann.thread(parent).num("first") > parent+1 })
 	listed := offsetsIn(s.ann.do("threads", object{}).objects("threads"))
 	shown := offsetsIn(s.ann.thread(parent).objects("messages"))
 	if !slices.Equal(listed, []int64{parent}) || !slices.Equal(shown, []int64{last}) {

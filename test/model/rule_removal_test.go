@@ -123,11 +123,7 @@ func (r *run) setMuted(u *user, muted bool) {
 	r.event(verb+" "+target, func() {
 		r.require(r.callRoute(r.rand.IntN(2), verb, target, nil))
 		u.muted = muted
-		for _, s := range []*socket{u.reader, u.session} {
-			if s != nil { // the reply follows the mute on its way to the socket's node
-				s.call("contacts", object{})
-			}
-		}
+		u.awaitStanding()
 		// The edge node rejects some commands by itself, and then nothing records the rejection.
 		r.repeatable = filter(r.repeatable, func(s *step) bool {
 			return s.user != u || !s.errorMentions("the user is muted") || s.args.has("room")

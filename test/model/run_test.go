@@ -20,11 +20,12 @@ type run struct {
 	t       *testing.T
 	cluster *cluster
 	app     string
+	twin    *twin // nil until startTwin
 	rand    *rand.Rand
 
 	stopAt    func(check string) bool // whether a violation ends the run
 	patience  time.Duration           // how long an asynchronous effect may take
-	rewrite   func(string) string     // changes outgoing frames and URLs, to inject a bug
+	rewrite   func(string) string     // changes outgoing frames, URLs and app headers, to inject a bug
 	misreport func(string) string     // likewise for the replies on sockets
 
 	users       []*user // without the erased ones
@@ -54,6 +55,7 @@ type run struct {
 // violation is a failed check. A check's name starts with its rule, as in "access/since-join".
 type violation struct {
 	check, detail string
+	severity      severity
 	trace         []string
 }
 
@@ -63,11 +65,17 @@ type (
 	outage  string   // the cluster did not answer, so the state is unknown
 )
 
-// violate records the first violation of a check. Except in a survey, that ends the run.
-func (r *run) violate(check, format string, args ...any) {
-	if !r.hasViolated(check) {
-		r.violations = append(r.violations, violation{check, fmt.Sprintf(format, args...), r.lastSteps()})
+// record keeps the first violation of each check.
+func (r *run) record(v violation) {
+	if !r.hasViolated(v.check) {
+		v.trace = r.lastSteps()
+		r.violations = append(r.violations, v)
 	}
+}
+
+// violate records a violation of safety. Except in a survey, that ends the run.
+func (r *run) violate(check, format string, args ...any) {
+	r.record(violation{check: check, detail: fmt.Sprintf(format, args...)})
 	if r.stopAt(check) {
 		panic(stopped{})
 	}
@@ -95,6 +103,14 @@ func (r *run) eventually(check string, problem func() string) {
 func (r *run) await(what string, condition func() bool) {
 	if !wait.Within(testkit.Timeout, condition) {
 		r.violate("truth/no-progress", "timed out waiting for %s", what)
+		panic(stopped{})
+	}
+}
+
+// awaitSetup is await for a state that only prepares a check. A timeout shows no loss or leak, so it is retried.
+func (r *run) awaitSetup(what string, condition func() bool) {
+	if !wait.Within(testkit.Timeout, condition) {
+		r.record(violation{check: "truth/slow-setup", detail: "timed out waiting for " + what, severity: liveness})
 		panic(stopped{})
 	}
 }
@@ -184,6 +200,7 @@ func (r *run) do(q request) *step {
 		s.account = r.readAccount(q.user)
 	}
 	r.send(s)
+	r.mirror(s)
 	checkRefusalIsFinal(r, s)
 	if q.method == "connect" {
 		sender, s.rights = q.user.session.viewer, q.user.session.rights

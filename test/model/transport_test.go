@@ -165,7 +165,7 @@ func (r *run) fetch(verb, url, bearer string, body object) (status int, text str
 	}
 	req.Header.Set("Authorization", "Bearer "+bearer)
 	req.Header.Set("Content-Type", "application/json")
-	req.Header.Set("X-Muster-App", r.app)
+	req.Header.Set("X-Muster-App", r.rewrite(r.app))
 	resp, err := r.cluster.http.Do(req)
 	if err != nil {
 		panic(outage(err.Error()))

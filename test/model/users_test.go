@@ -158,6 +158,15 @@ func (r *run) readOutbox(u *user) string {
 	return p.text + strings.Join(s.received(), "\n")
 }
 
+// awaitStanding returns once the user's nodes know of a mute or block that was just acknowledged. A reply from the
+// user's shard follows that news on the same link.
+func (u *user) awaitStanding() {
+	u.reader.call("contacts", object{})
+	if u.session != nil {
+		u.session.call("contacts", object{})
+	}
+}
+
 func (r *run) userByID(id string) *user {
 	if i := slices.IndexFunc(r.users, func(u *user) bool { return u.id == id }); i >= 0 {
 		return r.users[i]
