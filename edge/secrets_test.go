@@ -112,7 +112,7 @@ func firstDifference(a, b []string) string {
 	b = append(slices.Clip(b), "nothing")
 	for i := range min(len(a), len(b)) {
 		if a[i] != b[i] {
-			return fmt.Sprintf("Bob received\n%s\ninstead of\n%s", b[i], a[i])
+			return fmt.Sprintf("an observer received\n%s\ninstead of\n%s", b[i], a[i])
 		}
 	}
 	return ""

@@ -37,6 +37,8 @@ func (s *Step) handleMessage() kernel.Reply {
 	switch what := m.GetWhat().(type) {
 	case *schema.Message_Blocks:
 		s.recordBlock(s.In.From, what.Blocks)
+	case *schema.Message_HideReceipt:
+		s.hideReceipt(s.In.From)
 	case *schema.Message_Erased:
 		s.eraseUser(s.In.From, m.Bodies)
 	case *schema.Message_Removed:

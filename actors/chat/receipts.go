@@ -41,7 +41,7 @@ func (s *Step) handleReceipts(me *schema.Member, m *wire.Receipts) kernel.Reply 
 
 func (r *Room) offersReceipts() bool { return r.head.Members <= limits.Receipts && !r.head.Ephemeral }
 
-// receiptOf returns a member's receipt. It is nil until the first member acknowledges or reads something.
+// receiptOf returns a member's receipt. It is nil until the room has receipts; see loadReceipts.
 func (r *Room) receiptOf(user string, rows core.Rows) *receipts.Receipt {
 	if r.head.HasReceipts {
 		r.receipts.Load(rows)
@@ -58,14 +58,25 @@ func (r *Room) ticks(user string, rows core.Rows) *wire.Ticks {
 	return &wire.Ticks{Delivered: receipt.GetTicksDelivered(), Read: receipt.GetTicksRead()}
 }
 
-// recordReceipt updates the caller's receipt with the offsets that they have reported as delivered or read. The room's
-// first receipt creates one for every member. In a direct room, a blocker's receipt stays as it is, because hiding it
-// would reveal the block. It reports whether the receipt could advance.
+// recordReceipt updates the caller's receipt with the offsets that they have reported as delivered or read. In a direct
+// room, a blocker's receipt stays as it is, because hiding it would reveal the block. It reports whether the receipt
+// could advance.
 func (s *Step) recordReceipt(me *schema.Member, delivered, read uint64) bool {
 	viewers, tracker := s.Env.Viewers, &s.room.receipts
 	if viewers == nil || viewers.Invisible || me.Blocks || !s.room.offersReceipts() {
 		return false
 	}
+	s.loadReceipts()
+	tracker.Record(s.In.User, delivered, me.Read, viewers, s.Now)
+	if s.room.hasEarlierMessages(me) {
+		tracker.Of(s.In.User).Confirm(delivered, read)
+	}
+	return true
+}
+
+// loadReceipts loads the room's receipts. The first call creates one for every member.
+func (s *Step) loadReceipts() {
+	tracker := &s.room.receipts
 	if !s.head.HasReceipts {
 		tracker.Enable()
 		for at, m := range schema.ScanMembers(s.Rows, "") {
@@ -78,12 +89,21 @@ func (s *Step) recordReceipt(me *schema.Member, delivered, read uint64) bool {
 		s.WriteHead()
 	}
 	tracker.Load(s.Rows)
-	tracker.Record(s.In.User, delivered, me.Read, viewers)
-	if s.room.hasEarlierMessages(me) {
-		tracker.Of(s.In.User).Confirm(delivered, read)
+}
+
+// hideReceipt hides a member's receipt from everyone. That cannot wait for their next ack: the ticks that the receipt
+// has held back would then advance, and show when the member came to read.
+func (s *Step) hideReceipt(user string) {
+	if !s.Member(user).IsMember() || !s.room.offersReceipts() {
+		return
 	}
-	tracker.ScheduleFlush(s.Now)
-	return true
+	tracker := &s.room.receipts
+	if s.head.HasReceipts {
+		tracker.ScheduleFlush(s.Now)
+	}
+	s.loadReceipts()
+	tracker.Of(user).Private = true
+	s.Write(schema.ReceiptsRow(), tracker.Row())
 }
 
 // hasEarlierMessages reports whether a member who has read nothing since joining can read messages from before that.

@@ -23,6 +23,8 @@ var Lists = &kernel.Kind{
 type Env struct {
 	// Blocks reports whether the list's user has blocked another user. If it is nil, they have blocked nobody.
 	Blocks func(other string) bool
+	// HidesReceipts reports whether a new room must hide the user's receipt from everyone. It may be nil.
+	HidesReceipts func() bool
 	// Standing returns whether the user is banned or muted in the whole app, and who has blocked them. It may be nil.
 	Standing func() (restricted bool, blockedBy []string)
 	// ErasedAt is when the user was erased, in Unix ms, if that was recently. Otherwise it is 0.
@@ -155,8 +157,8 @@ func listConversations(rows core.Rows) kernel.Reply {
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Conversations{Conversations: reply}}}
 }
 
-// updateMembership adds or removes the room that sent a message. A direct room learns in return whether the user has
-// blocked their peer.
+// updateMembership adds or removes the room that sent a message. The room learns in return if the user hides their
+// receipts, and a direct room whether they have blocked their peer.
 func (l *list) updateMembership(
 	now time.Time, in *kernel.Input, m *schema.Message, rows core.Rows, out *kernel.Output,
 ) kernel.Reply {
@@ -194,6 +196,9 @@ func (l *list) updateMembership(
 		out.Effects = &Effects{Joined: room}
 	}
 	out.Writes = append(out.Writes, writes...)
+	if m.GetMember() && env.HidesReceipts != nil && env.HidesReceipts() {
+		out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_HideReceipt{HideReceipt: true}})
+	}
 	if m.GetMember() && m.Peer != "" {
 		out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_Blocks{Blocks: blocksPeer}})
 	}

@@ -6218,6 +6218,7 @@ type SelfView struct {
 	TextUntil       int64                  `protobuf:"varint,401,opt,name=text_until,json=textUntil,proto3" json:"text_until,omitempty"`
 	EmojiUntil      int64                  `protobuf:"varint,402,opt,name=emoji_until,json=emojiUntil,proto3" json:"emoji_until,omitempty"`
 	NearDeviceLimit bool                   `protobuf:"varint,403,opt,name=near_device_limit,json=nearDeviceLimit,proto3" json:"near_device_limit,omitempty"` // the shard needs to know of every input, to find the longest idle connection
+	HiddenInRooms   bool                   `protobuf:"varint,500,opt,name=hidden_in_rooms,json=hiddenInRooms,proto3" json:"hidden_in_rooms,omitempty"`       // the value for Occupant.hidden; 0.5 sets only invisible
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -6353,6 +6354,13 @@ func (x *SelfView) GetEmojiUntil() int64 {
 func (x *SelfView) GetNearDeviceLimit() bool {
 	if x != nil {
 		return x.NearDeviceLimit
+	}
+	return false
+}
+
+func (x *SelfView) GetHiddenInRooms() bool {
+	if x != nil {
+		return x.HiddenInRooms
 	}
 	return false
 }
@@ -7454,7 +7462,7 @@ type Occupant struct {
 	Version   uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
 	Info      string                 `protobuf:"bytes,5,opt,name=info,proto3" json:"info,omitempty"`
 	EnteredAt int64                  `protobuf:"varint,6,opt,name=entered_at,json=enteredAt,proto3" json:"entered_at,omitempty"` // in RoomEnter, when re-entering: the original time; 0 for now
-	Hidden    bool                   `protobuf:"varint,7,opt,name=hidden,proto3" json:"hidden,omitempty"`                        // the user is invisible, and is neither counted nor listed
+	Hidden    bool                   `protobuf:"varint,7,opt,name=hidden,proto3" json:"hidden,omitempty"`                        // the user hides from everyone, and is neither counted nor listed
 	Reason    uint32                 `protobuf:"varint,8,opt,name=reason,proto3" json:"reason,omitempty"`                        // why the user left
 	// The user's visibility hash. It is 0 if everyone sees the same of the user. Otherwise it changes whenever someone's
 	// view of the user may have changed.
@@ -12688,7 +12696,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aversion\x18\x03 \x01(\x04R\aversion\x12\x1a\n" +
 	"\bwatchers\x18\x04 \x03(\tR\bwatchers\x12\x14\n" +
 	"\x05masks\x18\x05 \x03(\rR\x05masks\x12'\n" +
-	"\x05views\x18\x06 \x03(\v2\x11.muster.link.ViewR\x05views\"\xfd\x03\n" +
+	"\x05views\x18\x06 \x03(\v2\x11.muster.link.ViewR\x05views\"\xa6\x04\n" +
 	"\bSelfView\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -12708,7 +12716,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"text_until\x18\x91\x03 \x01(\x03R\ttextUntil\x12 \n" +
 	"\vemoji_until\x18\x92\x03 \x01(\x03R\n" +
 	"emojiUntil\x12+\n" +
-	"\x11near_device_limit\x18\x93\x03 \x01(\bR\x0fnearDeviceLimit\"y\n" +
+	"\x11near_device_limit\x18\x93\x03 \x01(\bR\x0fnearDeviceLimit\x12'\n" +
+	"\x0fhidden_in_rooms\x18\xf4\x03 \x01(\bR\rhiddenInRooms\"y\n" +
 	"\aResight\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x14\n" +

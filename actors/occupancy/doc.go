@@ -10,8 +10,8 @@
 // one machine held both their socket and the room. The announcements of the surviving edge nodes then confirm or end
 // their places. When the shard moves in an orderly way, a handover adds how much of each grace period is left.
 //
-// A hidden (invisible) occupant is neither counted nor listed and does not change the version. Hiding looks like an
-// explicit leave.
+// A hidden occupant, such as an invisible user, is neither counted nor listed and does not change the version. Hiding
+// looks like an explicit leave.
 //
 // The room does not know who may see whom. For a user with restricted visibility it publishes a number, Sight, that
 // changes whenever some watcher's view may have changed. Edge nodes then ask the user's shard.

@@ -17,6 +17,7 @@ type Audience struct {
 	relations  relations
 	graph      *graph // if set, it defines the contacts instead of relations
 	everyone   Mask   // the mask of a stranger, before reciprocity
+	restricted Mask   // the fields that the user's own rules, unlike the defaults, hide from strangers
 	visibility uint64 // see visibilityHash
 }
 
@@ -47,7 +48,9 @@ func NewAudience(rules ...FieldRule) (*Audience, error) {
 			return nil, errors.New("presence: audience: " + wrong)
 		}
 	}
-	return base.with(rules, nil, nil, nil), nil
+	defaults := base.with(rules, nil, nil, nil)
+	defaults.restricted = NoFields
+	return defaults, nil
 }
 
 func (c *Config) audience() *Audience { return cmp.Or(c.Audience, defaultAudience) }
@@ -81,6 +84,9 @@ func (a *Audience) with(rules []FieldRule, grants []HeldGrant, relations relatio
 			b.profile = r
 		default:
 			b.rules[bits.TrailingZeros8(uint8(r.Field))] = r
+			if r.Rule != Everyone {
+				b.restricted |= r.Field
+			}
 		}
 	}
 	b.everyone, b.visibility = b.Mask(Watcher{}, 0), b.visibilityHash()
@@ -261,6 +267,15 @@ func (a *Audience) hiddenFields() (m Mask) {
 	}
 	return m
 }
+
+// withholds reports whether the user's own rules hide all of some fields from everyone, and no grant shows one.
+func (a *Audience) withholds(m Mask) bool {
+	shows := func(g HeldGrant) bool { return g.Fields&m != 0 }
+	return a.restricted&m == m && a.hiddenFields()&m == m && !slices.ContainsFunc(a.grants, shows)
+}
+
+// HidesReceipts reports whether the user has chosen to show their receipts to nobody.
+func (u *User) HidesReceipts() bool { return u.audience().withholds(FieldReceipts) }
 
 func containsID(sorted []string, id string) bool {
 	_, found := slices.BinarySearch(sorted, id)

@@ -1,5 +1,18 @@
 package presence
 
+// occupancyFields are what being in a room reveals: that the user is connected, and that they are reading. A user who
+// has hidden both from a viewer is not an occupant for that viewer. The default audience does not count, because a
+// deployment that hides presence from strangers still shows who is in a room.
+const occupancyFields = FieldState | FieldReceipts
+
+// restrictsOccupancy reports whether only those who may see one of the occupancyFields see the user in a room.
+func (a *Audience) restrictsOccupancy() bool { return a.restricted&occupancyFields == occupancyFields }
+
+// hiddenInRooms reports whether nobody sees the user in a room. Rooms then leave them out of counts and versions too.
+func (u *User) hiddenInRooms() bool {
+	return u.hiddenView() != nil || u.audience().withholds(occupancyFields)
+}
+
 // Appearance is what decides how rooms show a user, apart from their state.
 type Appearance struct {
 	Hidden   bool
@@ -8,7 +21,7 @@ type Appearance struct {
 
 // Appearance returns the user's current appearance.
 func (u *User) Appearance() Appearance {
-	return Appearance{Hidden: u.hiddenView() != nil, audience: u.audience().visibility}
+	return Appearance{Hidden: u.hiddenInRooms(), audience: u.audience().visibility}
 }
 
 // InRooms returns the state that everyone sees of the user in a room, and the hash of who sees more; see Sight.

@@ -68,6 +68,7 @@ type Shown struct {
 type Self struct {
 	View            View // ignores the audience and invisibility
 	Invisible       bool
+	HiddenInRooms   bool
 	Claims          []Claim           // the winning claim first; TTL is the remaining time
 	Rules           []FieldRule       // one per field, in bit order; nil for the default audience
 	Grants          []Grant           // TTL is the remaining time

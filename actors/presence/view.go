@@ -183,6 +183,7 @@ func (u *User) selfView(now int64) *Self {
 		return s
 	}
 	s.Standing = u.Standing()
+	s.HiddenInRooms = u.hiddenInRooms()
 	if len(m.rules) > 0 {
 		s.Rules = a.Rules()
 	}

@@ -6,11 +6,11 @@ import (
 	"math/bits"
 )
 
-// Sight is what one user may see of an occupant of a room. Everyone sees that the occupant is there, unless one has
-// blocked the other. The occupant's state and typing follow the audience rules, as they do outside rooms.
+// Sight is what one user may see of an occupant of a room. The occupant's state and typing follow the audience rules,
+// as they do outside rooms.
 type Sight uint32
 
-// SightNone means that one of the two users has blocked the other, so they do not see each other.
+// SightNone means that the viewer does not see the occupant at all, because of a block or the occupancyFields.
 const SightNone Sight = 0
 
 const sightTyping Sight = 8
@@ -31,10 +31,10 @@ func (s *Shard) Sight(k Key, w Watcher) (sight Sight, ok bool) {
 	if s.pending(u) && !u.guessed {
 		return SightNone, false
 	}
-	if s.audienceOf(u).blocks(w.User) {
+	a, m := s.audienceOf(u), s.maskOf(u, w, NoFields)
+	if a.blocks(w.User) || a.restrictsOccupancy() && m&occupancyFields == 0 {
 		return SightNone, true
 	}
-	m := s.maskOf(u, w, NoFields)
 	sight = 1
 	if m&FieldState != 0 {
 		sight += Sight(u.state())
@@ -59,8 +59,8 @@ func (a *Audience) visibleToAll() bool {
 	return a.relations.count(RelationBlocked|RelationBlockedBy) == 0
 }
 
-// visibilityHash hashes everything that decides who sees the user's state and typing, and who is blocked. It returns 0
-// if everyone sees both. The lowest three bits are always zero, to leave room for a State.
+// visibilityHash hashes everything that decides a Sight of the user, apart from their state. It returns 0 if
+// everyone sees the same. The lowest three bits are always zero, to leave room for a State.
 func (a *Audience) visibilityHash() uint64 {
 	if a.visibleToAll() {
 		return 0
@@ -70,7 +70,11 @@ func (a *Audience) visibilityHash() uint64 {
 		b = binary.AppendUvarint(append(append(b[:0], id...), 0), n)
 		h.Write(b)
 	}
-	for _, f := range []Mask{FieldState, FieldTyping} {
+	deciding := []Mask{FieldState, FieldTyping}
+	if a.restrictsOccupancy() {
+		deciding = append(deciding, FieldReceipts)
+	}
+	for _, f := range deciding {
 		r := &a.rules[bits.TrailingZeros8(uint8(f))]
 		add("", uint64(r.Rule))
 		for _, user := range r.Users {

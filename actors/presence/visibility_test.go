@@ -13,6 +13,10 @@ func (m *model) sight(owner, by string) Sight {
 		return SightNone
 	}
 	s, mask := Sight(1), m.mask(owner, Watcher{User: by})
+	restricted := m.rules[FieldState].Rule != Everyone && m.rules[FieldReceipts].Rule != Everyone
+	if restricted && mask&(FieldState|FieldReceipts) == 0 {
+		return SightNone
+	}
 	if mask&FieldState != 0 {
 		s += Sight(m.view().State)
 	}

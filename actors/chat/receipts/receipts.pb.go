@@ -79,6 +79,7 @@ type Receipt struct {
 	ConfirmedDelivered uint64                 `protobuf:"varint,9,opt,name=confirmed_delivered,json=confirmedDelivered,proto3" json:"confirmed_delivered,omitempty"` // delivered and read start at since; these two are what the member has reported,
 	ConfirmedRead      uint64                 `protobuf:"varint,10,opt,name=confirmed_read,json=confirmedRead,proto3" json:"confirmed_read,omitempty"`               // up to since
 	HiddenFrom         []uint32               `protobuf:"varint,5,rep,packed,name=hidden_from,json=hiddenFrom,proto3" json:"hidden_from,omitempty"`                  // the numbers of the members who may not see this receipt
+	Private            bool                   `protobuf:"varint,11,opt,name=private,proto3" json:"private,omitempty"`                                                // no member may see it, including those who join later
 	TicksDelivered     uint64                 `protobuf:"varint,6,opt,name=ticks_delivered,json=ticksDelivered,proto3" json:"ticks_delivered,omitempty"`             // the ticks that this member received last
 	TicksRead          uint64                 `protobuf:"varint,7,opt,name=ticks_read,json=ticksRead,proto3" json:"ticks_read,omitempty"`
 	unknownFields      protoimpl.UnknownFields
@@ -171,6 +172,13 @@ func (x *Receipt) GetHiddenFrom() []uint32 {
 	return nil
 }
 
+func (x *Receipt) GetPrivate() bool {
+	if x != nil {
+		return x.Private
+	}
+	return false
+}
+
 func (x *Receipt) GetTicksDelivered() uint64 {
 	if x != nil {
 		return x.TicksDelivered
@@ -191,7 +199,7 @@ const file_actors_chat_receipts_receipts_proto_rawDesc = "" +
 	"\n" +
 	"#actors/chat/receipts/receipts.proto\x12\x0fmuster.receipts\">\n" +
 	"\bReceipts\x122\n" +
-	"\amembers\x18\x01 \x03(\v2\x18.muster.receipts.ReceiptR\amembers\"\xbe\x02\n" +
+	"\amembers\x18\x01 \x03(\v2\x18.muster.receipts.ReceiptR\amembers\"\xd8\x02\n" +
 	"\aReceipt\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x14\n" +
@@ -202,7 +210,8 @@ const file_actors_chat_receipts_receipts_proto_rawDesc = "" +
 	"\x0econfirmed_read\x18\n" +
 	" \x01(\x04R\rconfirmedRead\x12\x1f\n" +
 	"\vhidden_from\x18\x05 \x03(\rR\n" +
-	"hiddenFrom\x12'\n" +
+	"hiddenFrom\x12\x18\n" +
+	"\aprivate\x18\v \x01(\bR\aprivate\x12'\n" +
 	"\x0fticks_delivered\x18\x06 \x01(\x04R\x0eticksDelivered\x12\x1d\n" +
 	"\n" +
 	"ticks_read\x18\a \x01(\x04R\tticksReadB\x1dZ\x1bmuster/actors/chat/receiptsb\x06proto3"

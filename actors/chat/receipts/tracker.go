@@ -33,6 +33,7 @@ type Tracker struct {
 	all       *Receipts // nil until Load or Enable
 	dueAt     int64     // 0 if nothing has changed since the last flush
 	flushedAt int64
+	storeOnly bool // only private receipts have changed, so the flush must neither send nor delay any ticks
 }
 
 // Load reads the stored receipts, unless they are in memory.
@@ -73,9 +74,16 @@ func (t *Tracker) Remove(user string) {
 	t.all.Members = slices.DeleteFunc(t.all.Members, func(r *Receipt) bool { return r.User == user })
 }
 
-// Record advances a member's receipt and updates who may see it.
-func (t *Tracker) Record(user string, delivered, read uint64, v *Viewers) {
+// Record advances a member's receipt, updates who may see it, and schedules a flush.
+func (t *Tracker) Record(user string, delivered, read uint64, v *Viewers, now int64) {
 	r := t.Of(user)
+	private := !v.Everyone && len(v.But) == 0
+	if !private || !r.Private {
+		t.ScheduleFlush(now)
+	} else if t.dueAt == 0 {
+		t.dueAt, t.storeOnly = now+flushEvery, true
+	}
+	r.Private = private
 	r.Delivered, r.Read, r.HiddenFrom = max(r.Delivered, delivered, read), read, nil
 	for _, other := range t.all.Members {
 		if _, excepted := slices.BinarySearch(v.But, other.User); excepted == v.Everyone {
@@ -99,7 +107,9 @@ func (r *Receipt) confirmed(position, earlier uint64) uint64 {
 }
 
 // ScheduleFlush makes a flush due as soon as the rate allows.
-func (t *Tracker) ScheduleFlush(now int64) { t.dueAt = max(now, t.flushedAt+flushEvery) }
+func (t *Tracker) ScheduleFlush(now int64) {
+	t.dueAt, t.storeOnly = max(now, t.flushedAt+flushEvery), false
+}
 
 // Throttled reports whether the rate has delayed the flush that is due.
 func (t *Tracker) Throttled() bool { return t.dueAt == t.flushedAt+flushEvery }
@@ -110,7 +120,11 @@ func (t *Tracker) DueAt() int64 { return t.dueAt }
 // Flush returns pushes for the members whose ticks have advanced. Members with equal ticks share one push. The caller
 // must store Row.
 func (t *Tracker) Flush(room string, now int64) (pushes []kernel.Publish) {
-	t.dueAt, t.flushedAt = 0, now
+	t.dueAt = 0
+	if t.storeOnly {
+		return nil
+	}
+	t.flushedAt = now
 	index := map[[2]uint64]int{}
 	for _, r := range t.all.Members {
 		if !r.advanceTicks(t.all.Members) {
@@ -128,8 +142,11 @@ func (t *Tracker) Flush(room string, now int64) (pushes []kernel.Publish) {
 	return pushes
 }
 
-// sees reports whether a member may see another member's receipt.
+// sees reports whether a member may see another member's receipt. The backend, which has no User, sees all.
 func (r *Receipt) sees(other *Receipt) bool {
+	if other.Private {
+		return r.User == ""
+	}
 	return r.User != other.User && !slices.Contains(other.HiddenFrom, r.Number)
 }
 

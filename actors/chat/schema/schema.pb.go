@@ -4342,6 +4342,7 @@ type Message struct {
 	//	*Message_Failed
 	//	*Message_ImportBatch
 	//	*Message_MarkedFrom
+	//	*Message_HideReceipt
 	What          isMessage_What `protobuf_oneof:"what"`
 	Peer          string         `protobuf:"bytes,4,opt,name=peer,proto3" json:"peer,omitempty"`                                          // with member, from a direct room: the other user
 	Bodies        bool           `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"`                                     // with erased: also delete the user's messages
@@ -4466,6 +4467,15 @@ func (x *Message) GetMarkedFrom() uint64 {
 	return 0
 }
 
+func (x *Message) GetHideReceipt() bool {
+	if x != nil {
+		if x, ok := x.What.(*Message_HideReceipt); ok {
+			return x.HideReceipt
+		}
+	}
+	return false
+}
+
 func (x *Message) GetPeer() string {
 	if x != nil {
 		return x.Peer
@@ -4572,6 +4582,10 @@ type Message_MarkedFrom struct {
 	MarkedFrom uint64 `protobuf:"varint,200,opt,name=marked_from,json=markedFrom,proto3,oneof"` // to the room: the user's new setting of that name, which can be 0
 }
 
+type Message_HideReceipt struct {
+	HideReceipt bool `protobuf:"varint,500,opt,name=hide_receipt,json=hideReceipt,proto3,oneof"` // to the room, from level 0.6: nobody may see the user's receipts
+}
+
 func (*Message_Member) isMessage_What() {}
 
 func (*Message_Blocks) isMessage_What() {}
@@ -4587,6 +4601,8 @@ func (*Message_Failed) isMessage_What() {}
 func (*Message_ImportBatch) isMessage_What() {}
 
 func (*Message_MarkedFrom) isMessage_What() {}
+
+func (*Message_HideReceipt) isMessage_What() {}
 
 // Scheduled is a scheduled message. The author's conversation list stores it until it is due.
 type Scheduled struct {
@@ -5133,7 +5149,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"correct_at\x18\xe2\x01 \x01(\x03R\tcorrectAt\x12$\n" +
 	"\rcorrects_only\x18\xe3\x01 \x01(\bR\fcorrectsOnly\x12\x18\n" +
 	"\athrough\x18\x05 \x01(\x04R\athrough\x12\x18\n" +
-	"\areplies\x18\x06 \x03(\x04R\areplies\"\xd5\x04\n" +
+	"\areplies\x18\x06 \x03(\x04R\areplies\"\xfb\x04\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -5143,7 +5159,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x06failed\x18\b \x01(\v2\x16.muster.chat.ScheduledH\x00R\x06failed\x12$\n" +
 	"\fimport_batch\x18\xcd\x01 \x01(\fH\x00R\vimportBatch\x12\"\n" +
 	"\vmarked_from\x18\xc8\x01 \x01(\x04H\x00R\n" +
-	"markedFrom\x12\x12\n" +
+	"markedFrom\x12$\n" +
+	"\fhide_receipt\x18\xf4\x03 \x01(\bH\x00R\vhideReceipt\x12\x12\n" +
 	"\x04peer\x18\x04 \x01(\tR\x04peer\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
 	"\x05ended\x18\x06 \x01(\bR\x05ended\x12\x19\n" +
@@ -5291,6 +5308,7 @@ func file_actors_chat_schema_schema_proto_init() {
 		(*Message_Failed)(nil),
 		(*Message_ImportBatch)(nil),
 		(*Message_MarkedFrom)(nil),
+		(*Message_HideReceipt)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -1,5 +1,5 @@
 // Package conversationshost runs users' conversation lists in a shard. A list knows which rooms refer to its user, so
-// this package also carries a user's blocks, their erasure and the removal of their content to those rooms.
+// this package also carries a user's blocks, hidden receipts, erasure and the removal of their content to those rooms.
 package conversationshost
 
 import (
@@ -22,6 +22,7 @@ import (
 	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 type host struct {
@@ -46,6 +47,7 @@ func Register(
 	})
 	s.On.Query.Add(h.answerQuery)
 	users.On.Record.Add(h.forwardBlock)
+	users.On.ReceiptsHidden.Add(h.hideReceipts)
 	users.On.BlockHops.Add(blockHops)
 	users.On.Erased.Add(h.eraseFromRooms)
 	users.On.Erased.Add(func(p *shard.Proposal, k core.Key, _ bool, now time.Time) {
@@ -77,6 +79,7 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 		Zone:           Zone,
 		Blocks:         func(other string) bool { return h.users.Peek(step.Key, now).Blocks(other) },
 		IsContact:      func(other string) bool { return h.users.Peek(step.Key, now).IsContact(other) },
+		HidesReceipts:  func() bool { return h.canHideReceipts() && h.users.Peek(step.Key, now).HidesReceipts() },
 		AwaitsContacts: func() bool { return h.users.AwaitsContacts(step.Key, now) },
 	}
 }
@@ -210,6 +213,15 @@ func blockHops(k core.Key, others []string) []shard.Hop {
 		rooms[i] = roomActor(k.App, wire.DirectRoom(k.ID, other))
 	}
 	return []shard.Hop{{From: List(k), To: rooms}}
+}
+
+func (h *host) canHideReceipts() bool { return h.shard.Config.Level() >= release.V06 }
+
+// hideReceipts notifies a user's rooms that nobody may see their receipts. The list notifies later ones.
+func (h *host) hideReceipts(p *shard.Proposal, k core.Key, now time.Time) {
+	if h.canHideReceipts() {
+		h.sendToRooms(p, k, &schema.Message{What: &schema.Message_HideReceipt{HideReceipt: true}}, now)
+	}
 }
 
 // eraseFromRooms erases a user from all rooms that refer to them.

@@ -90,7 +90,7 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 	return link.Code_OK, ""
 }
 
-// cast sends transient data to the subscribers of an ephemeral room. A user must be an occupant. If they are invisible,
+// cast sends transient data to the subscribers of an ephemeral room. A user must be an occupant. If they are hidden,
 // their cast is dropped, like their typing indicator.
 func (h *Host) cast(q *shard.Query, m *wire.CastPush) {
 	k := q.Key(m.GetRoom())

@@ -76,7 +76,8 @@ func encodeSelf(k core.Key, version uint64, s *presence.Self) *link.SelfView {
 	}
 	out := &link.SelfView{App: k.App, User: k.ID, Version: version, View: encodeView(presence.AllFields, &s.View),
 		Invisible: s.Invisible, Everyone: uint32(s.Everyone), Hidden: uint32(s.Hidden), Sight: s.Sight,
-		Standing: encodeStanding(s.Standing), NearDeviceLimit: s.NearDeviceLimit}
+		HiddenInRooms: s.HiddenInRooms,
+		Standing:      encodeStanding(s.Standing), NearDeviceLimit: s.NearDeviceLimit}
 	out.StateUntil = s.Until[presence.PartState]
 	out.TextUntil = s.Until[presence.PartText]
 	out.EmojiUntil = s.Until[presence.PartEmoji]

@@ -48,6 +48,8 @@ type Hooks struct {
 	Removed shard.Hook[func(k core.Key, room string, now time.Time) (done bool)]
 	// Record sees each of a user's records as it is added to a proposal.
 	Record shard.Hook[func(p *shard.Proposal, k core.Key, r presence.Record, now time.Time)]
+	// ReceiptsHidden adds to the proposal with which a user begins to hide their receipts from everyone.
+	ReceiptsHidden shard.Hook[func(p *shard.Proposal, k core.Key, now time.Time)]
 	// BlockHops returns the hops by which a user's block or unblock of others reaches a feature's actors that enforce
 	// it. The command succeeds only after that.
 	BlockHops shard.Hook[func(k core.Key, others []string) []shard.Hop]

@@ -64,9 +64,9 @@ func (h *Host) pendingOf(k core.Key) *pending {
 
 // store proposes a step's firm records and queues its lazy ones. It returns the proposal, or nil if there is none.
 // After an error, nothing is stored.
-// The writes in other are committed with the firm records.
+// The writes in other are committed with the firm records. hidReceipts is User.HidesReceipts before the step.
 func (rs *records) store(
-	u *user, records []presence.Record, other []row.Write, now time.Time,
+	u *user, records []presence.Record, other []row.Write, hidReceipts bool, now time.Time,
 ) (p *shard.Proposal, err error) {
 	h := rs.host
 	var firm, lazy []presence.Record
@@ -88,6 +88,11 @@ func (rs *records) store(
 		p = h.storage.NewProposal(other)
 		rs.proposeLazy(p, q, now) // they are older
 		rs.propose(p, &batch{host: h, of: q, records: firm}, now)
+		if !hidReceipts && u.state.HidesReceipts() {
+			for _, f := range h.On.ReceiptsHidden {
+				f(p, u.Key, now)
+			}
+		}
 		p.AddDeferred(now)
 		if _, err := p.Propose(now); err != nil {
 			return nil, err

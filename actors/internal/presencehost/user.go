@@ -108,9 +108,10 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 	h, activeUntil := u.host, u.state.ActiveUntil()
 	facts := u.roomFacts(in)
 	profileAudience := u.state.ProfileAudience()
+	hidReceipts := u.state.HidesReceipts()
 	out, rejection := u.execute(in, cause.GetAct(), attempt, now)
 	out.Records = presence.Vacate(u.state, out.Records)
-	p, err := h.records.store(u, out.Records, rejection, now)
+	p, err := h.records.store(u, out.Records, rejection, hidReceipts, now)
 	if err != nil && isReport(in) {
 		h.records.addLazy(u.pending(), out.Records)
 	} else if err != nil {

@@ -37,7 +37,7 @@ func (sv *Service) broadcastChange(r *Room, term uint64, c *link.RoomChange, fou
 	var common []byte
 	variants := map[string][]byte{}
 	sv.Broadcast(r, func(sub *Subscription, _ *conn.Socket) []byte {
-		if !sub.listed && sub.state.Sight != 0 && !c.All { // the user may have a block here; their list will cover this
+		if !sub.listed && !c.All { // only their list shows who is hidden from them, and it will cover this change
 			return nil
 		}
 		if plain && sub.seesUnfiltered(c) {
