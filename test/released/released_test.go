@@ -62,6 +62,9 @@ func testSuite(t *testing.T, tr *tree, clients clients, s suite, expected differ
 		report(t, s, expected, tr.runGoTests(t, s))
 	case scripts:
 		tr.install(t, clients)
+		if layouts[tr.release.Name].bundledJS {
+			tr.nestLibraries(t)
+		}
 		for _, script := range tr.findScripts(t, s) {
 			name, _, _ := strings.Cut(filepath.Base(script), ".")
 			t.Run(name, func(t *testing.T) { report(t, s, expected.within(name), tr.runScript(t, s, script)) })

@@ -65,9 +65,10 @@ var (
 
 // layout says where a release kept what the test needs.
 type layout struct {
-	suites []suite
-	flatJS bool // the built JavaScript was in clients/js instead of clients/js/dist
-	hasKit bool
+	suites    []suite
+	flatJS    bool // the built JavaScript was in clients/js instead of clients/js/dist
+	bundledJS bool // the built JavaScript contained its libraries
+	hasKit    bool
 }
 
 var layouts = map[string]layout{
@@ -76,7 +77,7 @@ var layouts = map[string]layout{
 	}},
 	"0.2": {flatJS: true, suites: []suite{guideSuite.at("cmd/muster")}},
 	"0.3": {suites: []suite{guideSuite.at("lab/e2e/docs"), storySuite.at("lab/conformance")}},
-	"0.4": {hasKit: true, suites: []suite{
+	"0.4": {bundledJS: true, hasKit: true, suites: []suite{
 		guideSuite.at("lab/e2e/docs"), storySuite.at("lab/conformance"), serverSuite.at("lab/e2e/server"), nodeSuite,
 		kitSuite, browserSuite, typeSuite.at("clients/js/tests/package.test.js"),
 	}},

@@ -55,6 +55,15 @@ const offlineNPM = `#!/bin/sh
 exec '%s' "$@"
 `
 
+// nestingNPM wraps offlineNPM, and moves the SDK's libraries below the SDK. The scripts of a release whose SDK bundled
+// its libraries expect nothing else in an app's node_modules, and link their own React there.
+const nestingNPM = `#!/bin/sh
+"$0-offline" "$@" || exit
+[ "$1" = install ] || exit 0
+find node_modules -mindepth 1 -maxdepth 1 ! -name muster-client ! -name .package-lock.json -exec rm -r {} +
+ln -s '%s' node_modules/muster-client/node_modules
+`
+
 // tree is a temporary copy of a release's source, in which its tests run.
 type tree struct {
 	dir     string
@@ -153,6 +162,12 @@ func (tr *tree) upgradeSDKs(t *testing.T) {
 		manifest := strings.ReplaceAll(testkit.ReadFile(t, "package.json"), "clients/js/dist/", "clients/js/")
 		check(t, os.WriteFile(tr.path("package.json"), []byte(manifest), 0o644))
 	}
+}
+
+func (tr *tree) nestLibraries(t *testing.T) {
+	check(t, os.Rename(tr.path("bin/npm"), tr.path("bin/npm-offline")))
+	script := fmt.Sprintf(nestingNPM, testkit.Path("clients/js/node_modules"))
+	check(t, os.WriteFile(tr.path("bin/npm"), []byte(script), 0o755))
 }
 
 // environment returns the variables for commands in a tree.
