@@ -289,6 +289,26 @@ func TestHiddenReaderHoldsBackNoTicks(t *testing.T) {
 	})
 }
 
+func TestHiddenReaderCanCast(t *testing.T) {
+	for _, rule := range []string{"nobody", "contacts"} {
+		t.Run(rule, func(t *testing.T) {
+			inBubble(t, func(_ *testing.T, w *world) {
+				ann, bob, cat := occupies(w, "ann|caps=*,cast"), occupies(w, "bob"), occupies(w, "cat")
+				castAfter := func(change, byBob string) {
+					ann.asks(change)
+					bob.heard(time.Second)
+					ann.asks(`"cast":{"room":"r","body":"offer"}`)
+					bob.heard(time.Second, byBob, `!"enter"`)
+					cat.heard(0, `!"offer"`)
+				}
+				cat.asks(`"block":{"add":["ann"]}`)
+				castAfter(hideReading(rule), `"offer"`)
+				castAfter(`"status":{"state":"invisible"}`, `!"offer"`)
+			})
+		})
+	}
+}
+
 func TestHiddenReaderCanPlay(t *testing.T) {
 	talking(t, func(_ *testing.T, w *world) {
 		w.backend(`"room.create":{"room":"game:1","settings":{"join":"everyone","lobby":{"capacity":2}}}`)

@@ -8514,6 +8514,7 @@ type EphemeralCast struct {
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	Cast          *wire.CastPush         `protobuf:"bytes,2,opt,name=cast,proto3" json:"cast,omitempty"`
 	HasSight      bool                   `protobuf:"varint,3,opt,name=has_sight,json=hasSight,proto3" json:"has_sight,omitempty"` // not everyone may see the sender; see Occupant.sight
+	Hidden        bool                   `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"`                     // with has_sight: the room does not list the sender, so 0.5 drops the cast
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8565,6 +8566,13 @@ func (x *EphemeralCast) GetCast() *wire.CastPush {
 func (x *EphemeralCast) GetHasSight() bool {
 	if x != nil {
 		return x.HasSight
+	}
+	return false
+}
+
+func (x *EphemeralCast) GetHidden() bool {
+	if x != nil {
+		return x.Hidden
 	}
 	return false
 }
@@ -12910,11 +12918,12 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"ShownUsers\x12\x16\n" +
 	"\x06viewer\x18\x01 \x01(\tR\x06viewer\x12\x14\n" +
 	"\x05rooms\x18\x02 \x03(\tR\x05rooms\x12\x14\n" +
-	"\x05users\x18\x03 \x03(\tR\x05users\"g\n" +
+	"\x05users\x18\x03 \x03(\tR\x05users\"\x7f\n" +
 	"\rEphemeralCast\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12'\n" +
 	"\x04cast\x18\x02 \x01(\v2\x13.muster.v1.CastPushR\x04cast\x12\x1b\n" +
-	"\thas_sight\x18\x03 \x01(\bR\bhasSight\".\n" +
+	"\thas_sight\x18\x03 \x01(\bR\bhasSight\x12\x16\n" +
+	"\x06hidden\x18\x04 \x01(\bR\x06hidden\".\n" +
 	"\n" +
 	"ListWanted\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\rR\x02by\x12\x10\n" +

@@ -109,6 +109,13 @@ func (r *Room) Occupant(user string) (Occupant, bool) {
 	return Occupant{}, false
 }
 
+// HidesWithSight reports whether a user is a hidden occupant who does not look the same to everyone. It is false in
+// Counted mode, in which edge nodes look up no sights.
+func (r *Room) HidesWithSight(user string) bool {
+	m := r.members[user]
+	return r.Occupies(user) && m.hidden && m.now.Sight != 0 && r.mode != Counted
+}
+
 // Settling reports whether some occupants may not have been announced yet.
 func (r *Room) Settling() bool { return r.settling }
 

@@ -10,10 +10,19 @@ import (
 // as they do outside rooms.
 type Sight uint32
 
-// SightNone means that the viewer does not see the occupant at all, because of a block or the occupancyFields.
+// SightNone means that the viewer sees nothing of the occupant, for example because of a block.
 const SightNone Sight = 0
 
-const sightTyping Sight = 8
+const (
+	sightTyping   Sight = 8
+	sightUnlisted Sight = 16
+)
+
+// Listed reports whether the viewer sees the occupant in the room's list and count.
+func (s Sight) Listed() bool { return s != SightNone && !s.Unlisted() }
+
+// Unlisted reports whether the viewer sees only the casts that the occupant sends. See occupancyFields.
+func (s Sight) Unlisted() bool { return s&sightUnlisted != 0 }
 
 // State returns the occupant's state, or Offline if the viewer may not see it.
 func (s Sight) State() State { return State(s&7) - 1 }
@@ -32,10 +41,14 @@ func (s *Shard) Sight(k Key, w Watcher) (sight Sight, ok bool) {
 		return SightNone, false
 	}
 	a, m := s.audienceOf(u), s.maskOf(u, w, NoFields)
-	if a.blocks(w.User) || a.restrictsOccupancy() && m&occupancyFields == 0 {
+	unlisted := a.restrictsOccupancy() && m&occupancyFields == 0
+	if a.blocks(w.User) || unlisted && u.state() == Offline { // an invisible user is offline here
 		return SightNone, true
 	}
 	sight = 1
+	if unlisted {
+		sight |= sightUnlisted
+	}
 	if m&FieldState != 0 {
 		sight += Sight(u.state())
 	}

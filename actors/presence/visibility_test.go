@@ -15,7 +15,10 @@ func (m *model) sight(owner, by string) Sight {
 	s, mask := Sight(1), m.mask(owner, Watcher{User: by})
 	restricted := m.rules[FieldState].Rule != Everyone && m.rules[FieldReceipts].Rule != Everyone
 	if restricted && mask&(FieldState|FieldReceipts) == 0 {
-		return SightNone
+		if m.view().State == Offline {
+			return SightNone
+		}
+		s |= sightUnlisted
 	}
 	if mask&FieldState != 0 {
 		s += Sight(m.view().State)

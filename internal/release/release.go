@@ -21,7 +21,7 @@ const (
 	V03                  // profiles, attachments, search, reports and archives
 	V04                  // the cluster level; one stored timer
 	V05                  // the failure grace; health verdicts
-	V06                  // in development
+	V06                  // hidden receipts and occupants
 )
 
 const (

@@ -90,16 +90,17 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 	return link.Code_OK, ""
 }
 
-// cast sends transient data to the subscribers of an ephemeral room. A user must be an occupant. If they are hidden,
-// their cast is dropped, like their typing indicator.
+// cast sends transient data to the subscribers of an ephemeral room. A user must be an occupant. The room cannot tell
+// one who reads unseen from an invisible one, whose casts are dropped, so the edge nodes ask that user's shard.
 func (h *Host) cast(q *shard.Query, m *wire.CastPush) {
 	k := q.Key(m.GetRoom())
 	switch room := h.Room(k); {
 	case !wire.ValidID(k.ID) || !q.Holds(k, link.KindRoom):
 		q.SetCode(link.Code_BAD_REQUEST, "no such ephemeral room in this shard")
 	case room != nil && (m.From == "" || room.Occupies(m.From)):
-		if sender, visible := room.Occupant(m.From); visible || m.From == "" {
-			cast := &link.EphemeralCast{App: k.App, Cast: m, HasSight: sender.Sight != 0}
+		hidden := room.HidesWithSight(m.From)
+		if sender, visible := room.Occupant(m.From); visible || hidden || m.From == "" {
+			cast := &link.EphemeralCast{App: k.App, Cast: m, HasSight: sender.Sight != 0 || hidden, Hidden: hidden}
 			if _, subscribers := room.Counts(); m.To == "" {
 				q.Answer.Work = link.CastWork(subscribers)
 			}

@@ -54,12 +54,18 @@ func (sv *Service) deliverEphemeralCast(shard uint32, m *link.EphemeralCast) {
 		return
 	}
 	render := sv.renderCasts([]*wire.CastPush{cast})
-	sv.rooms.Broadcast(r, func(sub *rooms.Subscription, s *conn.Socket) []byte {
-		if cast.To != "" && cast.To != sub.User() || !cast.Only.Includes(sub.User()) || !sub.HasSightOf(cast.From) {
+	toRecipients := func(sub *rooms.Subscription, s *conn.Socket) []byte {
+		isRecipient := (cast.To == "" || cast.To == sub.User()) && cast.Only.Includes(sub.User())
+		if !isRecipient || !m.Hidden && !sub.HasSightOf(cast.From) {
 			return nil
 		}
 		return render(sub, s)
-	})
+	}
+	if m.Hidden {
+		sv.rooms.BroadcastFromHidden(r, m.App, cast.From, toRecipients)
+	} else {
+		sv.rooms.Broadcast(r, toRecipients)
+	}
 }
 
 // batchCast keeps a cast for a large room's next frame of casts.

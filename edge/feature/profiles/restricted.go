@@ -62,7 +62,7 @@ func (sv *Service) findShown(s *conn.Socket, ids, users []string, then func([]st
 		})
 		sv.call(queries, func(up *link.Up, d *link.Down) {
 			for i, sight := range d.GetAnswer().GetSights() {
-				shown[up.GetAsk().GetSights().Users[i]] = presence.Sight(sight) != presence.SightNone
+				shown[up.GetAsk().GetSights().Users[i]] = presence.Sight(sight).Listed()
 			}
 		}, func(err *wire.Error) {
 			then(slices.DeleteFunc(slices.Clone(users), func(user string) bool { return !shown[user] }), err)

@@ -64,7 +64,7 @@ func occupantAs(o *link.Occupant, viewer string, found sights) *link.Occupant {
 		return o
 	}
 	sight := found[pair{o.User, viewer}]
-	if sight == presence.SightNone {
+	if !sight.Listed() {
 		return nil
 	}
 	return &link.Occupant{User: o.User, State: uint32(sight.State()), Info: o.Info, EnteredAt: o.EnteredAt}
@@ -100,7 +100,7 @@ func (sub *Subscription) resetSights(mode string, all []*link.Occupant, found si
 
 func countInvisible(last map[string]lastSight) (n uint32) {
 	for _, l := range last {
-		if l.Sight == presence.SightNone {
+		if !l.Listed() {
 			n++
 		}
 	}
@@ -132,14 +132,14 @@ func (sub *Subscription) filterChange(c *link.RoomChange, found sights) *link.Ro
 		return out
 	}
 	for _, o := range c.Leave {
-		if was, ok := sub.sights[o.User]; !ok || was.Sight != presence.SightNone {
+		if was, ok := sub.sights[o.User]; !ok || was.Listed() {
 			out.Leave = append(out.Leave, o)
 		}
 		delete(sub.sights, o.User)
 	}
 	for i, o := range slices.Concat(c.Enter, c.Update) {
 		was, had := sub.sights[o.User]
-		absent := i < len(c.Enter) || had && was.Sight == presence.SightNone // from the client's list
+		absent := i < len(c.Enter) || had && !was.Listed() // from the client's list
 		now := occupantAs(o, sub.user, found)
 		delete(sub.sights, o.User)
 		if o.Sight != 0 {

@@ -17,6 +17,8 @@ const (
 	// sightTimeout is longer than a shard takes to settle. After it, subscribers keep what they knew, and new
 	// occupants stay invisible until their shard has another leader.
 	sightTimeout = 5 * time.Second
+	// maxHiddenSteps is how many steps may wait in a room before a hidden occupant's casts are dropped.
+	maxHiddenSteps = 256
 )
 
 // viewer is a user who looks at a room's occupants.
@@ -59,6 +61,23 @@ func (sv *Service) afterVisibility(s *conn.Socket, r *Room, reply *link.RoomRepl
 		occupants = withSight(reply.GetOccupants())
 	}
 	sv.addStep(s.User.Key.App, r, step{occupants, func() []viewer { return []viewer{viewerOf(s)} }, then})
+}
+
+// BroadcastFromHidden is Broadcast for what a hidden occupant sends. Subscribers keep no sight of such a user, so it
+// looks them up, and calls render for each whose sight is unlisted.
+func (sv *Service) BroadcastFromHidden(r *Room, app, sender string, render Render) {
+	if len(r.steps) >= maxHiddenSteps {
+		return
+	}
+	broadcast := func(found sights) {
+		sv.Broadcast(r, func(sub *Subscription, s *conn.Socket) []byte {
+			if !found[pair{sender, sub.user}].Unlisted() {
+				return nil
+			}
+			return render(sub, s)
+		})
+	}
+	sv.addStep(app, r, step{[]string{sender}, func() []viewer { return sv.viewersOf(r) }, broadcast})
 }
 
 func (sv *Service) addStep(app string, r *Room, st step) {
