@@ -308,6 +308,7 @@ var severalBugs = []severalBug{
 
 const severalSeeds = 50 // few seeds depose a leader just after a user has arrived
 
+//muster:tier more
 func TestSeveralSim(t *testing.T) {
 	simtest.Run(t, simtest.Options{Seeds: severalSeeds}, func(t *testing.T, seed uint64) (trace, failure string) {
 		return play(t, seed, severalBug{})

@@ -86,6 +86,7 @@ var probes = []string{
 	`"contact":{"user":"ann","action":"subscribe"}`, `"contact":{"user":"ann","action":"unsubscribe"}`,
 }
 
+//muster:tier more
 func TestSecretsChangeNoByte(t *testing.T) {
 	seeds := uint64(10)
 	if testing.Short() {
