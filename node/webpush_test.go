@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -38,6 +39,7 @@ func awaitAPI(ctx context.Context, t *testing.T, n *node.Node, method, path, bod
 	return answer
 }
 
+//muster:race release runs a whole cluster in one process
 func TestWebPushInACluster(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -88,13 +90,19 @@ func TestWebPushInACluster(t *testing.T) {
 	for i := 2; i < len(browsers); i++ {
 		publish(i)
 	}
-	awaitAPI(ctx, t, nodes[0], "GET", "/metrics", "", `status="503"`)
-	nodes[0].Kill()
+	victim := -1 // a node may lead none of these users' shards
+	wait.Until(t, "the service refuses a push", func() bool {
+		victim = slices.IndexFunc(nodes, func(n *node.Node) bool {
+			return strings.Contains(string(awaitAPI(ctx, t, n, "GET", "/metrics", "", "")), `status="503"`)
+		})
+		return victim >= 0
+	})
+	nodes[victim].Kill()
 	service.Refuse(nil)
 	for i := 2; i < len(browsers); i++ {
 		arrives(i)
 	}
-	awaitAPI(ctx, t, nodes[2], "GET", "/v1/webpush/key", "", keys[0].Key)
+	awaitAPI(ctx, t, nodes[(victim+1)%3], "GET", "/v1/webpush/key", "", keys[0].Key)
 	if err := service.Faults(); err != nil {
 		t.Fatal(err)
 	}
