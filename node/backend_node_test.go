@@ -12,6 +12,8 @@ import (
 )
 
 // What TestBackendOverAFailover shows of the package for Go, testdata/backend.mjs shows of that for Node.
+//
+//muster:race release runs a whole cluster in one process
 func TestNodeBackendOverAFailover(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)

@@ -63,6 +63,8 @@ func collect[T any](items iter.Seq2[T, error], name func(T) string) string {
 
 // The node that a backend speaks to dies when it has stored a message and not said so. Each message is there once, and
 // is handled once by a receiver that fails at first and whose answers get lost.
+//
+//muster:race release runs a whole cluster in one process
 func TestBackendOverAFailover(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)

@@ -30,6 +30,8 @@ func claimAll(t *testing.T, api string, count int) (leases []*wire.BotLease) {
 }
 
 // Leases, their answers and unclaimed questions survive the loss of a node.
+//
+//muster:race release runs a whole cluster in one process
 func TestBotsOutliveANode(t *testing.T) {
 	t.Parallel()
 	nodes := must(node.StartCluster(t.Context(), 3, node.Config{Dev: true, Bots: []string{"helper"}}))

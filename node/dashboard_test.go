@@ -104,6 +104,7 @@ func alertMetrics(t *testing.T) (names []string) {
 // Prometheus watches a cluster: faults raise their alerts, and all that rules and dashboard ask for is there.
 //
 //muster:needs Prometheus
+//muster:race release runs a whole cluster in one process
 func TestPrometheus(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)

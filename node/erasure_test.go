@@ -95,6 +95,7 @@ func useEveryFeature(ctx context.Context, t *testing.T, n *node.Node, api *pushe
 	return func() { newGamer(ctx, t, n, "bob", "{}").want(`"delete"`, `"delete":{"room":%q,"offset":4}`, room) }
 }
 
+//muster:race release runs a whole cluster in one process
 func TestErasedDataLeavesEveryDisk(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -52,6 +52,8 @@ func poster(ctx context.Context, t *testing.T, n *node.Node) func(path, body str
 }
 
 // The list, codes and quick-joins are as before when a node has died, which has led a third of all shards.
+//
+//muster:race release runs a whole cluster in one process
 func TestFindingOutlivesANode(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)

@@ -96,6 +96,8 @@ func joinClaims(token string, l launch) (jwt.MapClaims, error) {
 }
 
 // While a lobby waits for its game server the node dies that leads it, and holds the socket of a player.
+//
+//muster:race release runs a whole cluster in one process
 func TestLaunchOutlivesItsNode(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

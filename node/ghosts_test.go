@@ -39,6 +39,7 @@ func churn(ctx context.Context, nodes node.Cluster, first int) {
 	}
 }
 
+//muster:race release runs a whole cluster in one process
 func TestGhostAudit(t *testing.T) {
 	t.Parallel() // it waits
 	cfg := sseConfig()

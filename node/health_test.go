@@ -26,6 +26,8 @@ func getText(t *testing.T, url string) (status int, body string) {
 }
 
 // The node that created the cluster leads the meta group, so its verdict must survive a change of director.
+//
+//muster:race release runs a whole cluster in one process
 func TestNodeWithSickDiskIsQuarantined(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -31,6 +31,7 @@ func callWithKey(t *testing.T, n *node.Node, key, step string) string {
 	}, "200 {")
 }
 
+//muster:race release runs a whole cluster in one process
 func TestIdempotencyKeyOutlivesANode(t *testing.T) {
 	t.Parallel()
 	nodes := must(node.StartCluster(t.Context(), 3, node.Config{APIKey: []string{backendKey}}))

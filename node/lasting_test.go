@@ -19,6 +19,8 @@ import (
 )
 
 // What was said in a room is there in order and once, for whoever was away, when the node that took it has died.
+//
+//muster:race release runs a whole cluster in one process
 func TestRoomOutlivesItsNode(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -58,6 +60,8 @@ func TestRoomOutlivesItsNode(t *testing.T) {
 
 // Whoever reads along goes on where it was when its edge dies, which may lead the room, too: once, in order and without
 // a hole.
+//
+//muster:race release runs a whole cluster in one process
 func TestReaderOutlivesItsEdge(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -197,6 +201,8 @@ func wholeLog(ctx context.Context, t *testing.T, c *muster.Client, room string) 
 
 // Whoever follows a room hears of all that is said there, or that there is more, when cores die and nobody writes
 // again.
+//
+//muster:race release runs a whole cluster in one process
 func TestFollowerHearsOfAll(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

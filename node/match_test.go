@@ -189,6 +189,8 @@ func TestMatchmakingOverSockets(t *testing.T) {
 
 // Users switch between lobbies while a node dies, and each ends with the one seat that it was told last. Tickets that
 // waited then are matched afterwards without anybody asking.
+//
+//muster:race release runs a whole cluster in one process
 func TestSeatsAndTicketsOutliveANode(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)

@@ -123,6 +123,8 @@ func startPush(t *testing.T, size int) (*pushes, node.Cluster) {
 }
 
 // What was held back, what rooms had yet to tell, and whose a token is outlive a node.
+//
+//muster:race release runs a whole cluster in one process
 func TestPushOutlivesANode(t *testing.T) {
 	t.Parallel()
 	p, nodes := startPush(t, 3)

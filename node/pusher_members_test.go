@@ -13,6 +13,8 @@ import (
 var pusherMembers = flag.Int("members", 450, "of the presence channel in TestPusherPresenceOfMany")
 
 // Pusher's own channels end at 100 members, and Muster's other rooms at 200.
+//
+//muster:race release handles large amounts of data
 func TestPusherPresenceOfMany(t *testing.T) {
 	t.Parallel()
 	members := *pusherMembers

@@ -84,6 +84,7 @@ func TestPusherPackages(t *testing.T) {
 }
 
 //muster:needs the npm packages in testdata/pusher
+//muster:race release runs a whole cluster in one process
 func TestPusherPackagesOutliveACore(t *testing.T) {
 	t.Parallel() // it waits
 	runScript(t, "failover.js", func(cfg node.Config) node.Cluster {

@@ -48,6 +48,7 @@ func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}).ServeHTTP(w, r)
 }
 
+//muster:race release runs a whole cluster in one process
 func TestStreamsOutliveACore(t *testing.T) {
 	t.Parallel() // it waits
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -16,6 +16,8 @@ import (
 
 // Hands, sealed moves and the list of games survive the loss of a node. The backend gets results, and absent players
 // get a push.
+//
+//muster:race release runs a whole cluster in one process
 func TestTurnsOutliveANode(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)

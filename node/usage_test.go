@@ -11,6 +11,7 @@ import (
 	"muster/test/testkit"
 )
 
+//muster:race release runs a whole cluster in one process
 func TestUsageCoversTheCluster(t *testing.T) {
 	t.Parallel()
 	ctx := patient(t)
