@@ -282,5 +282,6 @@ var Kinds = []*Kind{
 	{Name: "resident lobby", Place: section('y'), Erasure: Anonymous},
 	{Name: "room with work for a bot", Place: section('b'), Erasure: Anonymous, Since: release.V04},
 	{Name: "names told", Place: section('n'), Erasure: Anonymous},
+	{Name: "finished migration", Place: section('g'), Erasure: Anonymous, Since: release.V06},
 	{Name: "recovery record", Place: section(0), Erasure: Anonymous},
 }

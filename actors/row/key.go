@@ -27,6 +27,7 @@ const (
 	kindDurable         = 'r'
 	kindAwake           = 'y'
 	kindBotWork         = 'b'
+	kindMigrated        = 'g'
 
 	ofProfile = 0 // of the kinds of rows of a user; the others: see kinds
 )
@@ -208,6 +209,10 @@ func ReferencesKnownKey() []byte { return []byte{kindReferencesKnown} }
 // ReferencesKnown returns that row.
 func ReferencesKnown() Write { return Put(ReferencesKnownKey(), codec.Empty()) }
 
+// ReceiptsMigrated returns the row which states that this shard's users have notified their rooms if they hide their
+// receipts. Before level 0.6, they did not.
+func ReceiptsMigrated() Write { return Put([]byte{kindMigrated}, codec.Empty()) }
+
 // Users returns the range of the rows of an application's users, after one of them.
 func Users(app, after string) Range {
 	r := withPrefix(codec.AppendID([]byte{kindUser}, app))
@@ -232,6 +237,7 @@ var names = map[byte]string{
 	kindVAPID:           "VAPID key",
 	kindAwake:           "lobby that is awake",
 	kindBotWork:         "room with work for a bot",
+	kindMigrated:        "finished migration",
 	kindCounters:        "counters",
 	kindExpiry:          "expiry",
 	kindReferencesKnown: "names told",
