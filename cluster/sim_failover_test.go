@@ -11,6 +11,7 @@ import (
 // away are without one: a network of up to 1 ms unless the case says otherwise, no other fault.
 //
 //muster:kind pure
+//muster:tier more
 func TestSimFailover(t *testing.T) {
 	for _, c := range []struct {
 		name     string

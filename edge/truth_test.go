@@ -182,6 +182,7 @@ func TestReconnectIsNoInput(t *testing.T) {
 // same times.
 //
 //muster:race manual idles through an hour or more of virtual time
+//muster:tier more
 func TestHidingIsAGoodbye(t *testing.T) {
 	for name, before := range map[string]func(a, other *client){
 		"just now": func(*client, *client) {},

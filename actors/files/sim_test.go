@@ -208,6 +208,8 @@ const simSeeds = 400
 func TestSim(t *testing.T) { simtest.Run(t, simtest.Options{Seeds: simSeeds}, simulate(nil)) }
 
 // Each history is repeated with a crash before and after the commit of each of its steps.
+//
+//muster:tier more
 func TestCrashAtEveryStep(t *testing.T) {
 	_, seeds, _ := simtest.Seeds(t, 8)
 	crashes, messages := 0, 0

@@ -187,6 +187,8 @@ func (s *sim) checkCrowd(want []string) {
 }
 
 // TestSimOfModes is TestSim for a room that grows.
+//
+//muster:tier more
 func TestSimOfModes(t *testing.T) { runSeeds(t, bug{grows: true}) }
 
 // ofModes is a defect that meddles with a room that grows after each step. was is its mode before.

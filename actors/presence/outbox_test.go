@@ -51,6 +51,8 @@ func (d *desk) letter(size int) Publish {
 }
 
 // TestOutboxModel drives one outbox to its bounds: entries, bytes, windows, gaps.
+//
+//muster:tier more
 func TestOutboxModel(t *testing.T) {
 	for seed := range int64(4) {
 		r := rand.New(rand.NewSource(seed))

@@ -312,6 +312,7 @@ func (s *sim) fault() {
 
 const simSeeds = 100
 
+//muster:tier more
 func TestSim(t *testing.T) {
 	options := simtest.Options{Seeds: simSeeds, RepeatEvery: 1}
 	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {

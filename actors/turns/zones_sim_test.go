@@ -132,6 +132,7 @@ func (s *sim) standOff() {
 
 const zoneSeeds = 120
 
+//muster:tier more
 func TestSimZones(t *testing.T) {
 	options := simtest.Options{Seeds: zoneSeeds, RepeatEvery: 20}
 	simtest.Run(t, options, func(_ *testing.T, seed uint64) (string, string) {

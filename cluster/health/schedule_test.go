@@ -144,6 +144,7 @@ func TestOmittedProbesCountTowardTheTotal(t *testing.T) {
 	}
 }
 
+//muster:tier more
 func TestLargeClusterSim(t *testing.T) {
 	eachScenario := simtest.Options{Seeds: uint64(len(scenarios))}
 	simtest.Run(t, eachScenario, func(_ *testing.T, seed uint64) (_, failure string) {

@@ -423,6 +423,7 @@ func (m *model) fingerprint() string { return fmt.Sprint(m.r.Uint64(), m.at.Unix
 const simSeeds = 60
 
 //muster:kind pure
+//muster:tier more
 func TestHistories(t *testing.T) {
 	simtest.Run(t, simtest.Options{Seeds: simSeeds}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		m := history(seed, "")
