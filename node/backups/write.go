@@ -113,7 +113,7 @@ func (r *round) storeBackup(ctx context.Context, b *Backup,
 // upload streams a backup from the cluster through verification and encryption to the location, and visits its new
 // rows. It completes b, and returns the backup's manifest and checksum.
 func (s *Scheduler) upload(ctx context.Context, b *Backup, base *persistence.Manifest,
-	visit func(key, value []byte) error) (manifest *persistence.Manifest, sum string, err error) {
+	visit func(key, value []byte) error) (*persistence.Manifest, string, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var stages errgroup.Group
 	defer stages.Wait()
@@ -142,6 +142,7 @@ func (s *Scheduler) upload(ctx context.Context, b *Backup, base *persistence.Man
 	}
 	b.Key = b.buildKey()
 	hash := sha256.New()
+	var manifest *persistence.Manifest // not a named result, because the stage can outlast a failed upload
 	file := stage(func(w io.Writer) error {
 		encrypted, err := s.cfg.Recipients.encrypt(io.MultiWriter(w, hash))
 		if err != nil {
