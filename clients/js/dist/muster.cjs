@@ -1467,11 +1467,15 @@ var IdentityCacheStore = class {
 		const key = await this.#locate(identity, name);
 		return {
 			load: () => key && this.#read(key),
+			remove: () => key && this.#write(key, ""),
 			save: async (value) => {
 				if (!key || !identity.app) return;
 				await Promise.all([key === name && this.#write(ownerKey(name), identity.app), this.#write(key, value)]);
 			}
 		};
+	}
+	removePlain(name) {
+		return this.#write(name, "");
 	}
 	async forget(identity, name) {
 		const key = await this.#locate(identity, name);
@@ -1647,8 +1651,14 @@ var DeviceCache = class {
 	}
 	remove(known, isSignOut) {
 		const given = known.user || this.named.user;
+		const open = this.#open;
 		this.close();
 		this.#enqueue(async () => {
+			if (open?.item && isSameIdentity(open.identity, known)) await open.item.remove();
+			else if (given && !known.app) await this.#own.removePlain(nameOf({
+				app: "",
+				user: given
+			}));
 			const last = await this.#store.getItem(this.#prefix + LAST_USER);
 			const user = given || last;
 			if (!user) return;

@@ -1632,16 +1632,21 @@ var IdentityCacheStore = class {
 		this.#prefix = prefix;
 		this.#queues = queues;
 	}
-	/** Finds an identity's item once, so that saving it needs no read. A page that is unloading has no time for one. */
+	/** Finds an identity's item once, so that a change needs no read. A page that is unloading has no time for one. */
 	async open(identity, name) {
 		const key = await this.#locate(identity, name);
 		return {
 			load: () => key && this.#read(key),
+			remove: () => key && this.#write(key, ""),
 			save: async (value) => {
 				if (!key || !identity.app) return;
 				await Promise.all([key === name && this.#write(ownerKey(name), identity.app), this.#write(key, value)]);
 			}
 		};
+	}
+	/** Removes the value under the plain key without a read, whichever app owns it. */
+	removePlain(name) {
+		return this.#write(name, "");
 	}
 	/** Removes a value and its owner. */
 	async forget(identity, name) {
@@ -1836,8 +1841,14 @@ var DeviceCache = class {
 	/** Removes an identity's data. An unknown user stands for the last one, and an unknown app for all of theirs. */
 	remove(known, isSignOut) {
 		const given = known.user || this.named.user;
+		const open = this.#open;
 		this.close();
 		this.#enqueue(async () => {
+			if (open?.item && isSameIdentity(open.identity, known)) await open.item.remove();
+			else if (given && !known.app) await this.#own.removePlain(nameOf({
+				app: "",
+				user: given
+			}));
 			const last = await this.#store.getItem(this.#prefix + LAST_USER);
 			const user = given || last;
 			if (!user) return;

@@ -176,8 +176,12 @@ export class DeviceCache {
   /** Removes an identity's data. An unknown user stands for the last one, and an unknown app for all of theirs. */
   remove(known: Identity, isSignOut: boolean): void {
     const given = known.user || this.named.user;
+    const open = this.#open;
     this.close();
     this.#enqueue(async () => {
+      // The messages go before any read, because a page often unloads right after a sign-out.
+      if (open?.item && isSameIdentity(open.identity, known)) await open.item.remove();
+      else if (given && !known.app) await this.#own.removePlain(nameOf({ app: "", user: given }));
       const last = await this.#store.getItem(this.#prefix + LAST_USER);
       const user = given || last;
       if (!user) return;

@@ -90,6 +90,8 @@ export class IdentityStore implements Store {
 export interface CacheItem {
   load(): Value | Promise<Value>;
   save(value: string): Promise<void>;
+  /** Removes the value, but not its owner. */
+  remove(): unknown;
 }
 
 /** @internal Divides the asynchronous store of the `cache` option among identities, and lists each user's apps. */
@@ -105,16 +107,21 @@ export class IdentityCacheStore {
     this.#queues = queues;
   }
 
-  /** Finds an identity's item once, so that saving it needs no read. A page that is unloading has no time for one. */
+  /** Finds an identity's item once, so that a change needs no read. A page that is unloading has no time for one. */
   async open(identity: Identity, name: string): Promise<CacheItem> {
     const key = await this.#locate(identity, name);
     return {
       load: () => key && this.#read(key),
+      remove: () => key && this.#write(key, ""),
       save: async (value) => {
         if (!key || !identity.app) return; // without an app, the client has received nothing
         await Promise.all([key === name && this.#write(ownerKey(name), identity.app), this.#write(key, value)]);
       },
     };
+  }
+  /** Removes the value under the plain key without a read, whichever app owns it. */
+  removePlain(name: string): unknown {
+    return this.#write(name, "");
   }
   /** Removes a value and its owner. */
   async forget(identity: Identity, name: string): Promise<void> {

@@ -293,6 +293,16 @@ test("an offline start does not guess among several apps", async () => {
   assert.deepEqual(tab.shown, [...EVERYTHING.shown, "new"]);
 });
 
+for (const app of ["default", "acme"])
+  test(`a sign-out of ${app} removes the cache although the page unloads before any read`, async (t) => {
+    await fill(app);
+    const tab = await online(app);
+    t.mock.method(cache, "getItem", () => new Promise(() => {}));
+    tab.muster.bye();
+    await settle();
+    assert.doesNotMatch([...cache.items.values()].join(), /cached/);
+  });
+
 test("a sign-out that knows no app leaves nothing in any", async () => {
   await fill("acme");
   await fill("default");
