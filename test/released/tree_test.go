@@ -43,7 +43,7 @@ var installed = []string{"clients/js/node_modules", "node/testdata/pusher/node_m
 // or its backups, come from this checkout, because a release refuses the rows of a later one.
 const oldCLI = `#!/bin/sh
 case " $* " in
-" serve "* | " verify "* | " restore "* | *" --data "*) exec '%s' "$@" ;;
+" serve "* | " verify "* | " restore "* | " rehearse "* | *" --data "*) exec '%s' "$@" ;;
 *) exec '%s' "$@" ;;
 esac
 `
