@@ -57,6 +57,8 @@ func TestChooseKey(t *testing.T) {
 }
 
 // A backup that was made by hand and encrypted is restored with the ledger, if the setting names its location.
+//
+//muster:race release overloads its nodes unless it runs alone
 func TestRestoreFileWithLedger(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

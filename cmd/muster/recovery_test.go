@@ -66,6 +66,7 @@ func (b backedUp) hasMember(n *node.Node, user string) bool {
 	return strings.Contains(testkit.Call(b.t, n.APIURL(), "/v1/rooms/team:1/members", ""), fmt.Sprintf("%q", user))
 }
 
+//muster:race release overloads its nodes unless it runs alone
 func TestSkippedErasuresStayUndone(t *testing.T) {
 	t.Parallel()
 	b, n := newBackedUp(t)
@@ -90,6 +91,7 @@ func TestSkippedErasuresStayUndone(t *testing.T) {
 	}
 }
 
+//muster:race release overloads its nodes unless it runs alone
 func TestTakeoverRepeatsErasuresSinceTheRestore(t *testing.T) {
 	t.Parallel()
 	b, n := newBackedUp(t)
@@ -101,6 +103,7 @@ func TestTakeoverRepeatsErasuresSinceTheRestore(t *testing.T) {
 	}
 }
 
+//muster:race release overloads its nodes unless it runs alone
 func TestEmptyNodeFindsBackups(t *testing.T) {
 	t.Parallel()
 	b, n := newBackedUp(t)
@@ -123,6 +126,7 @@ func TestEmptyNodeFindsBackups(t *testing.T) {
 	b.serve(cfg.Data) // it shares the location from now on
 }
 
+//muster:race release overloads its nodes unless it runs alone
 func TestOnlyPromotionEndsACopy(t *testing.T) {
 	t.Parallel()
 	b, n := newBackedUp(t)
@@ -160,6 +164,7 @@ func TestDirectoryWithCredentialsIsNoGoodBackup(t *testing.T) {
 	}
 }
 
+//muster:race release overloads its nodes unless it runs alone
 func TestCopySendsNoPushUntilItIsPromoted(t *testing.T) {
 	t.Parallel()
 	b, n := newBackedUp(t)
@@ -192,6 +197,7 @@ func TestCopySendsNoPushUntilItIsPromoted(t *testing.T) {
 	wait.Until(t, "the push that was held back", func() bool { return len(provider.Accepted("a1")) > 0 })
 }
 
+//muster:race release overloads its nodes unless it runs alone
 func TestFirstIncrementAfterARestartHasOnlyTheChanges(t *testing.T) {
 	t.Parallel()
 	const rooms = 20

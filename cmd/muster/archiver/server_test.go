@@ -241,6 +241,7 @@ func TestRoundTripThroughAFailover(t *testing.T) {
 	expectParts(t, target.call("GET", "rooms/"+direct+"/messages?user=bob", ""), "hello", "back")
 }
 
+//muster:race release handles large amounts of data
 func TestInterruptedImportResumes(t *testing.T) {
 	t.Parallel()
 	var users, history strings.Builder
@@ -275,6 +276,8 @@ func TestInterruptedImportResumes(t *testing.T) {
 }
 
 // Each small reply rewrites a large parent, so one batch of them takes several steps.
+//
+//muster:race release handles large amounts of data
 func TestLargeWritesTakeSeveralSteps(t *testing.T) {
 	t.Parallel()
 	const n = 600
