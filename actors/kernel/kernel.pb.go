@@ -26,12 +26,13 @@ const (
 // DedupeRecord is the outcome of a command with a client ID. A retry is answered from it.
 type DedupeRecord struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`      // the log entry that the command created, if any
-	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`              // Unix ms
-	Digest        uint64                 `protobuf:"varint,3,opt,name=digest,proto3" json:"digest,omitempty"`      // Input.Digest
-	Partial       bool                   `protobuf:"varint,4,opt,name=partial,proto3" json:"partial,omitempty"`    // Reply.Refused was not empty
-	Existed       bool                   `protobuf:"varint,5,opt,name=existed,proto3" json:"existed,omitempty"`    // the field `existed` of the reply to room.join or queue.join
-	Rejected      bool                   `protobuf:"varint,50,opt,name=rejected,proto3" json:"rejected,omitempty"` // the command was rejected, and a retry must be rejected too
+	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`       // the log entry that the command created, if any
+	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`               // Unix ms
+	Digest        uint64                 `protobuf:"varint,3,opt,name=digest,proto3" json:"digest,omitempty"`       // Input.Digest
+	Partial       bool                   `protobuf:"varint,4,opt,name=partial,proto3" json:"partial,omitempty"`     // Reply.Refused was not empty
+	Existed       bool                   `protobuf:"varint,5,opt,name=existed,proto3" json:"existed,omitempty"`     // the field `existed` of the reply to room.join or queue.join
+	Rejected      bool                   `protobuf:"varint,50,opt,name=rejected,proto3" json:"rejected,omitempty"`  // the command was rejected, and a retry must be rejected too
+	Finished      bool                   `protobuf:"varint,610,opt,name=finished,proto3" json:"finished,omitempty"` // see link.KeyUse.finish
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -104,6 +105,13 @@ func (x *DedupeRecord) GetExisted() bool {
 func (x *DedupeRecord) GetRejected() bool {
 	if x != nil {
 		return x.Rejected
+	}
+	return false
+}
+
+func (x *DedupeRecord) GetFinished() bool {
+	if x != nil {
+		return x.Finished
 	}
 	return false
 }
@@ -251,14 +259,15 @@ var File_actors_kernel_kernel_proto protoreflect.FileDescriptor
 
 const file_actors_kernel_kernel_proto_rawDesc = "" +
 	"\n" +
-	"\x1aactors/kernel/kernel.proto\x12\rmuster.kernel\"\x9e\x01\n" +
+	"\x1aactors/kernel/kernel.proto\x12\rmuster.kernel\"\xbb\x01\n" +
 	"\fDedupeRecord\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\x04R\x06digest\x12\x18\n" +
 	"\apartial\x18\x04 \x01(\bR\apartial\x12\x18\n" +
 	"\aexisted\x18\x05 \x01(\bR\aexisted\x12\x1a\n" +
-	"\brejected\x182 \x01(\bR\brejected\"\x95\x01\n" +
+	"\brejected\x182 \x01(\bR\brejected\x12\x1b\n" +
+	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\"\x95\x01\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\x06R\vfingerprint\x12\x12\n" +

@@ -2139,6 +2139,7 @@ type Act struct {
 	SessionFull      bool              `protobuf:"varint,82,opt,name=session_full,json=sessionFull,proto3" json:"session_full,omitempty"`                // the caller's session cannot enter the room, so a lobby must not seat them
 	Resender         *Resender         `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
 	Sessionless      bool              `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
+	Keyed            bool              `protobuf:"varint,610,opt,name=keyed,proto3" json:"keyed,omitempty"`                                              // the ID is a hash of the content, so a retry may write its JSON differently; since 0.6
 	Cancel           bool              `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied
 	BlockedBy        []string          `protobuf:"bytes,232,rep,name=blocked_by,json=blockedBy,proto3" json:"blocked_by,omitempty"`                      // see Standing and request.NeedsBlockers
 	Enter            *RoomCommand      `protobuf:"bytes,210,opt,name=enter,proto3" json:"enter,omitempty"`                                               // with room: an enter to apply with the reply, if the command seats user in a lobby
@@ -2582,6 +2583,13 @@ func (x *Act) GetResender() *Resender {
 func (x *Act) GetSessionless() bool {
 	if x != nil {
 		return x.Sessionless
+	}
+	return false
+}
+
+func (x *Act) GetKeyed() bool {
+	if x != nil {
+		return x.Keyed
 	}
 	return false
 }
@@ -3504,6 +3512,7 @@ type Publish struct {
 	AnyDevice     bool                   `protobuf:"varint,8,opt,name=any_device,json=anyDevice,proto3" json:"any_device,omitempty"` // drop the entry once any one device has acknowledged it
 	Type          uint32                 `protobuf:"varint,9,opt,name=type,proto3" json:"type,omitempty"`                            // presence.EntryType; only in a transfer
 	Cause         string                 `protobuf:"bytes,230,opt,name=cause,proto3" json:"cause,omitempty"`                         // presence.Publish.Cause; only in a transfer
+	Keyed         bool                   `protobuf:"varint,610,opt,name=keyed,proto3" json:"keyed,omitempty"`                        // as in Act
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3606,6 +3615,13 @@ func (x *Publish) GetCause() string {
 		return x.Cause
 	}
 	return ""
+}
+
+func (x *Publish) GetKeyed() bool {
+	if x != nil {
+		return x.Keyed
+	}
+	return false
 }
 
 type Published struct {
@@ -8937,6 +8953,7 @@ type Quick struct {
 	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`           // its client_id, 16 bytes
 	Refused       string                 `protobuf:"bytes,3,opt,name=refused,proto3" json:"refused,omitempty"` // the previously suggested lobby, which rejected the join
 	Backend       bool                   `protobuf:"varint,4,opt,name=backend,proto3" json:"backend,omitempty"`
+	Keyed         bool                   `protobuf:"varint,610,opt,name=keyed,proto3" json:"keyed,omitempty"` // as in Act
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8995,6 +9012,13 @@ func (x *Quick) GetRefused() string {
 func (x *Quick) GetBackend() bool {
 	if x != nil {
 		return x.Backend
+	}
+	return false
+}
+
+func (x *Quick) GetKeyed() bool {
+	if x != nil {
+		return x.Keyed
 	}
 	return false
 }
@@ -9328,6 +9352,7 @@ type Ask struct {
 	//	*Ask_BotRooms
 	//	*Ask_FirstUse
 	What          isAsk_What `protobuf_oneof:"what"`
+	KeyUse        *KeyUse    `protobuf:"bytes,610,opt,name=key_use,json=keyUse,proto3" json:"key_use,omitempty"` // with first_use; release 0.5 ignores it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9732,6 +9757,13 @@ func (x *Ask) GetFirstUse() []byte {
 	return nil
 }
 
+func (x *Ask) GetKeyUse() *KeyUse {
+	if x != nil {
+		return x.KeyUse
+	}
+	return nil
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -9964,6 +9996,83 @@ func (*Ask_BotRooms) isAsk_What() {}
 
 func (*Ask_FirstUse) isAsk_What() {}
 
+// KeyUse accompanies Ask.first_use, which is a hash of both a key and its content.
+type KeyUse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`           // the 16-byte hash of the key alone
+	Request       uint64                 `protobuf:"fixed64,2,opt,name=request,proto3" json:"request,omitempty"` // with key: a hash of the request, which is recorded if the key is new
+	Strict        bool                   `protobuf:"varint,3,opt,name=strict,proto3" json:"strict,omitempty"`    // with key: answer ID_REUSED if the key was first used for another request
+	Legacy        bool                   `protobuf:"varint,4,opt,name=legacy,proto3" json:"legacy,omitempty"`    // first_use is release 0.5's hash; above that level, a new one gets no row and no time
+	Finish        bool                   `protobuf:"varint,5,opt,name=finish,proto3" json:"finish,omitempty"`    // record that the request has finished
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeyUse) Reset() {
+	*x = KeyUse{}
+	mi := &file_actors_link_link_proto_msgTypes[92]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeyUse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeyUse) ProtoMessage() {}
+
+func (x *KeyUse) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[92]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeyUse.ProtoReflect.Descriptor instead.
+func (*KeyUse) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+}
+
+func (x *KeyUse) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *KeyUse) GetRequest() uint64 {
+	if x != nil {
+		return x.Request
+	}
+	return 0
+}
+
+func (x *KeyUse) GetStrict() bool {
+	if x != nil {
+		return x.Strict
+	}
+	return false
+}
+
+func (x *KeyUse) GetLegacy() bool {
+	if x != nil {
+		return x.Legacy
+	}
+	return false
+}
+
+func (x *KeyUse) GetFinish() bool {
+	if x != nil {
+		return x.Finish
+	}
+	return false
+}
+
 // GamesQuery asks a shard for the running games with turns that a user plays in its lobbies.
 type GamesQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -9976,7 +10085,7 @@ type GamesQuery struct {
 
 func (x *GamesQuery) Reset() {
 	*x = GamesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9988,7 +10097,7 @@ func (x *GamesQuery) String() string {
 func (*GamesQuery) ProtoMessage() {}
 
 func (x *GamesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10001,7 +10110,7 @@ func (x *GamesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamesQuery.ProtoReflect.Descriptor instead.
 func (*GamesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *GamesQuery) GetUser() string {
@@ -10039,7 +10148,7 @@ type RoomQuery struct {
 
 func (x *RoomQuery) Reset() {
 	*x = RoomQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10051,7 +10160,7 @@ func (x *RoomQuery) String() string {
 func (*RoomQuery) ProtoMessage() {}
 
 func (x *RoomQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10064,7 +10173,7 @@ func (x *RoomQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
 func (*RoomQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *RoomQuery) GetFilter() *wire.RoomList {
@@ -10101,7 +10210,7 @@ type Uploads struct {
 
 func (x *Uploads) Reset() {
 	*x = Uploads{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10113,7 +10222,7 @@ func (x *Uploads) String() string {
 func (*Uploads) ProtoMessage() {}
 
 func (x *Uploads) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10126,7 +10235,7 @@ func (x *Uploads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
 func (*Uploads) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Uploads) GetRoom() string {
@@ -10175,7 +10284,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10187,7 +10296,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10200,7 +10309,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Relay) GetEdge() string {
@@ -10288,7 +10397,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10300,7 +10409,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10313,7 +10422,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Post) GetApp() string {
@@ -10369,7 +10478,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10381,7 +10490,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10394,7 +10503,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -10426,7 +10535,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10438,7 +10547,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10451,7 +10560,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Counted) GetApp() string {
@@ -10516,7 +10625,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10528,7 +10637,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10541,7 +10650,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Bearer) GetUser() string {
@@ -10585,7 +10694,7 @@ type EvidenceQuery struct {
 
 func (x *EvidenceQuery) Reset() {
 	*x = EvidenceQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10597,7 +10706,7 @@ func (x *EvidenceQuery) String() string {
 func (*EvidenceQuery) ProtoMessage() {}
 
 func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10610,7 +10719,7 @@ func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvidenceQuery.ProtoReflect.Descriptor instead.
 func (*EvidenceQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *EvidenceQuery) GetRoom() string {
@@ -10646,7 +10755,7 @@ type Evidence struct {
 
 func (x *Evidence) Reset() {
 	*x = Evidence{}
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10658,7 +10767,7 @@ func (x *Evidence) String() string {
 func (*Evidence) ProtoMessage() {}
 
 func (x *Evidence) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10671,7 +10780,7 @@ func (x *Evidence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Evidence.ProtoReflect.Descriptor instead.
 func (*Evidence) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Evidence) GetContent() *wire.ReportedContent {
@@ -10706,7 +10815,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10718,7 +10827,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10731,7 +10840,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Erased) GetUser() string {
@@ -10761,7 +10870,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10773,7 +10882,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10786,7 +10895,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Removal) GetUser() string {
@@ -10821,7 +10930,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10833,7 +10942,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10846,7 +10955,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -10875,7 +10984,7 @@ type PushTest struct {
 
 func (x *PushTest) Reset() {
 	*x = PushTest{}
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10887,7 +10996,7 @@ func (x *PushTest) String() string {
 func (*PushTest) ProtoMessage() {}
 
 func (x *PushTest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10900,7 +11009,7 @@ func (x *PushTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushTest.ProtoReflect.Descriptor instead.
 func (*PushTest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *PushTest) GetUser() string {
@@ -10927,7 +11036,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10939,7 +11048,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10952,7 +11061,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -10972,7 +11081,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10984,7 +11093,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10997,7 +11106,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -11026,7 +11135,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11038,7 +11147,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11051,7 +11160,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -11088,7 +11197,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11100,7 +11209,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11113,7 +11222,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Consent) GetBy() string {
@@ -11149,7 +11258,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11161,7 +11270,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11174,7 +11283,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Party) GetRoom() string {
@@ -11209,7 +11318,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11221,7 +11330,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11234,7 +11343,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Companion) GetUser() string {
@@ -11270,7 +11379,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11282,7 +11391,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11295,7 +11404,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Naming) GetUser() string {
@@ -11324,7 +11433,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11336,7 +11445,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11349,7 +11458,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -11384,7 +11493,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11396,7 +11505,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11409,7 +11518,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -11444,7 +11553,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11456,7 +11565,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11469,7 +11578,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -11504,7 +11613,7 @@ type DeadLettersPage struct {
 
 func (x *DeadLettersPage) Reset() {
 	*x = DeadLettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11516,7 +11625,7 @@ func (x *DeadLettersPage) String() string {
 func (*DeadLettersPage) ProtoMessage() {}
 
 func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11529,7 +11638,7 @@ func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersPage.ProtoReflect.Descriptor instead.
 func (*DeadLettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *DeadLettersPage) GetAfter() uint64 {
@@ -11564,7 +11673,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11576,7 +11685,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11589,7 +11698,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -11666,7 +11775,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11678,7 +11787,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11691,7 +11800,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -11725,7 +11834,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11737,7 +11846,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11750,7 +11859,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Explain) GetUser() string {
@@ -11807,13 +11916,14 @@ type Answer struct {
 	Counted            []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
 	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"`                                   // census of a shard: the edge nodes with which it has links
 	FirstUsedAt        int64                  `protobuf:"varint,477,opt,name=first_used_at,json=firstUsedAt,proto3" json:"first_used_at,omitempty"` // first_use: Unix ms
+	Finished           bool                   `protobuf:"varint,610,opt,name=finished,proto3" json:"finished,omitempty"`                            // first_use: see KeyUse.finish
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[120]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11825,7 +11935,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[120]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11838,7 +11948,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{120}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -12107,6 +12217,13 @@ func (x *Answer) GetFirstUsedAt() int64 {
 	return 0
 }
 
+func (x *Answer) GetFinished() bool {
+	if x != nil {
+		return x.Finished
+	}
+	return false
+}
+
 // Export asks for a page of an archive. Answer.json is an archive.Page. Without room, user and erased, the page has the
 // shard's profiles.
 type Export struct {
@@ -12121,7 +12238,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_actors_link_link_proto_msgTypes[121]
+	mi := &file_actors_link_link_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12133,7 +12250,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[121]
+	mi := &file_actors_link_link_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12146,7 +12263,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{121}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Export) GetRoom() string {
@@ -12344,7 +12461,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xe1\x0f\n" +
+	"\t_inactive\"\xf8\x0f\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -12403,7 +12520,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\ridempotent_id\x18Q \x01(\fR\fidempotentId\x12!\n" +
 	"\fsession_full\x18R \x01(\bR\vsessionFull\x121\n" +
 	"\bresender\x18S \x01(\v2\x15.muster.link.ResenderR\bresender\x12 \n" +
-	"\vsessionless\x18Z \x01(\bR\vsessionless\x12\x17\n" +
+	"\vsessionless\x18Z \x01(\bR\vsessionless\x12\x15\n" +
+	"\x05keyed\x18\xe2\x04 \x01(\bR\x05keyed\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x1e\n" +
 	"\n" +
 	"blocked_by\x18\xe8\x01 \x03(\tR\tblockedBy\x12/\n" +
@@ -12470,7 +12588,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x0fContactsChanged\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12+\n" +
-	"\x04rows\x18\x03 \x03(\v2\x17.muster.link.ContactRowR\x04rows\"\xf5\x01\n" +
+	"\x04rows\x18\x03 \x03(\v2\x17.muster.link.ContactRowR\x04rows\"\x8c\x02\n" +
 	"\aPublish\x12\x16\n" +
 	"\x06sender\x18\x01 \x01(\tR\x06sender\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\fR\x02id\x12\x1b\n" +
@@ -12482,7 +12600,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
 	"any_device\x18\b \x01(\bR\tanyDevice\x12\x12\n" +
 	"\x04type\x18\t \x01(\rR\x04type\x12\x15\n" +
-	"\x05cause\x18\xe6\x01 \x01(\tR\x05cause\"g\n" +
+	"\x05cause\x18\xe6\x01 \x01(\tR\x05cause\x12\x15\n" +
+	"\x05keyed\x18\xe2\x04 \x01(\bR\x05keyed\"g\n" +
 	"\tPublished\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x0e\n" +
@@ -12948,12 +13067,13 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06friend\x18\x05 \x01(\tH\x00R\x06friend\x12\x12\n" +
 	"\x03try\x18\x06 \x01(\bH\x00R\x03try\x12\x0e\n" +
 	"\x02id\x18P \x01(\fR\x02idB\x06\n" +
-	"\x04what\"t\n" +
+	"\x04what\"\x8b\x01\n" +
 	"\x05Quick\x12'\n" +
 	"\x04join\x18\x01 \x01(\v2\x13.muster.v1.RoomJoinR\x04join\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\fR\x02id\x12\x18\n" +
 	"\arefused\x18\x03 \x01(\tR\arefused\x12\x18\n" +
-	"\abackend\x18\x04 \x01(\bR\abackend\"^\n" +
+	"\abackend\x18\x04 \x01(\bR\abackend\x12\x15\n" +
+	"\x05keyed\x18\xe2\x04 \x01(\bR\x05keyed\"^\n" +
 	"\x05Found\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12(\n" +
 	"\x04page\x18\x02 \x01(\v2\x14.muster.v1.LobbyPageR\x04page\x12\x17\n" +
@@ -12974,7 +13094,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\xa7\x0e\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\xd6\x0e\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -13017,8 +13137,15 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06export\x18\xcd\x01 \x01(\v2\x13.muster.link.ExportH\x00R\x06export\x125\n" +
 	"\tpush_test\x18\xe1\x01 \x01(\v2\x15.muster.link.PushTestH\x00R\bpushTest\x125\n" +
 	"\tbot_rooms\x18\x86\x03 \x01(\v2\x15.muster.link.BotRoomsH\x00R\bbotRooms\x12\x1e\n" +
-	"\tfirst_use\x18\xdd\x03 \x01(\fH\x00R\bfirstUseB\x06\n" +
-	"\x04what\"N\n" +
+	"\tfirst_use\x18\xdd\x03 \x01(\fH\x00R\bfirstUse\x12-\n" +
+	"\akey_use\x18\xe2\x04 \x01(\v2\x13.muster.link.KeyUseR\x06keyUseB\x06\n" +
+	"\x04what\"|\n" +
+	"\x06KeyUse\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
+	"\arequest\x18\x02 \x01(\x06R\arequest\x12\x16\n" +
+	"\x06strict\x18\x03 \x01(\bR\x06strict\x12\x16\n" +
+	"\x06legacy\x18\x04 \x01(\bR\x06legacy\x12\x16\n" +
+	"\x06finish\x18\x05 \x01(\bR\x06finish\"N\n" +
 	"\n" +
 	"GamesQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x10\n" +
@@ -13145,7 +13272,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xb9\v\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xd6\v\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -13189,7 +13316,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04self\x18n \x01(\v2\x15.muster.link.SelfViewR\x04self\x12.\n" +
 	"\acounted\x18o \x03(\v2\x14.muster.link.CountedR\acounted\x12\x14\n" +
 	"\x05edges\x18p \x03(\tR\x05edges\x12#\n" +
-	"\rfirst_used_at\x18\xdd\x03 \x01(\x03R\vfirstUsedAt\x1a9\n" +
+	"\rfirst_used_at\x18\xdd\x03 \x01(\x03R\vfirstUsedAt\x12\x1b\n" +
+	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"^\n" +
@@ -13259,7 +13387,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 124)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 125)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                     // 0: muster.link.Code
 	(Cause)(0),                    // 1: muster.link.Cause
@@ -13355,55 +13483,56 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*ChannelQuery)(nil),          // 91: muster.link.ChannelQuery
 	(*Channel)(nil),               // 92: muster.link.Channel
 	(*Ask)(nil),                   // 93: muster.link.Ask
-	(*GamesQuery)(nil),            // 94: muster.link.GamesQuery
-	(*RoomQuery)(nil),             // 95: muster.link.RoomQuery
-	(*Uploads)(nil),               // 96: muster.link.Uploads
-	(*Relay)(nil),                 // 97: muster.link.Relay
-	(*Post)(nil),                  // 98: muster.link.Post
-	(*Census)(nil),                // 99: muster.link.Census
-	(*Counted)(nil),               // 100: muster.link.Counted
-	(*Bearer)(nil),                // 101: muster.link.Bearer
-	(*EvidenceQuery)(nil),         // 102: muster.link.EvidenceQuery
-	(*Evidence)(nil),              // 103: muster.link.Evidence
-	(*Erased)(nil),                // 104: muster.link.Erased
-	(*Removal)(nil),               // 105: muster.link.Removal
-	(*Settle)(nil),                // 106: muster.link.Settle
-	(*PushTest)(nil),              // 107: muster.link.PushTest
-	(*Vapid)(nil),                 // 108: muster.link.Vapid
-	(*VapidKey)(nil),              // 109: muster.link.VapidKey
-	(*Viewers)(nil),               // 110: muster.link.Viewers
-	(*Consent)(nil),               // 111: muster.link.Consent
-	(*Party)(nil),                 // 112: muster.link.Party
-	(*Companion)(nil),             // 113: muster.link.Companion
-	(*Naming)(nil),                // 114: muster.link.Naming
-	(*Sights)(nil),                // 115: muster.link.Sights
-	(*ContactsPage)(nil),          // 116: muster.link.ContactsPage
-	(*EventsPage)(nil),            // 117: muster.link.EventsPage
-	(*DeadLettersPage)(nil),       // 118: muster.link.DeadLettersPage
-	(*Event)(nil),                 // 119: muster.link.Event
-	(*OnlinePage)(nil),            // 120: muster.link.OnlinePage
-	(*Explain)(nil),               // 121: muster.link.Explain
-	(*Answer)(nil),                // 122: muster.link.Answer
-	(*Export)(nil),                // 123: muster.link.Export
-	nil,                           // 124: muster.link.OccupantChange.KickedEntry
-	nil,                           // 125: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),          // 126: muster.v1.Command
-	(*wire.RoomMessage)(nil),      // 127: muster.v1.RoomMessage
-	(*wire.Reply)(nil),            // 128: muster.v1.Reply
-	(*wire.Push)(nil),             // 129: muster.v1.Push
-	(*wire.Profile)(nil),          // 130: muster.v1.Profile
-	(*wire.CastPush)(nil),         // 131: muster.v1.CastPush
-	(*wire.ListedLobby)(nil),      // 132: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),        // 133: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),         // 134: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),        // 135: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),         // 136: muster.v1.RoomList
-	(*wire.Report)(nil),           // 137: muster.v1.Report
-	(*wire.ReportedContent)(nil),  // 138: muster.v1.ReportedContent
-	(*wire.MatchPreferences)(nil), // 139: muster.v1.MatchPreferences
-	(*wire.Attachment)(nil),       // 140: muster.v1.Attachment
-	(*wire.OwnGame)(nil),          // 141: muster.v1.OwnGame
-	(*wire.RoomSummary)(nil),      // 142: muster.v1.RoomSummary
+	(*KeyUse)(nil),                // 94: muster.link.KeyUse
+	(*GamesQuery)(nil),            // 95: muster.link.GamesQuery
+	(*RoomQuery)(nil),             // 96: muster.link.RoomQuery
+	(*Uploads)(nil),               // 97: muster.link.Uploads
+	(*Relay)(nil),                 // 98: muster.link.Relay
+	(*Post)(nil),                  // 99: muster.link.Post
+	(*Census)(nil),                // 100: muster.link.Census
+	(*Counted)(nil),               // 101: muster.link.Counted
+	(*Bearer)(nil),                // 102: muster.link.Bearer
+	(*EvidenceQuery)(nil),         // 103: muster.link.EvidenceQuery
+	(*Evidence)(nil),              // 104: muster.link.Evidence
+	(*Erased)(nil),                // 105: muster.link.Erased
+	(*Removal)(nil),               // 106: muster.link.Removal
+	(*Settle)(nil),                // 107: muster.link.Settle
+	(*PushTest)(nil),              // 108: muster.link.PushTest
+	(*Vapid)(nil),                 // 109: muster.link.Vapid
+	(*VapidKey)(nil),              // 110: muster.link.VapidKey
+	(*Viewers)(nil),               // 111: muster.link.Viewers
+	(*Consent)(nil),               // 112: muster.link.Consent
+	(*Party)(nil),                 // 113: muster.link.Party
+	(*Companion)(nil),             // 114: muster.link.Companion
+	(*Naming)(nil),                // 115: muster.link.Naming
+	(*Sights)(nil),                // 116: muster.link.Sights
+	(*ContactsPage)(nil),          // 117: muster.link.ContactsPage
+	(*EventsPage)(nil),            // 118: muster.link.EventsPage
+	(*DeadLettersPage)(nil),       // 119: muster.link.DeadLettersPage
+	(*Event)(nil),                 // 120: muster.link.Event
+	(*OnlinePage)(nil),            // 121: muster.link.OnlinePage
+	(*Explain)(nil),               // 122: muster.link.Explain
+	(*Answer)(nil),                // 123: muster.link.Answer
+	(*Export)(nil),                // 124: muster.link.Export
+	nil,                           // 125: muster.link.OccupantChange.KickedEntry
+	nil,                           // 126: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),          // 127: muster.v1.Command
+	(*wire.RoomMessage)(nil),      // 128: muster.v1.RoomMessage
+	(*wire.Reply)(nil),            // 129: muster.v1.Reply
+	(*wire.Push)(nil),             // 130: muster.v1.Push
+	(*wire.Profile)(nil),          // 131: muster.v1.Profile
+	(*wire.CastPush)(nil),         // 132: muster.v1.CastPush
+	(*wire.ListedLobby)(nil),      // 133: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),        // 134: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),         // 135: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),        // 136: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),         // 137: muster.v1.RoomList
+	(*wire.Report)(nil),           // 138: muster.v1.Report
+	(*wire.ReportedContent)(nil),  // 139: muster.v1.ReportedContent
+	(*wire.MatchPreferences)(nil), // 140: muster.v1.MatchPreferences
+	(*wire.Attachment)(nil),       // 141: muster.v1.Attachment
+	(*wire.OwnGame)(nil),          // 142: muster.v1.OwnGame
+	(*wire.RoomSummary)(nil),      // 143: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -13438,7 +13567,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	66,  // 29: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	72,  // 30: muster.link.Down.room:type_name -> muster.link.RoomReply
 	73,  // 31: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	122, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
+	123, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
 	31,  // 33: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	24,  // 34: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	59,  // 35: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -13450,7 +13579,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	83,  // 41: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
 	17,  // 42: muster.link.Down.bot_news:type_name -> muster.link.BotNews
 	90,  // 43: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	97,  // 44: muster.link.Down.relay:type_name -> muster.link.Relay
+	98,  // 44: muster.link.Down.relay:type_name -> muster.link.Relay
 	41,  // 45: muster.link.Attach.claims:type_name -> muster.link.Claim
 	7,   // 46: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
 	0,   // 47: muster.link.Attached.code:type_name -> muster.link.Code
@@ -13468,24 +13597,24 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	27,  // 59: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	28,  // 60: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	22,  // 61: muster.link.Act.import:type_name -> muster.link.Import
-	126, // 62: muster.link.Act.command:type_name -> muster.v1.Command
+	127, // 62: muster.link.Act.command:type_name -> muster.v1.Command
 	30,  // 63: muster.link.Act.ack:type_name -> muster.link.DeviceAck
 	48,  // 64: muster.link.Act.restrict:type_name -> muster.link.Restrict
 	11,  // 65: muster.link.Act.status_update:type_name -> muster.link.StatusUpdate
 	15,  // 66: muster.link.Act.veto:type_name -> muster.link.Veto
-	110, // 67: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	111, // 67: muster.link.Act.viewers:type_name -> muster.link.Viewers
 	18,  // 68: muster.link.Act.text_check:type_name -> muster.link.TextCheck
-	127, // 69: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	103, // 70: muster.link.Act.evidence:type_name -> muster.link.Evidence
-	113, // 71: muster.link.Act.party:type_name -> muster.link.Companion
+	128, // 69: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	104, // 70: muster.link.Act.evidence:type_name -> muster.link.Evidence
+	114, // 71: muster.link.Act.party:type_name -> muster.link.Companion
 	19,  // 72: muster.link.Act.resender:type_name -> muster.link.Resender
 	67,  // 73: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	126, // 74: muster.link.Veto.command:type_name -> muster.v1.Command
+	127, // 74: muster.link.Veto.command:type_name -> muster.v1.Command
 	0,   // 75: muster.link.Veto.code:type_name -> muster.link.Code
 	0,   // 76: muster.link.Result.code:type_name -> muster.link.Code
 	26,  // 77: muster.link.Result.published:type_name -> muster.link.Published
 	23,  // 78: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	128, // 79: muster.link.Result.reply:type_name -> muster.v1.Reply
+	129, // 79: muster.link.Result.reply:type_name -> muster.v1.Reply
 	72,  // 80: muster.link.Result.entered:type_name -> muster.link.RoomReply
 	23,  // 81: muster.link.Import.rows:type_name -> muster.link.ContactRow
 	23,  // 82: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
@@ -13524,7 +13653,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	71,  // 115: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
 	69,  // 116: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
 	71,  // 117: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
-	124, // 118: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
+	125, // 118: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
 	71,  // 119: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
 	0,   // 120: muster.link.RoomReply.code:type_name -> muster.link.Code
 	71,  // 121: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
@@ -13532,79 +13661,80 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	71,  // 123: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
 	71,  // 124: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	71,  // 125: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	129, // 126: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	129, // 127: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	129, // 128: muster.link.Following.push:type_name -> muster.v1.Push
+	130, // 126: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	130, // 127: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	130, // 128: muster.link.Following.push:type_name -> muster.v1.Push
 	0,   // 129: muster.link.Following.code:type_name -> muster.link.Code
-	130, // 130: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	130, // 131: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	130, // 132: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	131, // 133: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	131, // 130: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	131, // 131: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	131, // 132: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	132, // 133: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
 	86,  // 134: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	132, // 135: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	133, // 136: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	133, // 135: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	134, // 136: muster.link.Find.list:type_name -> muster.v1.LobbyList
 	88,  // 137: muster.link.Find.quick:type_name -> muster.link.Quick
-	134, // 138: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	135, // 139: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	120, // 140: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	121, // 141: muster.link.Ask.explain:type_name -> muster.link.Explain
-	116, // 142: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	117, // 143: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	118, // 144: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	115, // 145: muster.link.Ask.sights:type_name -> muster.link.Sights
-	114, // 146: muster.link.Ask.naming:type_name -> muster.link.Naming
-	111, // 147: muster.link.Ask.consent:type_name -> muster.link.Consent
-	108, // 148: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	135, // 138: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	136, // 139: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	121, // 140: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	122, // 141: muster.link.Ask.explain:type_name -> muster.link.Explain
+	117, // 142: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	118, // 143: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	119, // 144: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	116, // 145: muster.link.Ask.sights:type_name -> muster.link.Sights
+	115, // 146: muster.link.Ask.naming:type_name -> muster.link.Naming
+	112, // 147: muster.link.Ask.consent:type_name -> muster.link.Consent
+	109, // 148: muster.link.Ask.vapid:type_name -> muster.link.Vapid
 	78,  // 149: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
 	80,  // 150: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
 	82,  // 151: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	131, // 152: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	132, // 152: muster.link.Ask.cast:type_name -> muster.v1.CastPush
 	91,  // 153: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
 	90,  // 154: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	104, // 155: muster.link.Ask.erased:type_name -> muster.link.Erased
-	106, // 156: muster.link.Ask.settle:type_name -> muster.link.Settle
-	105, // 157: muster.link.Ask.removal:type_name -> muster.link.Removal
-	96,  // 158: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	94,  // 159: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	105, // 155: muster.link.Ask.erased:type_name -> muster.link.Erased
+	107, // 156: muster.link.Ask.settle:type_name -> muster.link.Settle
+	106, // 157: muster.link.Ask.removal:type_name -> muster.link.Removal
+	97,  // 158: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	95,  // 159: muster.link.Ask.games:type_name -> muster.link.GamesQuery
 	87,  // 160: muster.link.Ask.find:type_name -> muster.link.Find
-	112, // 161: muster.link.Ask.party:type_name -> muster.link.Party
-	97,  // 162: muster.link.Ask.relay:type_name -> muster.link.Relay
-	101, // 163: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	99,  // 164: muster.link.Ask.census:type_name -> muster.link.Census
-	95,  // 165: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	102, // 166: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	123, // 167: muster.link.Ask.export:type_name -> muster.link.Export
-	107, // 168: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	113, // 161: muster.link.Ask.party:type_name -> muster.link.Party
+	98,  // 162: muster.link.Ask.relay:type_name -> muster.link.Relay
+	102, // 163: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	100, // 164: muster.link.Ask.census:type_name -> muster.link.Census
+	96,  // 165: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	103, // 166: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	124, // 167: muster.link.Ask.export:type_name -> muster.link.Export
+	108, // 168: muster.link.Ask.push_test:type_name -> muster.link.PushTest
 	16,  // 169: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	136, // 170: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	122, // 171: muster.link.Relay.answer:type_name -> muster.link.Answer
-	98,  // 172: muster.link.Relay.post:type_name -> muster.link.Post
-	99,  // 173: muster.link.Relay.census:type_name -> muster.link.Census
-	137, // 174: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	138, // 175: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	139, // 176: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 177: muster.link.Answer.code:type_name -> muster.link.Code
-	54,  // 178: muster.link.Answer.rows:type_name -> muster.link.Row
-	125, // 179: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	23,  // 180: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	119, // 181: muster.link.Answer.events:type_name -> muster.link.Event
-	110, // 182: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	109, // 183: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	140, // 184: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	130, // 185: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	141, // 186: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	89,  // 187: muster.link.Answer.found:type_name -> muster.link.Found
-	142, // 188: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	103, // 189: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	113, // 190: muster.link.Answer.party:type_name -> muster.link.Companion
-	92,  // 191: muster.link.Answer.channels:type_name -> muster.link.Channel
-	58,  // 192: muster.link.Answer.self:type_name -> muster.link.SelfView
-	100, // 193: muster.link.Answer.counted:type_name -> muster.link.Counted
-	194, // [194:194] is the sub-list for method output_type
-	194, // [194:194] is the sub-list for method input_type
-	194, // [194:194] is the sub-list for extension type_name
-	194, // [194:194] is the sub-list for extension extendee
-	0,   // [0:194] is the sub-list for field type_name
+	94,  // 170: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
+	137, // 171: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	123, // 172: muster.link.Relay.answer:type_name -> muster.link.Answer
+	99,  // 173: muster.link.Relay.post:type_name -> muster.link.Post
+	100, // 174: muster.link.Relay.census:type_name -> muster.link.Census
+	138, // 175: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	139, // 176: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	140, // 177: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 178: muster.link.Answer.code:type_name -> muster.link.Code
+	54,  // 179: muster.link.Answer.rows:type_name -> muster.link.Row
+	126, // 180: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	23,  // 181: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	120, // 182: muster.link.Answer.events:type_name -> muster.link.Event
+	111, // 183: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	110, // 184: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	141, // 185: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	131, // 186: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	142, // 187: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	89,  // 188: muster.link.Answer.found:type_name -> muster.link.Found
+	143, // 189: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	104, // 190: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	114, // 191: muster.link.Answer.party:type_name -> muster.link.Companion
+	92,  // 192: muster.link.Answer.channels:type_name -> muster.link.Channel
+	58,  // 193: muster.link.Answer.self:type_name -> muster.link.SelfView
+	101, // 194: muster.link.Answer.counted:type_name -> muster.link.Counted
+	195, // [195:195] is the sub-list for method output_type
+	195, // [195:195] is the sub-list for method input_type
+	195, // [195:195] is the sub-list for extension type_name
+	195, // [195:195] is the sub-list for extension extendee
+	0,   // [0:195] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -13751,7 +13881,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_BotRooms)(nil),
 		(*Ask_FirstUse)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[95].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[96].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -13762,7 +13892,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   124,
+			NumMessages:   125,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
