@@ -43,6 +43,24 @@ func Read[T any, P RowValue[T]](rows Rows, at Row) P {
 	return value
 }
 
+// Find returns the value of a row, or nil if the row does not exist.
+func Find[T any, P RowValue[T]](rows Rows, at Row) P {
+	if value := P(new(T)); rows.Get(at, value) {
+		return value
+	}
+	return nil
+}
+
+// ReadRange returns the values of the first n rows of an inclusive range. n must be positive.
+func ReadRange[T any, P RowValue[T]](rows Rows, from, to Row, n int) (values []P) {
+	for _, value := range Scan[T, P](rows, from, to) {
+		if values = append(values, value); len(values) == n {
+			break
+		}
+	}
+	return values
+}
+
 // Scan yields the rows of an inclusive range in order, each with a newly decoded value.
 func Scan[T any, P RowValue[T]](rows Rows, from, to Row) iter.Seq2[Row, P] {
 	return func(yield func(Row, P) bool) {

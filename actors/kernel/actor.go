@@ -11,7 +11,7 @@ import (
 // Actor is the state machine of a durable actor. It is not safe for concurrent use.
 //
 // Its rows are the truth. The shard may discard an actor after any step and restore it from its committed rows, so
-// whatever the actor holds in memory must be a cache or safe to lose. Rows do not show the writes of the current step.
+// whatever the actor holds in memory must be a cache or safe to lose. A step reads its own writes through a Tx.
 type Actor interface {
 	// Step handles one input. It never blocks, and equal inputs and rows give equal outputs.
 	Step(now time.Time, in *Input, rows core.Rows) Output
