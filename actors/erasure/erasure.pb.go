@@ -162,17 +162,95 @@ func (x *Guest) GetReturned() bool {
 	return false
 }
 
-// Message notifies a shard of the guests that have expired in another one.
+// Job is an erasure or a removal of content that the backend has requested, and of which each shard does its part.
+type Job struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Removal       bool                   `protobuf:"varint,3,opt,name=removal,proto3" json:"removal,omitempty"`   // remove the user's content instead of erasing them
+	Messages      bool                   `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"` // without removal: also erase the user's messages
+	Room          string                 `protobuf:"bytes,5,opt,name=room,proto3" json:"room,omitempty"`          // with removal: only in this room
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Job) Reset() {
+	*x = Job{}
+	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Job) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Job) ProtoMessage() {}
+
+func (x *Job) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Job.ProtoReflect.Descriptor instead.
+func (*Job) Descriptor() ([]byte, []int) {
+	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Job) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *Job) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Job) GetRemoval() bool {
+	if x != nil {
+		return x.Removal
+	}
+	return false
+}
+
+func (x *Job) GetMessages() bool {
+	if x != nil {
+		return x.Messages
+	}
+	return false
+}
+
+func (x *Job) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+// Message notifies a shard of the guests that have expired in another one, or of a job.
 type Message struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Guests        []*Guest               `protobuf:"bytes,1,rep,name=guests,proto3" json:"guests,omitempty"`
+	Job           *Job                   `protobuf:"bytes,620,opt,name=job,proto3" json:"job,omitempty"` // from level 0.6
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -184,7 +262,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -197,12 +275,19 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{2}
+	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Message) GetGuests() []*Guest {
 	if x != nil {
 		return x.Guests
+	}
+	return nil
+}
+
+func (x *Message) GetJob() *Job {
+	if x != nil {
+		return x.Job
 	}
 	return nil
 }
@@ -223,9 +308,16 @@ const file_actors_erasure_erasure_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x03R\x02at\x12\x1a\n" +
-	"\breturned\x18\x04 \x01(\bR\breturned\"8\n" +
+	"\breturned\x18\x04 \x01(\bR\breturned\"u\n" +
+	"\x03Job\x12\x10\n" +
+	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
+	"\aremoval\x18\x03 \x01(\bR\aremoval\x12\x1a\n" +
+	"\bmessages\x18\x04 \x01(\bR\bmessages\x12\x12\n" +
+	"\x04room\x18\x05 \x01(\tR\x04room\"`\n" +
 	"\aMessage\x12-\n" +
-	"\x06guests\x18\x01 \x03(\v2\x15.muster.erasure.GuestR\x06guestsB\x17Z\x15muster/actors/erasureb\x06proto3"
+	"\x06guests\x18\x01 \x03(\v2\x15.muster.erasure.GuestR\x06guests\x12&\n" +
+	"\x03job\x18\xec\x04 \x01(\v2\x13.muster.erasure.JobR\x03jobB\x17Z\x15muster/actors/erasureb\x06proto3"
 
 var (
 	file_actors_erasure_erasure_proto_rawDescOnce sync.Once
@@ -239,20 +331,22 @@ func file_actors_erasure_erasure_proto_rawDescGZIP() []byte {
 	return file_actors_erasure_erasure_proto_rawDescData
 }
 
-var file_actors_erasure_erasure_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_actors_erasure_erasure_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_actors_erasure_erasure_proto_goTypes = []any{
 	(*Tombstone)(nil), // 0: muster.erasure.Tombstone
 	(*Guest)(nil),     // 1: muster.erasure.Guest
-	(*Message)(nil),   // 2: muster.erasure.Message
+	(*Job)(nil),       // 2: muster.erasure.Job
+	(*Message)(nil),   // 3: muster.erasure.Message
 }
 var file_actors_erasure_erasure_proto_depIdxs = []int32{
 	1, // 0: muster.erasure.Tombstone.guest:type_name -> muster.erasure.Guest
 	1, // 1: muster.erasure.Message.guests:type_name -> muster.erasure.Guest
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	2, // 2: muster.erasure.Message.job:type_name -> muster.erasure.Job
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_actors_erasure_erasure_proto_init() }
@@ -266,7 +360,7 @@ func file_actors_erasure_erasure_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_erasure_erasure_proto_rawDesc), len(file_actors_erasure_erasure_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   3,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2114,6 +2114,8 @@ type Act struct {
 	//	*Act_ClearStatus
 	//	*Act_StatusUpdate
 	//	*Act_RelayInput
+	//	*Act_SetContact
+	//	*Act_RemoveContent
 	//	*Act_Veto
 	What             isAct_What        `protobuf_oneof:"what"`
 	Id               []byte            `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // the command's client_id, 16 bytes
@@ -2121,6 +2123,9 @@ type Act struct {
 	Room             string            `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`                                                  // the command is for this persistent room; user is the caller, or empty for the backend
 	Naming           []string          `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`                                              // with erase: more users who must forget the user
 	Messages         bool              `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`                                         // with erase: also erase the user's messages in rooms
+	Everywhere       bool              `protobuf:"varint,622,opt,name=everywhere,proto3" json:"everywhere,omitempty"`                                    // with erase: the user's shard notifies all shards; since 0.6
+	OverLimit        string            `protobuf:"bytes,623,opt,name=over_limit,json=overLimit,proto3" json:"over_limit,omitempty"`                      // with set_contact: a dry run has found that this user has too many contacts
+	Hide             *bool             `protobuf:"varint,624,opt,name=hide,proto3,oneof" json:"hide,omitempty"`                                          // with claim: also begin or end invisibility; since 0.6
 	NoConsent        []string          `protobuf:"bytes,31,rep,name=no_consent,json=noConsent,proto3" json:"no_consent,omitempty"`                       // with room: users whom the command must not add as members; see Consent
 	Friends          []string          `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`                                            // with room: users who have approved the caller as a contact
 	Pages            uint32            `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`                                               // with room: the number of pages that share a frame with the reply
@@ -2417,6 +2422,24 @@ func (x *Act) GetRelayInput() string {
 	return ""
 }
 
+func (x *Act) GetSetContact() *SetContact {
+	if x != nil {
+		if x, ok := x.What.(*Act_SetContact); ok {
+			return x.SetContact
+		}
+	}
+	return nil
+}
+
+func (x *Act) GetRemoveContent() string {
+	if x != nil {
+		if x, ok := x.What.(*Act_RemoveContent); ok {
+			return x.RemoveContent
+		}
+	}
+	return ""
+}
+
 func (x *Act) GetVeto() *Veto {
 	if x != nil {
 		if x, ok := x.What.(*Act_Veto); ok {
@@ -2457,6 +2480,27 @@ func (x *Act) GetNaming() []string {
 func (x *Act) GetMessages() bool {
 	if x != nil {
 		return x.Messages
+	}
+	return false
+}
+
+func (x *Act) GetEverywhere() bool {
+	if x != nil {
+		return x.Everywhere
+	}
+	return false
+}
+
+func (x *Act) GetOverLimit() string {
+	if x != nil {
+		return x.OverLimit
+	}
+	return ""
+}
+
+func (x *Act) GetHide() bool {
+	if x != nil && x.Hide != nil {
+		return *x.Hide
 	}
 	return false
 }
@@ -2707,6 +2751,14 @@ type Act_RelayInput struct {
 	RelayInput string `protobuf:"bytes,401,opt,name=relay_input,json=relayInput,proto3,oneof"` // the backend has seen input of the user on this device, or on any if it is empty
 }
 
+type Act_SetContact struct {
+	SetContact *SetContact `protobuf:"bytes,620,opt,name=set_contact,json=setContact,proto3,oneof"` // since 0.6
+}
+
+type Act_RemoveContent struct {
+	RemoveContent string `protobuf:"bytes,621,opt,name=remove_content,json=removeContent,proto3,oneof"` // from this room, or from the whole app if it is empty; since 0.6
+}
+
 type Act_Veto struct {
 	Veto *Veto `protobuf:"bytes,80,opt,name=veto,proto3,oneof"` // a command that the edge node has rejected
 }
@@ -2754,6 +2806,10 @@ func (*Act_ClearStatus) isAct_What() {}
 func (*Act_StatusUpdate) isAct_What() {}
 
 func (*Act_RelayInput) isAct_What() {}
+
+func (*Act_SetContact) isAct_What() {}
+
+func (*Act_RemoveContent) isAct_What() {}
 
 func (*Act_Veto) isAct_What() {}
 
@@ -3270,6 +3326,59 @@ func (x *ContactAct) GetAction() uint32 {
 	return 0
 }
 
+// SetContact sets a relation without a handshake. The user passes it on to the other user in a transfer.
+type SetContact struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Row           *ContactRow            `protobuf:"bytes,1,opt,name=row,proto3" json:"row,omitempty"`  // only user, to and from are used; a transfer has no user
+	Add           bool                   `protobuf:"varint,2,opt,name=add,proto3" json:"add,omitempty"` // as in Import
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetContact) Reset() {
+	*x = SetContact{}
+	mi := &file_actors_link_link_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetContact) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetContact) ProtoMessage() {}
+
+func (x *SetContact) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetContact.ProtoReflect.Descriptor instead.
+func (*SetContact) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *SetContact) GetRow() *ContactRow {
+	if x != nil {
+		return x.Row
+	}
+	return nil
+}
+
+func (x *SetContact) GetAdd() bool {
+	if x != nil {
+		return x.Add
+	}
+	return false
+}
+
 // Import sets relations without a handshake, so both sides of each relation must be imported.
 type Import struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3284,7 +3393,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_actors_link_link_proto_msgTypes[20]
+	mi := &file_actors_link_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3296,7 +3405,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[20]
+	mi := &file_actors_link_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3309,7 +3418,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{20}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Import) GetReplace() bool {
@@ -3362,7 +3471,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_actors_link_link_proto_msgTypes[21]
+	mi := &file_actors_link_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3374,7 +3483,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[21]
+	mi := &file_actors_link_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3387,7 +3496,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{21}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -3451,7 +3560,7 @@ type ContactsChanged struct {
 
 func (x *ContactsChanged) Reset() {
 	*x = ContactsChanged{}
-	mi := &file_actors_link_link_proto_msgTypes[22]
+	mi := &file_actors_link_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3463,7 +3572,7 @@ func (x *ContactsChanged) String() string {
 func (*ContactsChanged) ProtoMessage() {}
 
 func (x *ContactsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[22]
+	mi := &file_actors_link_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3476,7 +3585,7 @@ func (x *ContactsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsChanged.ProtoReflect.Descriptor instead.
 func (*ContactsChanged) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{22}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ContactsChanged) GetApp() string {
@@ -3519,7 +3628,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_actors_link_link_proto_msgTypes[23]
+	mi := &file_actors_link_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3531,7 +3640,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[23]
+	mi := &file_actors_link_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3544,7 +3653,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{23}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Publish) GetSender() string {
@@ -3636,7 +3745,7 @@ type Published struct {
 
 func (x *Published) Reset() {
 	*x = Published{}
-	mi := &file_actors_link_link_proto_msgTypes[24]
+	mi := &file_actors_link_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3648,7 +3757,7 @@ func (x *Published) String() string {
 func (*Published) ProtoMessage() {}
 
 func (x *Published) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[24]
+	mi := &file_actors_link_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3661,7 +3770,7 @@ func (x *Published) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Published.ProtoReflect.Descriptor instead.
 func (*Published) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{24}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Published) GetEpoch() uint64 {
@@ -3705,7 +3814,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_actors_link_link_proto_msgTypes[25]
+	mi := &file_actors_link_link_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3717,7 +3826,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[25]
+	mi := &file_actors_link_link_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3730,7 +3839,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{25}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -3781,7 +3890,7 @@ type DeviceSet struct {
 
 func (x *DeviceSet) Reset() {
 	*x = DeviceSet{}
-	mi := &file_actors_link_link_proto_msgTypes[26]
+	mi := &file_actors_link_link_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3793,7 +3902,7 @@ func (x *DeviceSet) String() string {
 func (*DeviceSet) ProtoMessage() {}
 
 func (x *DeviceSet) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[26]
+	mi := &file_actors_link_link_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3806,7 +3915,7 @@ func (x *DeviceSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceSet.ProtoReflect.Descriptor instead.
 func (*DeviceSet) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{26}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *DeviceSet) GetDevice() string {
@@ -3858,7 +3967,7 @@ type OutboxAck struct {
 
 func (x *OutboxAck) Reset() {
 	*x = OutboxAck{}
-	mi := &file_actors_link_link_proto_msgTypes[27]
+	mi := &file_actors_link_link_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3870,7 +3979,7 @@ func (x *OutboxAck) String() string {
 func (*OutboxAck) ProtoMessage() {}
 
 func (x *OutboxAck) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[27]
+	mi := &file_actors_link_link_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3883,7 +3992,7 @@ func (x *OutboxAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxAck.ProtoReflect.Descriptor instead.
 func (*OutboxAck) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{27}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *OutboxAck) GetApp() string {
@@ -3940,7 +4049,7 @@ type DeviceAck struct {
 
 func (x *DeviceAck) Reset() {
 	*x = DeviceAck{}
-	mi := &file_actors_link_link_proto_msgTypes[28]
+	mi := &file_actors_link_link_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3952,7 +4061,7 @@ func (x *DeviceAck) String() string {
 func (*DeviceAck) ProtoMessage() {}
 
 func (x *DeviceAck) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[28]
+	mi := &file_actors_link_link_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3965,7 +4074,7 @@ func (x *DeviceAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAck.ProtoReflect.Descriptor instead.
 func (*DeviceAck) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{28}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *DeviceAck) GetDevice() string {
@@ -4006,7 +4115,7 @@ type OutboxBatch struct {
 
 func (x *OutboxBatch) Reset() {
 	*x = OutboxBatch{}
-	mi := &file_actors_link_link_proto_msgTypes[29]
+	mi := &file_actors_link_link_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4018,7 +4127,7 @@ func (x *OutboxBatch) String() string {
 func (*OutboxBatch) ProtoMessage() {}
 
 func (x *OutboxBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[29]
+	mi := &file_actors_link_link_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4031,7 +4140,7 @@ func (x *OutboxBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxBatch.ProtoReflect.Descriptor instead.
 func (*OutboxBatch) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{29}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *OutboxBatch) GetApp() string {
@@ -4101,7 +4210,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_actors_link_link_proto_msgTypes[30]
+	mi := &file_actors_link_link_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4113,7 +4222,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[30]
+	mi := &file_actors_link_link_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4126,7 +4235,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{30}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -4167,7 +4276,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_actors_link_link_proto_msgTypes[31]
+	mi := &file_actors_link_link_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4179,7 +4288,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[31]
+	mi := &file_actors_link_link_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4192,7 +4301,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{31}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -4276,6 +4385,7 @@ type Transfer struct {
 	//	*Transfer_NotifyWhen
 	//	*Transfer_Publish
 	//	*Transfer_Erased
+	//	*Transfer_SetContact
 	//	*Transfer_ActorMessage
 	What     isTransfer_What `protobuf_oneof:"what"`
 	Serial   uint64          `protobuf:"varint,15,opt,name=serial,proto3" json:"serial,omitempty"` // identifies the contact request that the stanza refers to
@@ -4292,7 +4402,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_actors_link_link_proto_msgTypes[32]
+	mi := &file_actors_link_link_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4304,7 +4414,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[32]
+	mi := &file_actors_link_link_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4317,7 +4427,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{32}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Transfer) GetSource() uint32 {
@@ -4421,6 +4531,15 @@ func (x *Transfer) GetErased() bool {
 	return false
 }
 
+func (x *Transfer) GetSetContact() *SetContact {
+	if x != nil {
+		if x, ok := x.What.(*Transfer_SetContact); ok {
+			return x.SetContact
+		}
+	}
+	return nil
+}
+
 func (x *Transfer) GetActorMessage() []byte {
 	if x != nil {
 		if x, ok := x.What.(*Transfer_ActorMessage); ok {
@@ -4503,6 +4622,10 @@ type Transfer_Erased struct {
 	Erased bool `protobuf:"varint,14,opt,name=erased,proto3,oneof"` // the sender was erased, so the recipient must forget them
 }
 
+type Transfer_SetContact struct {
+	SetContact *SetContact `protobuf:"bytes,620,opt,name=set_contact,json=setContact,proto3,oneof"` // the recipient's side; since 0.6
+}
+
 type Transfer_ActorMessage struct {
 	ActorMessage []byte `protobuf:"bytes,19,opt,name=actor_message,json=actorMessage,proto3,oneof"` // an encoded kernel.Message body
 }
@@ -4516,6 +4639,8 @@ func (*Transfer_NotifyWhen) isTransfer_What() {}
 func (*Transfer_Publish) isTransfer_What() {}
 
 func (*Transfer_Erased) isTransfer_What() {}
+
+func (*Transfer_SetContact) isTransfer_What() {}
 
 func (*Transfer_ActorMessage) isTransfer_What() {}
 
@@ -4531,7 +4656,7 @@ type TransferDone struct {
 
 func (x *TransferDone) Reset() {
 	*x = TransferDone{}
-	mi := &file_actors_link_link_proto_msgTypes[33]
+	mi := &file_actors_link_link_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4543,7 +4668,7 @@ func (x *TransferDone) String() string {
 func (*TransferDone) ProtoMessage() {}
 
 func (x *TransferDone) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[33]
+	mi := &file_actors_link_link_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4556,7 +4681,7 @@ func (x *TransferDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferDone.ProtoReflect.Descriptor instead.
 func (*TransferDone) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{33}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TransferDone) GetSource() uint32 {
@@ -4600,7 +4725,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_actors_link_link_proto_msgTypes[34]
+	mi := &file_actors_link_link_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4612,7 +4737,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[34]
+	mi := &file_actors_link_link_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4625,7 +4750,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{34}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Handover) GetTerm() uint64 {
@@ -4661,7 +4786,7 @@ type HandedUser struct {
 
 func (x *HandedUser) Reset() {
 	*x = HandedUser{}
-	mi := &file_actors_link_link_proto_msgTypes[35]
+	mi := &file_actors_link_link_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4673,7 +4798,7 @@ func (x *HandedUser) String() string {
 func (*HandedUser) ProtoMessage() {}
 
 func (x *HandedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[35]
+	mi := &file_actors_link_link_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4686,7 +4811,7 @@ func (x *HandedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedUser.ProtoReflect.Descriptor instead.
 func (*HandedUser) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{35}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *HandedUser) GetApp() string {
@@ -4731,7 +4856,7 @@ type HandedSession struct {
 
 func (x *HandedSession) Reset() {
 	*x = HandedSession{}
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4743,7 +4868,7 @@ func (x *HandedSession) String() string {
 func (*HandedSession) ProtoMessage() {}
 
 func (x *HandedSession) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4756,7 +4881,7 @@ func (x *HandedSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedSession.ProtoReflect.Descriptor instead.
 func (*HandedSession) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *HandedSession) GetAttach() *Attach {
@@ -4815,7 +4940,7 @@ type HandedPlace struct {
 
 func (x *HandedPlace) Reset() {
 	*x = HandedPlace{}
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4827,7 +4952,7 @@ func (x *HandedPlace) String() string {
 func (*HandedPlace) ProtoMessage() {}
 
 func (x *HandedPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4840,7 +4965,7 @@ func (x *HandedPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedPlace.ProtoReflect.Descriptor instead.
 func (*HandedPlace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *HandedPlace) GetEnter() *RoomCommand {
@@ -4896,7 +5021,7 @@ type StoredPlace struct {
 
 func (x *StoredPlace) Reset() {
 	*x = StoredPlace{}
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4908,7 +5033,7 @@ func (x *StoredPlace) String() string {
 func (*StoredPlace) ProtoMessage() {}
 
 func (x *StoredPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4921,7 +5046,7 @@ func (x *StoredPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoredPlace.ProtoReflect.Descriptor instead.
 func (*StoredPlace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *StoredPlace) GetPlace() *HandedPlace {
@@ -4956,7 +5081,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4968,7 +5093,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4981,7 +5106,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Claim) GetId() string {
@@ -5065,7 +5190,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5077,7 +5202,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5090,7 +5215,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Rule) GetField() uint32 {
@@ -5125,7 +5250,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5137,7 +5262,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5150,7 +5275,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Grant) GetTo() string {
@@ -5184,7 +5309,7 @@ type Audience struct {
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5196,7 +5321,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5209,7 +5334,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Audience) GetRules() []*Rule {
@@ -5242,7 +5367,7 @@ type Relations struct {
 
 func (x *Relations) Reset() {
 	*x = Relations{}
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5254,7 +5379,7 @@ func (x *Relations) String() string {
 func (*Relations) ProtoMessage() {}
 
 func (x *Relations) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5267,7 +5392,7 @@ func (x *Relations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relations.ProtoReflect.Descriptor instead.
 func (*Relations) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Relations) GetContactsAdd() []string {
@@ -5331,7 +5456,7 @@ type Kick struct {
 
 func (x *Kick) Reset() {
 	*x = Kick{}
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5343,7 +5468,7 @@ func (x *Kick) String() string {
 func (*Kick) ProtoMessage() {}
 
 func (x *Kick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5356,7 +5481,7 @@ func (x *Kick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Kick.ProtoReflect.Descriptor instead.
 func (*Kick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Kick) GetDevice() string {
@@ -5398,7 +5523,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5410,7 +5535,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5423,7 +5548,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Revoke) GetBefore() int64 {
@@ -5458,7 +5583,7 @@ type Restrict struct {
 
 func (x *Restrict) Reset() {
 	*x = Restrict{}
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5470,7 +5595,7 @@ func (x *Restrict) String() string {
 func (*Restrict) ProtoMessage() {}
 
 func (x *Restrict) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5483,7 +5608,7 @@ func (x *Restrict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Restrict.ProtoReflect.Descriptor instead.
 func (*Restrict) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Restrict) GetBannedUntil() int64 {
@@ -5512,7 +5637,7 @@ type Standing struct {
 
 func (x *Standing) Reset() {
 	*x = Standing{}
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5524,7 +5649,7 @@ func (x *Standing) String() string {
 func (*Standing) ProtoMessage() {}
 
 func (x *Standing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5537,7 +5662,7 @@ func (x *Standing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Standing.ProtoReflect.Descriptor instead.
 func (*Standing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Standing) GetBannedUntil() int64 {
@@ -5576,7 +5701,7 @@ type Interest struct {
 
 func (x *Interest) Reset() {
 	*x = Interest{}
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5588,7 +5713,7 @@ func (x *Interest) String() string {
 func (*Interest) ProtoMessage() {}
 
 func (x *Interest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5601,7 +5726,7 @@ func (x *Interest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Interest.ProtoReflect.Descriptor instead.
 func (*Interest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Interest) GetCall() uint64 {
@@ -5661,7 +5786,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5673,7 +5798,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5686,7 +5811,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Query) GetCall() uint64 {
@@ -5741,7 +5866,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5753,7 +5878,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5766,7 +5891,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Device) GetClass() uint32 {
@@ -5803,7 +5928,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5815,7 +5940,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5828,7 +5953,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *View) GetMask() uint32 {
@@ -5922,7 +6047,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5934,7 +6059,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5947,7 +6072,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Row) GetUser() string {
@@ -5997,7 +6122,7 @@ type Views struct {
 
 func (x *Views) Reset() {
 	*x = Views{}
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6009,7 +6134,7 @@ func (x *Views) String() string {
 func (*Views) ProtoMessage() {}
 
 func (x *Views) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6022,7 +6147,7 @@ func (x *Views) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Views.ProtoReflect.Descriptor instead.
 func (*Views) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Views) GetCall() uint64 {
@@ -6068,7 +6193,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6080,7 +6205,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6093,7 +6218,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Change) GetApp() string {
@@ -6146,7 +6271,7 @@ type Remask struct {
 
 func (x *Remask) Reset() {
 	*x = Remask{}
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6158,7 +6283,7 @@ func (x *Remask) String() string {
 func (*Remask) ProtoMessage() {}
 
 func (x *Remask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6171,7 +6296,7 @@ func (x *Remask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remask.ProtoReflect.Descriptor instead.
 func (*Remask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Remask) GetApp() string {
@@ -6241,7 +6366,7 @@ type SelfView struct {
 
 func (x *SelfView) Reset() {
 	*x = SelfView{}
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6253,7 +6378,7 @@ func (x *SelfView) String() string {
 func (*SelfView) ProtoMessage() {}
 
 func (x *SelfView) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6266,7 +6391,7 @@ func (x *SelfView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SelfView.ProtoReflect.Descriptor instead.
 func (*SelfView) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *SelfView) GetApp() string {
@@ -6394,7 +6519,7 @@ type Resight struct {
 
 func (x *Resight) Reset() {
 	*x = Resight{}
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6406,7 +6531,7 @@ func (x *Resight) String() string {
 func (*Resight) ProtoMessage() {}
 
 func (x *Resight) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6419,7 +6544,7 @@ func (x *Resight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resight.ProtoReflect.Descriptor instead.
 func (*Resight) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Resight) GetApp() string {
@@ -6465,7 +6590,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6477,7 +6602,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6490,7 +6615,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Typing) GetApp() string {
@@ -6556,7 +6681,7 @@ type TypingOut struct {
 
 func (x *TypingOut) Reset() {
 	*x = TypingOut{}
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6568,7 +6693,7 @@ func (x *TypingOut) String() string {
 func (*TypingOut) ProtoMessage() {}
 
 func (x *TypingOut) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6581,7 +6706,7 @@ func (x *TypingOut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingOut.ProtoReflect.Descriptor instead.
 func (*TypingOut) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *TypingOut) GetApp() string {
@@ -6639,7 +6764,7 @@ type CloseConn struct {
 
 func (x *CloseConn) Reset() {
 	*x = CloseConn{}
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6651,7 +6776,7 @@ func (x *CloseConn) String() string {
 func (*CloseConn) ProtoMessage() {}
 
 func (x *CloseConn) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6664,7 +6789,7 @@ func (x *CloseConn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseConn.ProtoReflect.Descriptor instead.
 func (*CloseConn) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *CloseConn) GetApp() string {
@@ -6726,7 +6851,7 @@ type Announce struct {
 
 func (x *Announce) Reset() {
 	*x = Announce{}
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6738,7 +6863,7 @@ func (x *Announce) String() string {
 func (*Announce) ProtoMessage() {}
 
 func (x *Announce) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6751,7 +6876,7 @@ func (x *Announce) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Announce.ProtoReflect.Descriptor instead.
 func (*Announce) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Announce) GetId() uint64 {
@@ -6853,7 +6978,7 @@ type Watched struct {
 
 func (x *Watched) Reset() {
 	*x = Watched{}
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6865,7 +6990,7 @@ func (x *Watched) String() string {
 func (*Watched) ProtoMessage() {}
 
 func (x *Watched) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6878,7 +7003,7 @@ func (x *Watched) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watched.ProtoReflect.Descriptor instead.
 func (*Watched) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Watched) GetApp() string {
@@ -6927,7 +7052,7 @@ type Seen struct {
 
 func (x *Seen) Reset() {
 	*x = Seen{}
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6939,7 +7064,7 @@ func (x *Seen) String() string {
 func (*Seen) ProtoMessage() {}
 
 func (x *Seen) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6952,7 +7077,7 @@ func (x *Seen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seen.ProtoReflect.Descriptor instead.
 func (*Seen) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Seen) GetApp() string {
@@ -6980,7 +7105,7 @@ type AnnounceAgain struct {
 
 func (x *AnnounceAgain) Reset() {
 	*x = AnnounceAgain{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6992,7 +7117,7 @@ func (x *AnnounceAgain) String() string {
 func (*AnnounceAgain) ProtoMessage() {}
 
 func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7005,7 +7130,7 @@ func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceAgain.ProtoReflect.Descriptor instead.
 func (*AnnounceAgain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *AnnounceAgain) GetApp() string {
@@ -7049,7 +7174,7 @@ type RoomCommand struct {
 
 func (x *RoomCommand) Reset() {
 	*x = RoomCommand{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7061,7 +7186,7 @@ func (x *RoomCommand) String() string {
 func (*RoomCommand) ProtoMessage() {}
 
 func (x *RoomCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7074,7 +7199,7 @@ func (x *RoomCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCommand.ProtoReflect.Descriptor instead.
 func (*RoomCommand) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RoomCommand) GetCall() uint64 {
@@ -7262,7 +7387,7 @@ type OccupantChange struct {
 
 func (x *OccupantChange) Reset() {
 	*x = OccupantChange{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7274,7 +7399,7 @@ func (x *OccupantChange) String() string {
 func (*OccupantChange) ProtoMessage() {}
 
 func (x *OccupantChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7287,7 +7412,7 @@ func (x *OccupantChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OccupantChange.ProtoReflect.Descriptor instead.
 func (*OccupantChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *OccupantChange) GetApp() string {
@@ -7329,7 +7454,7 @@ type SessionGrace struct {
 
 func (x *SessionGrace) Reset() {
 	*x = SessionGrace{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7341,7 +7466,7 @@ func (x *SessionGrace) String() string {
 func (*SessionGrace) ProtoMessage() {}
 
 func (x *SessionGrace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7354,7 +7479,7 @@ func (x *SessionGrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionGrace.ProtoReflect.Descriptor instead.
 func (*SessionGrace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *SessionGrace) GetClass() uint32 {
@@ -7393,7 +7518,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7405,7 +7530,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7418,7 +7543,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RoomEnter) GetOccupy() bool {
@@ -7490,7 +7615,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7502,7 +7627,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7515,7 +7640,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Occupant) GetUser() string {
@@ -7611,7 +7736,7 @@ type RoomReply struct {
 
 func (x *RoomReply) Reset() {
 	*x = RoomReply{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7623,7 +7748,7 @@ func (x *RoomReply) String() string {
 func (*RoomReply) ProtoMessage() {}
 
 func (x *RoomReply) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7636,7 +7761,7 @@ func (x *RoomReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomReply.ProtoReflect.Descriptor instead.
 func (*RoomReply) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RoomReply) GetCall() uint64 {
@@ -7763,7 +7888,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7775,7 +7900,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7788,7 +7913,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RoomChange) GetApp() string {
@@ -7873,7 +7998,7 @@ type RoomEntries struct {
 
 func (x *RoomEntries) Reset() {
 	*x = RoomEntries{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7885,7 +8010,7 @@ func (x *RoomEntries) String() string {
 func (*RoomEntries) ProtoMessage() {}
 
 func (x *RoomEntries) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7898,7 +8023,7 @@ func (x *RoomEntries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEntries.ProtoReflect.Descriptor instead.
 func (*RoomEntries) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RoomEntries) GetApp() string {
@@ -7985,7 +8110,7 @@ type Follow struct {
 
 func (x *Follow) Reset() {
 	*x = Follow{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7997,7 +8122,7 @@ func (x *Follow) String() string {
 func (*Follow) ProtoMessage() {}
 
 func (x *Follow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8010,7 +8135,7 @@ func (x *Follow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Follow.ProtoReflect.Descriptor instead.
 func (*Follow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Follow) GetCall() uint64 {
@@ -8063,7 +8188,7 @@ type Following struct {
 
 func (x *Following) Reset() {
 	*x = Following{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8075,7 +8200,7 @@ func (x *Following) String() string {
 func (*Following) ProtoMessage() {}
 
 func (x *Following) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8088,7 +8213,7 @@ func (x *Following) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Following.ProtoReflect.Descriptor instead.
 func (*Following) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Following) GetCall() uint64 {
@@ -8147,7 +8272,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8159,7 +8284,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8172,7 +8297,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Admission) GetApp() string {
@@ -8215,7 +8340,7 @@ type ProfilesQuery struct {
 
 func (x *ProfilesQuery) Reset() {
 	*x = ProfilesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8227,7 +8352,7 @@ func (x *ProfilesQuery) String() string {
 func (*ProfilesQuery) ProtoMessage() {}
 
 func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8240,7 +8365,7 @@ func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
 func (*ProfilesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ProfilesQuery) GetUsers() []string {
@@ -8276,7 +8401,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8288,7 +8413,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8301,7 +8426,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ProfileChange) GetApp() string {
@@ -8336,7 +8461,7 @@ type TokenProfile struct {
 
 func (x *TokenProfile) Reset() {
 	*x = TokenProfile{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8348,7 +8473,7 @@ func (x *TokenProfile) String() string {
 func (*TokenProfile) ProtoMessage() {}
 
 func (x *TokenProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8361,7 +8486,7 @@ func (x *TokenProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenProfile.ProtoReflect.Descriptor instead.
 func (*TokenProfile) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *TokenProfile) GetProfile() *wire.Profile {
@@ -8393,7 +8518,7 @@ type ProfileLookup struct {
 
 func (x *ProfileLookup) Reset() {
 	*x = ProfileLookup{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8405,7 +8530,7 @@ func (x *ProfileLookup) String() string {
 func (*ProfileLookup) ProtoMessage() {}
 
 func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8418,7 +8543,7 @@ func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileLookup.ProtoReflect.Descriptor instead.
 func (*ProfileLookup) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ProfileLookup) GetSource() uint32 {
@@ -8475,7 +8600,7 @@ type ShownUsers struct {
 
 func (x *ShownUsers) Reset() {
 	*x = ShownUsers{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8487,7 +8612,7 @@ func (x *ShownUsers) String() string {
 func (*ShownUsers) ProtoMessage() {}
 
 func (x *ShownUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8500,7 +8625,7 @@ func (x *ShownUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShownUsers.ProtoReflect.Descriptor instead.
 func (*ShownUsers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ShownUsers) GetViewer() string {
@@ -8537,7 +8662,7 @@ type EphemeralCast struct {
 
 func (x *EphemeralCast) Reset() {
 	*x = EphemeralCast{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8549,7 +8674,7 @@ func (x *EphemeralCast) String() string {
 func (*EphemeralCast) ProtoMessage() {}
 
 func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8562,7 +8687,7 @@ func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EphemeralCast.ProtoReflect.Descriptor instead.
 func (*EphemeralCast) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *EphemeralCast) GetApp() string {
@@ -8605,7 +8730,7 @@ type ListWanted struct {
 
 func (x *ListWanted) Reset() {
 	*x = ListWanted{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8617,7 +8742,7 @@ func (x *ListWanted) String() string {
 func (*ListWanted) ProtoMessage() {}
 
 func (x *ListWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8630,7 +8755,7 @@ func (x *ListWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWanted.ProtoReflect.Descriptor instead.
 func (*ListWanted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ListWanted) GetBy() uint32 {
@@ -8662,7 +8787,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8674,7 +8799,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8687,7 +8812,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Listed) GetSource() uint32 {
@@ -8744,7 +8869,7 @@ type Listing struct {
 
 func (x *Listing) Reset() {
 	*x = Listing{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8756,7 +8881,7 @@ func (x *Listing) String() string {
 func (*Listing) ProtoMessage() {}
 
 func (x *Listing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8769,7 +8894,7 @@ func (x *Listing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listing.ProtoReflect.Descriptor instead.
 func (*Listing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Listing) GetApp() string {
@@ -8819,7 +8944,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8831,7 +8956,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8844,7 +8969,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Find) GetUser() string {
@@ -8960,7 +9085,7 @@ type Quick struct {
 
 func (x *Quick) Reset() {
 	*x = Quick{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8972,7 +9097,7 @@ func (x *Quick) String() string {
 func (*Quick) ProtoMessage() {}
 
 func (x *Quick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8985,7 +9110,7 @@ func (x *Quick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quick.ProtoReflect.Descriptor instead.
 func (*Quick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Quick) GetJoin() *wire.RoomJoin {
@@ -9034,7 +9159,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9046,7 +9171,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9059,7 +9184,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Found) GetRoom() string {
@@ -9099,7 +9224,7 @@ type ChannelEvent struct {
 
 func (x *ChannelEvent) Reset() {
 	*x = ChannelEvent{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9111,7 +9236,7 @@ func (x *ChannelEvent) String() string {
 func (*ChannelEvent) ProtoMessage() {}
 
 func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9124,7 +9249,7 @@ func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelEvent.ProtoReflect.Descriptor instead.
 func (*ChannelEvent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ChannelEvent) GetRoom() string {
@@ -9188,7 +9313,7 @@ type ChannelQuery struct {
 
 func (x *ChannelQuery) Reset() {
 	*x = ChannelQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9200,7 +9325,7 @@ func (x *ChannelQuery) String() string {
 func (*ChannelQuery) ProtoMessage() {}
 
 func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9213,7 +9338,7 @@ func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelQuery.ProtoReflect.Descriptor instead.
 func (*ChannelQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ChannelQuery) GetRoom() string {
@@ -9249,7 +9374,7 @@ type Channel struct {
 
 func (x *Channel) Reset() {
 	*x = Channel{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9261,7 +9386,7 @@ func (x *Channel) String() string {
 func (*Channel) ProtoMessage() {}
 
 func (x *Channel) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9274,7 +9399,7 @@ func (x *Channel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Channel.ProtoReflect.Descriptor instead.
 func (*Channel) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Channel) GetRoom() string {
@@ -9359,7 +9484,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9371,7 +9496,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9384,7 +9509,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -10010,7 +10135,7 @@ type KeyUse struct {
 
 func (x *KeyUse) Reset() {
 	*x = KeyUse{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10022,7 +10147,7 @@ func (x *KeyUse) String() string {
 func (*KeyUse) ProtoMessage() {}
 
 func (x *KeyUse) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10035,7 +10160,7 @@ func (x *KeyUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyUse.ProtoReflect.Descriptor instead.
 func (*KeyUse) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *KeyUse) GetKey() []byte {
@@ -10085,7 +10210,7 @@ type GamesQuery struct {
 
 func (x *GamesQuery) Reset() {
 	*x = GamesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10097,7 +10222,7 @@ func (x *GamesQuery) String() string {
 func (*GamesQuery) ProtoMessage() {}
 
 func (x *GamesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10110,7 +10235,7 @@ func (x *GamesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamesQuery.ProtoReflect.Descriptor instead.
 func (*GamesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *GamesQuery) GetUser() string {
@@ -10148,7 +10273,7 @@ type RoomQuery struct {
 
 func (x *RoomQuery) Reset() {
 	*x = RoomQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10160,7 +10285,7 @@ func (x *RoomQuery) String() string {
 func (*RoomQuery) ProtoMessage() {}
 
 func (x *RoomQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10173,7 +10298,7 @@ func (x *RoomQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
 func (*RoomQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RoomQuery) GetFilter() *wire.RoomList {
@@ -10210,7 +10335,7 @@ type Uploads struct {
 
 func (x *Uploads) Reset() {
 	*x = Uploads{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10222,7 +10347,7 @@ func (x *Uploads) String() string {
 func (*Uploads) ProtoMessage() {}
 
 func (x *Uploads) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10235,7 +10360,7 @@ func (x *Uploads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
 func (*Uploads) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Uploads) GetRoom() string {
@@ -10284,7 +10409,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10296,7 +10421,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10309,7 +10434,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Relay) GetEdge() string {
@@ -10397,7 +10522,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10409,7 +10534,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10422,7 +10547,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Post) GetApp() string {
@@ -10478,7 +10603,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10490,7 +10615,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10503,7 +10628,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -10535,7 +10660,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10547,7 +10672,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10560,7 +10685,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Counted) GetApp() string {
@@ -10625,7 +10750,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10637,7 +10762,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10650,7 +10775,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Bearer) GetUser() string {
@@ -10694,7 +10819,7 @@ type EvidenceQuery struct {
 
 func (x *EvidenceQuery) Reset() {
 	*x = EvidenceQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10706,7 +10831,7 @@ func (x *EvidenceQuery) String() string {
 func (*EvidenceQuery) ProtoMessage() {}
 
 func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10719,7 +10844,7 @@ func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvidenceQuery.ProtoReflect.Descriptor instead.
 func (*EvidenceQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *EvidenceQuery) GetRoom() string {
@@ -10755,7 +10880,7 @@ type Evidence struct {
 
 func (x *Evidence) Reset() {
 	*x = Evidence{}
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10767,7 +10892,7 @@ func (x *Evidence) String() string {
 func (*Evidence) ProtoMessage() {}
 
 func (x *Evidence) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10780,7 +10905,7 @@ func (x *Evidence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Evidence.ProtoReflect.Descriptor instead.
 func (*Evidence) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Evidence) GetContent() *wire.ReportedContent {
@@ -10815,7 +10940,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10827,7 +10952,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10840,7 +10965,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Erased) GetUser() string {
@@ -10870,7 +10995,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10882,7 +11007,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10895,7 +11020,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Removal) GetUser() string {
@@ -10930,7 +11055,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10942,7 +11067,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10955,7 +11080,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -10984,7 +11109,7 @@ type PushTest struct {
 
 func (x *PushTest) Reset() {
 	*x = PushTest{}
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10996,7 +11121,7 @@ func (x *PushTest) String() string {
 func (*PushTest) ProtoMessage() {}
 
 func (x *PushTest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11009,7 +11134,7 @@ func (x *PushTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushTest.ProtoReflect.Descriptor instead.
 func (*PushTest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *PushTest) GetUser() string {
@@ -11036,7 +11161,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11048,7 +11173,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11061,7 +11186,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -11081,7 +11206,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11093,7 +11218,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11106,7 +11231,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -11135,7 +11260,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11147,7 +11272,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11160,7 +11285,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -11197,7 +11322,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11209,7 +11334,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11222,7 +11347,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Consent) GetBy() string {
@@ -11258,7 +11383,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11270,7 +11395,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11283,7 +11408,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Party) GetRoom() string {
@@ -11318,7 +11443,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11330,7 +11455,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11343,7 +11468,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Companion) GetUser() string {
@@ -11379,7 +11504,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11391,7 +11516,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11404,7 +11529,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Naming) GetUser() string {
@@ -11433,7 +11558,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11445,7 +11570,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11458,7 +11583,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -11493,7 +11618,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11505,7 +11630,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11518,7 +11643,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -11553,7 +11678,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11565,7 +11690,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11578,7 +11703,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -11613,7 +11738,7 @@ type DeadLettersPage struct {
 
 func (x *DeadLettersPage) Reset() {
 	*x = DeadLettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11625,7 +11750,7 @@ func (x *DeadLettersPage) String() string {
 func (*DeadLettersPage) ProtoMessage() {}
 
 func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11638,7 +11763,7 @@ func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersPage.ProtoReflect.Descriptor instead.
 func (*DeadLettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *DeadLettersPage) GetAfter() uint64 {
@@ -11673,7 +11798,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11685,7 +11810,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11698,7 +11823,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -11775,7 +11900,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11787,7 +11912,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11800,7 +11925,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -11834,7 +11959,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[120]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11846,7 +11971,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[120]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11859,7 +11984,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{120}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Explain) GetUser() string {
@@ -11923,7 +12048,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[121]
+	mi := &file_actors_link_link_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11935,7 +12060,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[121]
+	mi := &file_actors_link_link_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11948,7 +12073,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{121}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -12238,7 +12363,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_actors_link_link_proto_msgTypes[122]
+	mi := &file_actors_link_link_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12250,7 +12375,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[122]
+	mi := &file_actors_link_link_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12263,7 +12388,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{122}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Export) GetRoom() string {
@@ -12461,7 +12586,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xf8\x0f\n" +
+	"\t_inactive\"\xc3\x11\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -12492,13 +12617,22 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\fclear_status\x18\xe7\x01 \x01(\bH\x00R\vclearStatus\x12A\n" +
 	"\rstatus_update\x18\x90\x03 \x01(\v2\x19.muster.link.StatusUpdateH\x00R\fstatusUpdate\x12\"\n" +
 	"\vrelay_input\x18\x91\x03 \x01(\tH\x00R\n" +
-	"relayInput\x12'\n" +
+	"relayInput\x12;\n" +
+	"\vset_contact\x18\xec\x04 \x01(\v2\x17.muster.link.SetContactH\x00R\n" +
+	"setContact\x12(\n" +
+	"\x0eremove_content\x18\xed\x04 \x01(\tH\x00R\rremoveContent\x12'\n" +
 	"\x04veto\x18P \x01(\v2\x11.muster.link.VetoH\x00R\x04veto\x12\x0e\n" +
 	"\x02id\x18\x1c \x01(\fR\x02id\x12\x12\n" +
 	"\x04list\x18\x1d \x01(\bR\x04list\x12\x12\n" +
 	"\x04room\x18\x1b \x01(\tR\x04room\x12\x16\n" +
 	"\x06naming\x18\x19 \x03(\tR\x06naming\x12\x1a\n" +
-	"\bmessages\x18\x1e \x01(\bR\bmessages\x12\x1d\n" +
+	"\bmessages\x18\x1e \x01(\bR\bmessages\x12\x1f\n" +
+	"\n" +
+	"everywhere\x18\xee\x04 \x01(\bR\n" +
+	"everywhere\x12\x1e\n" +
+	"\n" +
+	"over_limit\x18\xef\x04 \x01(\tR\toverLimit\x12\x18\n" +
+	"\x04hide\x18\xf0\x04 \x01(\bH\x01R\x04hide\x88\x01\x01\x12\x1d\n" +
 	"\n" +
 	"no_consent\x18\x1f \x03(\tR\tnoConsent\x12\x18\n" +
 	"\afriends\x18  \x03(\tR\afriends\x12\x14\n" +
@@ -12526,7 +12660,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
 	"blocked_by\x18\xe8\x01 \x03(\tR\tblockedBy\x12/\n" +
 	"\x05enter\x18\xd2\x01 \x01(\v2\x18.muster.link.RoomCommandR\x05enterB\x06\n" +
-	"\x04what\"u\n" +
+	"\x04whatB\a\n" +
+	"\x05_hide\"u\n" +
 	"\x04Veto\x12,\n" +
 	"\acommand\x18\x01 \x01(\v2\x12.muster.v1.CommandR\acommand\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -12567,7 +12702,11 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
 	"ContactAct\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
-	"\x06action\x18\x02 \x01(\rR\x06action\"\x8b\x01\n" +
+	"\x06action\x18\x02 \x01(\rR\x06action\"I\n" +
+	"\n" +
+	"SetContact\x12)\n" +
+	"\x03row\x18\x01 \x01(\v2\x17.muster.link.ContactRowR\x03row\x12\x10\n" +
+	"\x03add\x18\x02 \x01(\bR\x03add\"\x8b\x01\n" +
 	"\x06Import\x12\x18\n" +
 	"\areplace\x18\x01 \x01(\bR\areplace\x12+\n" +
 	"\x04rows\x18\x02 \x03(\v2\x17.muster.link.ContactRowR\x04rows\x12\x10\n" +
@@ -12653,7 +12792,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x02at\x18\x06 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05until\x18\a \x01(\x03R\x05until\x12\x1a\n" +
 	"\bcollapse\x18\b \x01(\tR\bcollapse\x12\x12\n" +
-	"\x04body\x18\t \x01(\tR\x04body\"\xdd\x04\n" +
+	"\x04body\x18\t \x01(\tR\x04body\"\x9a\x05\n" +
 	"\bTransfer\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x1e\n" +
 	"\n" +
@@ -12671,7 +12810,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\vnotify_when\x18\f \x01(\v2\x17.muster.link.NotifyWhenH\x00R\n" +
 	"notifyWhen\x120\n" +
 	"\apublish\x18\r \x01(\v2\x14.muster.link.PublishH\x00R\apublish\x12\x18\n" +
-	"\x06erased\x18\x0e \x01(\bH\x00R\x06erased\x12%\n" +
+	"\x06erased\x18\x0e \x01(\bH\x00R\x06erased\x12;\n" +
+	"\vset_contact\x18\xec\x04 \x01(\v2\x17.muster.link.SetContactH\x00R\n" +
+	"setContact\x12%\n" +
 	"\ractor_message\x18\x13 \x01(\fH\x00R\factorMessage\x12\x16\n" +
 	"\x06serial\x18\x0f \x01(\x04R\x06serial\x12\x14\n" +
 	"\x05floor\x18\x10 \x01(\x04R\x05floor\x12\x12\n" +
@@ -13387,7 +13528,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 125)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 126)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                     // 0: muster.link.Code
 	(Cause)(0),                    // 1: muster.link.Cause
@@ -13411,128 +13552,129 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Resender)(nil),              // 19: muster.link.Resender
 	(*Result)(nil),                // 20: muster.link.Result
 	(*ContactAct)(nil),            // 21: muster.link.ContactAct
-	(*Import)(nil),                // 22: muster.link.Import
-	(*ContactRow)(nil),            // 23: muster.link.ContactRow
-	(*ContactsChanged)(nil),       // 24: muster.link.ContactsChanged
-	(*Publish)(nil),               // 25: muster.link.Publish
-	(*Published)(nil),             // 26: muster.link.Published
-	(*NotifyWhen)(nil),            // 27: muster.link.NotifyWhen
-	(*DeviceSet)(nil),             // 28: muster.link.DeviceSet
-	(*OutboxAck)(nil),             // 29: muster.link.OutboxAck
-	(*DeviceAck)(nil),             // 30: muster.link.DeviceAck
-	(*OutboxBatch)(nil),           // 31: muster.link.OutboxBatch
-	(*OutboxGap)(nil),             // 32: muster.link.OutboxGap
-	(*OutboxEntry)(nil),           // 33: muster.link.OutboxEntry
-	(*Transfer)(nil),              // 34: muster.link.Transfer
-	(*TransferDone)(nil),          // 35: muster.link.TransferDone
-	(*Handover)(nil),              // 36: muster.link.Handover
-	(*HandedUser)(nil),            // 37: muster.link.HandedUser
-	(*HandedSession)(nil),         // 38: muster.link.HandedSession
-	(*HandedPlace)(nil),           // 39: muster.link.HandedPlace
-	(*StoredPlace)(nil),           // 40: muster.link.StoredPlace
-	(*Claim)(nil),                 // 41: muster.link.Claim
-	(*Rule)(nil),                  // 42: muster.link.Rule
-	(*Grant)(nil),                 // 43: muster.link.Grant
-	(*Audience)(nil),              // 44: muster.link.Audience
-	(*Relations)(nil),             // 45: muster.link.Relations
-	(*Kick)(nil),                  // 46: muster.link.Kick
-	(*Revoke)(nil),                // 47: muster.link.Revoke
-	(*Restrict)(nil),              // 48: muster.link.Restrict
-	(*Standing)(nil),              // 49: muster.link.Standing
-	(*Interest)(nil),              // 50: muster.link.Interest
-	(*Query)(nil),                 // 51: muster.link.Query
-	(*Device)(nil),                // 52: muster.link.Device
-	(*View)(nil),                  // 53: muster.link.View
-	(*Row)(nil),                   // 54: muster.link.Row
-	(*Views)(nil),                 // 55: muster.link.Views
-	(*Change)(nil),                // 56: muster.link.Change
-	(*Remask)(nil),                // 57: muster.link.Remask
-	(*SelfView)(nil),              // 58: muster.link.SelfView
-	(*Resight)(nil),               // 59: muster.link.Resight
-	(*Typing)(nil),                // 60: muster.link.Typing
-	(*TypingOut)(nil),             // 61: muster.link.TypingOut
-	(*CloseConn)(nil),             // 62: muster.link.CloseConn
-	(*Announce)(nil),              // 63: muster.link.Announce
-	(*Watched)(nil),               // 64: muster.link.Watched
-	(*Seen)(nil),                  // 65: muster.link.Seen
-	(*AnnounceAgain)(nil),         // 66: muster.link.AnnounceAgain
-	(*RoomCommand)(nil),           // 67: muster.link.RoomCommand
-	(*OccupantChange)(nil),        // 68: muster.link.OccupantChange
-	(*SessionGrace)(nil),          // 69: muster.link.SessionGrace
-	(*RoomEnter)(nil),             // 70: muster.link.RoomEnter
-	(*Occupant)(nil),              // 71: muster.link.Occupant
-	(*RoomReply)(nil),             // 72: muster.link.RoomReply
-	(*RoomChange)(nil),            // 73: muster.link.RoomChange
-	(*RoomEntries)(nil),           // 74: muster.link.RoomEntries
-	(*Follow)(nil),                // 75: muster.link.Follow
-	(*Following)(nil),             // 76: muster.link.Following
-	(*Admission)(nil),             // 77: muster.link.Admission
-	(*ProfilesQuery)(nil),         // 78: muster.link.ProfilesQuery
-	(*ProfileChange)(nil),         // 79: muster.link.ProfileChange
-	(*TokenProfile)(nil),          // 80: muster.link.TokenProfile
-	(*ProfileLookup)(nil),         // 81: muster.link.ProfileLookup
-	(*ShownUsers)(nil),            // 82: muster.link.ShownUsers
-	(*EphemeralCast)(nil),         // 83: muster.link.EphemeralCast
-	(*ListWanted)(nil),            // 84: muster.link.ListWanted
-	(*Listed)(nil),                // 85: muster.link.Listed
-	(*Listing)(nil),               // 86: muster.link.Listing
-	(*Find)(nil),                  // 87: muster.link.Find
-	(*Quick)(nil),                 // 88: muster.link.Quick
-	(*Found)(nil),                 // 89: muster.link.Found
-	(*ChannelEvent)(nil),          // 90: muster.link.ChannelEvent
-	(*ChannelQuery)(nil),          // 91: muster.link.ChannelQuery
-	(*Channel)(nil),               // 92: muster.link.Channel
-	(*Ask)(nil),                   // 93: muster.link.Ask
-	(*KeyUse)(nil),                // 94: muster.link.KeyUse
-	(*GamesQuery)(nil),            // 95: muster.link.GamesQuery
-	(*RoomQuery)(nil),             // 96: muster.link.RoomQuery
-	(*Uploads)(nil),               // 97: muster.link.Uploads
-	(*Relay)(nil),                 // 98: muster.link.Relay
-	(*Post)(nil),                  // 99: muster.link.Post
-	(*Census)(nil),                // 100: muster.link.Census
-	(*Counted)(nil),               // 101: muster.link.Counted
-	(*Bearer)(nil),                // 102: muster.link.Bearer
-	(*EvidenceQuery)(nil),         // 103: muster.link.EvidenceQuery
-	(*Evidence)(nil),              // 104: muster.link.Evidence
-	(*Erased)(nil),                // 105: muster.link.Erased
-	(*Removal)(nil),               // 106: muster.link.Removal
-	(*Settle)(nil),                // 107: muster.link.Settle
-	(*PushTest)(nil),              // 108: muster.link.PushTest
-	(*Vapid)(nil),                 // 109: muster.link.Vapid
-	(*VapidKey)(nil),              // 110: muster.link.VapidKey
-	(*Viewers)(nil),               // 111: muster.link.Viewers
-	(*Consent)(nil),               // 112: muster.link.Consent
-	(*Party)(nil),                 // 113: muster.link.Party
-	(*Companion)(nil),             // 114: muster.link.Companion
-	(*Naming)(nil),                // 115: muster.link.Naming
-	(*Sights)(nil),                // 116: muster.link.Sights
-	(*ContactsPage)(nil),          // 117: muster.link.ContactsPage
-	(*EventsPage)(nil),            // 118: muster.link.EventsPage
-	(*DeadLettersPage)(nil),       // 119: muster.link.DeadLettersPage
-	(*Event)(nil),                 // 120: muster.link.Event
-	(*OnlinePage)(nil),            // 121: muster.link.OnlinePage
-	(*Explain)(nil),               // 122: muster.link.Explain
-	(*Answer)(nil),                // 123: muster.link.Answer
-	(*Export)(nil),                // 124: muster.link.Export
-	nil,                           // 125: muster.link.OccupantChange.KickedEntry
-	nil,                           // 126: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),          // 127: muster.v1.Command
-	(*wire.RoomMessage)(nil),      // 128: muster.v1.RoomMessage
-	(*wire.Reply)(nil),            // 129: muster.v1.Reply
-	(*wire.Push)(nil),             // 130: muster.v1.Push
-	(*wire.Profile)(nil),          // 131: muster.v1.Profile
-	(*wire.CastPush)(nil),         // 132: muster.v1.CastPush
-	(*wire.ListedLobby)(nil),      // 133: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),        // 134: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),         // 135: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),        // 136: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),         // 137: muster.v1.RoomList
-	(*wire.Report)(nil),           // 138: muster.v1.Report
-	(*wire.ReportedContent)(nil),  // 139: muster.v1.ReportedContent
-	(*wire.MatchPreferences)(nil), // 140: muster.v1.MatchPreferences
-	(*wire.Attachment)(nil),       // 141: muster.v1.Attachment
-	(*wire.OwnGame)(nil),          // 142: muster.v1.OwnGame
-	(*wire.RoomSummary)(nil),      // 143: muster.v1.RoomSummary
+	(*SetContact)(nil),            // 22: muster.link.SetContact
+	(*Import)(nil),                // 23: muster.link.Import
+	(*ContactRow)(nil),            // 24: muster.link.ContactRow
+	(*ContactsChanged)(nil),       // 25: muster.link.ContactsChanged
+	(*Publish)(nil),               // 26: muster.link.Publish
+	(*Published)(nil),             // 27: muster.link.Published
+	(*NotifyWhen)(nil),            // 28: muster.link.NotifyWhen
+	(*DeviceSet)(nil),             // 29: muster.link.DeviceSet
+	(*OutboxAck)(nil),             // 30: muster.link.OutboxAck
+	(*DeviceAck)(nil),             // 31: muster.link.DeviceAck
+	(*OutboxBatch)(nil),           // 32: muster.link.OutboxBatch
+	(*OutboxGap)(nil),             // 33: muster.link.OutboxGap
+	(*OutboxEntry)(nil),           // 34: muster.link.OutboxEntry
+	(*Transfer)(nil),              // 35: muster.link.Transfer
+	(*TransferDone)(nil),          // 36: muster.link.TransferDone
+	(*Handover)(nil),              // 37: muster.link.Handover
+	(*HandedUser)(nil),            // 38: muster.link.HandedUser
+	(*HandedSession)(nil),         // 39: muster.link.HandedSession
+	(*HandedPlace)(nil),           // 40: muster.link.HandedPlace
+	(*StoredPlace)(nil),           // 41: muster.link.StoredPlace
+	(*Claim)(nil),                 // 42: muster.link.Claim
+	(*Rule)(nil),                  // 43: muster.link.Rule
+	(*Grant)(nil),                 // 44: muster.link.Grant
+	(*Audience)(nil),              // 45: muster.link.Audience
+	(*Relations)(nil),             // 46: muster.link.Relations
+	(*Kick)(nil),                  // 47: muster.link.Kick
+	(*Revoke)(nil),                // 48: muster.link.Revoke
+	(*Restrict)(nil),              // 49: muster.link.Restrict
+	(*Standing)(nil),              // 50: muster.link.Standing
+	(*Interest)(nil),              // 51: muster.link.Interest
+	(*Query)(nil),                 // 52: muster.link.Query
+	(*Device)(nil),                // 53: muster.link.Device
+	(*View)(nil),                  // 54: muster.link.View
+	(*Row)(nil),                   // 55: muster.link.Row
+	(*Views)(nil),                 // 56: muster.link.Views
+	(*Change)(nil),                // 57: muster.link.Change
+	(*Remask)(nil),                // 58: muster.link.Remask
+	(*SelfView)(nil),              // 59: muster.link.SelfView
+	(*Resight)(nil),               // 60: muster.link.Resight
+	(*Typing)(nil),                // 61: muster.link.Typing
+	(*TypingOut)(nil),             // 62: muster.link.TypingOut
+	(*CloseConn)(nil),             // 63: muster.link.CloseConn
+	(*Announce)(nil),              // 64: muster.link.Announce
+	(*Watched)(nil),               // 65: muster.link.Watched
+	(*Seen)(nil),                  // 66: muster.link.Seen
+	(*AnnounceAgain)(nil),         // 67: muster.link.AnnounceAgain
+	(*RoomCommand)(nil),           // 68: muster.link.RoomCommand
+	(*OccupantChange)(nil),        // 69: muster.link.OccupantChange
+	(*SessionGrace)(nil),          // 70: muster.link.SessionGrace
+	(*RoomEnter)(nil),             // 71: muster.link.RoomEnter
+	(*Occupant)(nil),              // 72: muster.link.Occupant
+	(*RoomReply)(nil),             // 73: muster.link.RoomReply
+	(*RoomChange)(nil),            // 74: muster.link.RoomChange
+	(*RoomEntries)(nil),           // 75: muster.link.RoomEntries
+	(*Follow)(nil),                // 76: muster.link.Follow
+	(*Following)(nil),             // 77: muster.link.Following
+	(*Admission)(nil),             // 78: muster.link.Admission
+	(*ProfilesQuery)(nil),         // 79: muster.link.ProfilesQuery
+	(*ProfileChange)(nil),         // 80: muster.link.ProfileChange
+	(*TokenProfile)(nil),          // 81: muster.link.TokenProfile
+	(*ProfileLookup)(nil),         // 82: muster.link.ProfileLookup
+	(*ShownUsers)(nil),            // 83: muster.link.ShownUsers
+	(*EphemeralCast)(nil),         // 84: muster.link.EphemeralCast
+	(*ListWanted)(nil),            // 85: muster.link.ListWanted
+	(*Listed)(nil),                // 86: muster.link.Listed
+	(*Listing)(nil),               // 87: muster.link.Listing
+	(*Find)(nil),                  // 88: muster.link.Find
+	(*Quick)(nil),                 // 89: muster.link.Quick
+	(*Found)(nil),                 // 90: muster.link.Found
+	(*ChannelEvent)(nil),          // 91: muster.link.ChannelEvent
+	(*ChannelQuery)(nil),          // 92: muster.link.ChannelQuery
+	(*Channel)(nil),               // 93: muster.link.Channel
+	(*Ask)(nil),                   // 94: muster.link.Ask
+	(*KeyUse)(nil),                // 95: muster.link.KeyUse
+	(*GamesQuery)(nil),            // 96: muster.link.GamesQuery
+	(*RoomQuery)(nil),             // 97: muster.link.RoomQuery
+	(*Uploads)(nil),               // 98: muster.link.Uploads
+	(*Relay)(nil),                 // 99: muster.link.Relay
+	(*Post)(nil),                  // 100: muster.link.Post
+	(*Census)(nil),                // 101: muster.link.Census
+	(*Counted)(nil),               // 102: muster.link.Counted
+	(*Bearer)(nil),                // 103: muster.link.Bearer
+	(*EvidenceQuery)(nil),         // 104: muster.link.EvidenceQuery
+	(*Evidence)(nil),              // 105: muster.link.Evidence
+	(*Erased)(nil),                // 106: muster.link.Erased
+	(*Removal)(nil),               // 107: muster.link.Removal
+	(*Settle)(nil),                // 108: muster.link.Settle
+	(*PushTest)(nil),              // 109: muster.link.PushTest
+	(*Vapid)(nil),                 // 110: muster.link.Vapid
+	(*VapidKey)(nil),              // 111: muster.link.VapidKey
+	(*Viewers)(nil),               // 112: muster.link.Viewers
+	(*Consent)(nil),               // 113: muster.link.Consent
+	(*Party)(nil),                 // 114: muster.link.Party
+	(*Companion)(nil),             // 115: muster.link.Companion
+	(*Naming)(nil),                // 116: muster.link.Naming
+	(*Sights)(nil),                // 117: muster.link.Sights
+	(*ContactsPage)(nil),          // 118: muster.link.ContactsPage
+	(*EventsPage)(nil),            // 119: muster.link.EventsPage
+	(*DeadLettersPage)(nil),       // 120: muster.link.DeadLettersPage
+	(*Event)(nil),                 // 121: muster.link.Event
+	(*OnlinePage)(nil),            // 122: muster.link.OnlinePage
+	(*Explain)(nil),               // 123: muster.link.Explain
+	(*Answer)(nil),                // 124: muster.link.Answer
+	(*Export)(nil),                // 125: muster.link.Export
+	nil,                           // 126: muster.link.OccupantChange.KickedEntry
+	nil,                           // 127: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),          // 128: muster.v1.Command
+	(*wire.RoomMessage)(nil),      // 129: muster.v1.RoomMessage
+	(*wire.Reply)(nil),            // 130: muster.v1.Reply
+	(*wire.Push)(nil),             // 131: muster.v1.Push
+	(*wire.Profile)(nil),          // 132: muster.v1.Profile
+	(*wire.CastPush)(nil),         // 133: muster.v1.CastPush
+	(*wire.ListedLobby)(nil),      // 134: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),        // 135: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),         // 136: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),        // 137: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),         // 138: muster.v1.RoomList
+	(*wire.Report)(nil),           // 139: muster.v1.Report
+	(*wire.ReportedContent)(nil),  // 140: muster.v1.ReportedContent
+	(*wire.MatchPreferences)(nil), // 141: muster.v1.MatchPreferences
+	(*wire.Attachment)(nil),       // 142: muster.v1.Attachment
+	(*wire.OwnGame)(nil),          // 143: muster.v1.OwnGame
+	(*wire.RoomSummary)(nil),      // 144: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -13540,201 +13682,204 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	9,   // 2: muster.link.Up.detach:type_name -> muster.link.Detach
 	10,  // 3: muster.link.Up.report:type_name -> muster.link.Report
 	14,  // 4: muster.link.Up.act:type_name -> muster.link.Act
-	50,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
-	60,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
-	51,  // 7: muster.link.Up.query:type_name -> muster.link.Query
-	63,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
-	67,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	93,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
-	29,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
-	34,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
-	35,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
-	36,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
-	75,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
-	81,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
-	85,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
-	84,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
-	68,  // 19: muster.link.Up.occupant_change:type_name -> muster.link.OccupantChange
+	51,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
+	61,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
+	52,  // 7: muster.link.Up.query:type_name -> muster.link.Query
+	64,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
+	68,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
+	94,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
+	30,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
+	35,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
+	36,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
+	37,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
+	76,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
+	82,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
+	86,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
+	85,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
+	69,  // 19: muster.link.Up.occupant_change:type_name -> muster.link.OccupantChange
 	4,   // 20: muster.link.Down.trace:type_name -> muster.link.Trace
 	8,   // 21: muster.link.Down.attached:type_name -> muster.link.Attached
 	20,  // 22: muster.link.Down.result:type_name -> muster.link.Result
-	55,  // 23: muster.link.Down.views:type_name -> muster.link.Views
-	56,  // 24: muster.link.Down.change:type_name -> muster.link.Change
-	57,  // 25: muster.link.Down.remask:type_name -> muster.link.Remask
-	58,  // 26: muster.link.Down.self:type_name -> muster.link.SelfView
-	61,  // 27: muster.link.Down.typing:type_name -> muster.link.TypingOut
-	62,  // 28: muster.link.Down.close:type_name -> muster.link.CloseConn
-	66,  // 29: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
-	72,  // 30: muster.link.Down.room:type_name -> muster.link.RoomReply
-	73,  // 31: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	123, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
-	31,  // 33: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
-	24,  // 34: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
-	59,  // 35: muster.link.Down.resight:type_name -> muster.link.Resight
-	74,  // 36: muster.link.Down.entries:type_name -> muster.link.RoomEntries
-	76,  // 37: muster.link.Down.following:type_name -> muster.link.Following
-	77,  // 38: muster.link.Down.admission:type_name -> muster.link.Admission
-	79,  // 39: muster.link.Down.profile:type_name -> muster.link.ProfileChange
+	56,  // 23: muster.link.Down.views:type_name -> muster.link.Views
+	57,  // 24: muster.link.Down.change:type_name -> muster.link.Change
+	58,  // 25: muster.link.Down.remask:type_name -> muster.link.Remask
+	59,  // 26: muster.link.Down.self:type_name -> muster.link.SelfView
+	62,  // 27: muster.link.Down.typing:type_name -> muster.link.TypingOut
+	63,  // 28: muster.link.Down.close:type_name -> muster.link.CloseConn
+	67,  // 29: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
+	73,  // 30: muster.link.Down.room:type_name -> muster.link.RoomReply
+	74,  // 31: muster.link.Down.room_change:type_name -> muster.link.RoomChange
+	124, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
+	32,  // 33: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
+	25,  // 34: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
+	60,  // 35: muster.link.Down.resight:type_name -> muster.link.Resight
+	75,  // 36: muster.link.Down.entries:type_name -> muster.link.RoomEntries
+	77,  // 37: muster.link.Down.following:type_name -> muster.link.Following
+	78,  // 38: muster.link.Down.admission:type_name -> muster.link.Admission
+	80,  // 39: muster.link.Down.profile:type_name -> muster.link.ProfileChange
 	12,  // 40: muster.link.Down.input:type_name -> muster.link.RelayedInput
-	83,  // 41: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
+	84,  // 41: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
 	17,  // 42: muster.link.Down.bot_news:type_name -> muster.link.BotNews
-	90,  // 43: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	98,  // 44: muster.link.Down.relay:type_name -> muster.link.Relay
-	41,  // 45: muster.link.Attach.claims:type_name -> muster.link.Claim
+	91,  // 43: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
+	99,  // 44: muster.link.Down.relay:type_name -> muster.link.Relay
+	42,  // 45: muster.link.Attach.claims:type_name -> muster.link.Claim
 	7,   // 46: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
 	0,   // 47: muster.link.Attached.code:type_name -> muster.link.Code
-	58,  // 48: muster.link.Attached.self:type_name -> muster.link.SelfView
-	31,  // 49: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	59,  // 48: muster.link.Attached.self:type_name -> muster.link.SelfView
+	32,  // 49: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
 	1,   // 50: muster.link.Detach.cause:type_name -> muster.link.Cause
 	13,  // 51: muster.link.Report.rows:type_name -> muster.link.Active
-	41,  // 52: muster.link.Act.claim:type_name -> muster.link.Claim
-	44,  // 53: muster.link.Act.audience:type_name -> muster.link.Audience
-	45,  // 54: muster.link.Act.relations:type_name -> muster.link.Relations
-	46,  // 55: muster.link.Act.kick:type_name -> muster.link.Kick
-	47,  // 56: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	42,  // 52: muster.link.Act.claim:type_name -> muster.link.Claim
+	45,  // 53: muster.link.Act.audience:type_name -> muster.link.Audience
+	46,  // 54: muster.link.Act.relations:type_name -> muster.link.Relations
+	47,  // 55: muster.link.Act.kick:type_name -> muster.link.Kick
+	48,  // 56: muster.link.Act.revoke:type_name -> muster.link.Revoke
 	21,  // 57: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	25,  // 58: muster.link.Act.publish:type_name -> muster.link.Publish
-	27,  // 59: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	28,  // 60: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	22,  // 61: muster.link.Act.import:type_name -> muster.link.Import
-	127, // 62: muster.link.Act.command:type_name -> muster.v1.Command
-	30,  // 63: muster.link.Act.ack:type_name -> muster.link.DeviceAck
-	48,  // 64: muster.link.Act.restrict:type_name -> muster.link.Restrict
+	26,  // 58: muster.link.Act.publish:type_name -> muster.link.Publish
+	28,  // 59: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	29,  // 60: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	23,  // 61: muster.link.Act.import:type_name -> muster.link.Import
+	128, // 62: muster.link.Act.command:type_name -> muster.v1.Command
+	31,  // 63: muster.link.Act.ack:type_name -> muster.link.DeviceAck
+	49,  // 64: muster.link.Act.restrict:type_name -> muster.link.Restrict
 	11,  // 65: muster.link.Act.status_update:type_name -> muster.link.StatusUpdate
-	15,  // 66: muster.link.Act.veto:type_name -> muster.link.Veto
-	111, // 67: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	18,  // 68: muster.link.Act.text_check:type_name -> muster.link.TextCheck
-	128, // 69: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	104, // 70: muster.link.Act.evidence:type_name -> muster.link.Evidence
-	114, // 71: muster.link.Act.party:type_name -> muster.link.Companion
-	19,  // 72: muster.link.Act.resender:type_name -> muster.link.Resender
-	67,  // 73: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	127, // 74: muster.link.Veto.command:type_name -> muster.v1.Command
-	0,   // 75: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 76: muster.link.Result.code:type_name -> muster.link.Code
-	26,  // 77: muster.link.Result.published:type_name -> muster.link.Published
-	23,  // 78: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	129, // 79: muster.link.Result.reply:type_name -> muster.v1.Reply
-	72,  // 80: muster.link.Result.entered:type_name -> muster.link.RoomReply
-	23,  // 81: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	23,  // 82: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	33,  // 83: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	32,  // 84: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	27,  // 85: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	25,  // 86: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 87: muster.link.TransferDone.code:type_name -> muster.link.Code
-	37,  // 88: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	39,  // 89: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	38,  // 90: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 91: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 92: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	67,  // 93: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	39,  // 94: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
-	42,  // 95: muster.link.Audience.rules:type_name -> muster.link.Rule
-	43,  // 96: muster.link.Audience.grants:type_name -> muster.link.Grant
-	52,  // 97: muster.link.View.devices:type_name -> muster.link.Device
-	53,  // 98: muster.link.Row.view:type_name -> muster.link.View
-	54,  // 99: muster.link.Views.rows:type_name -> muster.link.Row
-	53,  // 100: muster.link.Change.views:type_name -> muster.link.View
-	53,  // 101: muster.link.Remask.views:type_name -> muster.link.View
-	53,  // 102: muster.link.SelfView.view:type_name -> muster.link.View
-	41,  // 103: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	44,  // 104: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	49,  // 105: muster.link.SelfView.standing:type_name -> muster.link.Standing
-	49,  // 106: muster.link.Resight.standing:type_name -> muster.link.Standing
-	6,   // 107: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	64,  // 108: muster.link.Announce.watched:type_name -> muster.link.Watched
-	65,  // 109: muster.link.Announce.seen:type_name -> muster.link.Seen
-	67,  // 110: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	75,  // 111: muster.link.Announce.follows:type_name -> muster.link.Follow
-	2,   // 112: muster.link.Announce.departures:type_name -> muster.link.Up
-	70,  // 113: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 114: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	71,  // 115: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	69,  // 116: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	71,  // 117: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
-	125, // 118: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
-	71,  // 119: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 120: muster.link.RoomReply.code:type_name -> muster.link.Code
-	71,  // 121: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	90,  // 122: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	71,  // 123: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	71,  // 124: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	71,  // 125: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	130, // 126: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	130, // 127: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	130, // 128: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 129: muster.link.Following.code:type_name -> muster.link.Code
-	131, // 130: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	131, // 131: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	131, // 132: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	132, // 133: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	86,  // 134: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	133, // 135: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	134, // 136: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	88,  // 137: muster.link.Find.quick:type_name -> muster.link.Quick
-	135, // 138: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	136, // 139: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	121, // 140: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	122, // 141: muster.link.Ask.explain:type_name -> muster.link.Explain
-	117, // 142: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	118, // 143: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	119, // 144: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	116, // 145: muster.link.Ask.sights:type_name -> muster.link.Sights
-	115, // 146: muster.link.Ask.naming:type_name -> muster.link.Naming
-	112, // 147: muster.link.Ask.consent:type_name -> muster.link.Consent
-	109, // 148: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	78,  // 149: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	80,  // 150: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	82,  // 151: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	132, // 152: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	91,  // 153: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	90,  // 154: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	105, // 155: muster.link.Ask.erased:type_name -> muster.link.Erased
-	107, // 156: muster.link.Ask.settle:type_name -> muster.link.Settle
-	106, // 157: muster.link.Ask.removal:type_name -> muster.link.Removal
-	97,  // 158: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	95,  // 159: muster.link.Ask.games:type_name -> muster.link.GamesQuery
-	87,  // 160: muster.link.Ask.find:type_name -> muster.link.Find
-	113, // 161: muster.link.Ask.party:type_name -> muster.link.Party
-	98,  // 162: muster.link.Ask.relay:type_name -> muster.link.Relay
-	102, // 163: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	100, // 164: muster.link.Ask.census:type_name -> muster.link.Census
-	96,  // 165: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	103, // 166: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	124, // 167: muster.link.Ask.export:type_name -> muster.link.Export
-	108, // 168: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	16,  // 169: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	94,  // 170: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
-	137, // 171: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	123, // 172: muster.link.Relay.answer:type_name -> muster.link.Answer
-	99,  // 173: muster.link.Relay.post:type_name -> muster.link.Post
-	100, // 174: muster.link.Relay.census:type_name -> muster.link.Census
-	138, // 175: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	139, // 176: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	140, // 177: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 178: muster.link.Answer.code:type_name -> muster.link.Code
-	54,  // 179: muster.link.Answer.rows:type_name -> muster.link.Row
-	126, // 180: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	23,  // 181: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	120, // 182: muster.link.Answer.events:type_name -> muster.link.Event
-	111, // 183: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	110, // 184: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	141, // 185: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	131, // 186: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	142, // 187: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	89,  // 188: muster.link.Answer.found:type_name -> muster.link.Found
-	143, // 189: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	104, // 190: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	114, // 191: muster.link.Answer.party:type_name -> muster.link.Companion
-	92,  // 192: muster.link.Answer.channels:type_name -> muster.link.Channel
-	58,  // 193: muster.link.Answer.self:type_name -> muster.link.SelfView
-	101, // 194: muster.link.Answer.counted:type_name -> muster.link.Counted
-	195, // [195:195] is the sub-list for method output_type
-	195, // [195:195] is the sub-list for method input_type
-	195, // [195:195] is the sub-list for extension type_name
-	195, // [195:195] is the sub-list for extension extendee
-	0,   // [0:195] is the sub-list for field type_name
+	22,  // 66: muster.link.Act.set_contact:type_name -> muster.link.SetContact
+	15,  // 67: muster.link.Act.veto:type_name -> muster.link.Veto
+	112, // 68: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	18,  // 69: muster.link.Act.text_check:type_name -> muster.link.TextCheck
+	129, // 70: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	105, // 71: muster.link.Act.evidence:type_name -> muster.link.Evidence
+	115, // 72: muster.link.Act.party:type_name -> muster.link.Companion
+	19,  // 73: muster.link.Act.resender:type_name -> muster.link.Resender
+	68,  // 74: muster.link.Act.enter:type_name -> muster.link.RoomCommand
+	128, // 75: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 76: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 77: muster.link.Result.code:type_name -> muster.link.Code
+	27,  // 78: muster.link.Result.published:type_name -> muster.link.Published
+	24,  // 79: muster.link.Result.contact:type_name -> muster.link.ContactRow
+	130, // 80: muster.link.Result.reply:type_name -> muster.v1.Reply
+	73,  // 81: muster.link.Result.entered:type_name -> muster.link.RoomReply
+	24,  // 82: muster.link.SetContact.row:type_name -> muster.link.ContactRow
+	24,  // 83: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	24,  // 84: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	34,  // 85: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	33,  // 86: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	28,  // 87: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	26,  // 88: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	22,  // 89: muster.link.Transfer.set_contact:type_name -> muster.link.SetContact
+	0,   // 90: muster.link.TransferDone.code:type_name -> muster.link.Code
+	38,  // 91: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	40,  // 92: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	39,  // 93: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 94: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 95: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	68,  // 96: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	40,  // 97: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
+	43,  // 98: muster.link.Audience.rules:type_name -> muster.link.Rule
+	44,  // 99: muster.link.Audience.grants:type_name -> muster.link.Grant
+	53,  // 100: muster.link.View.devices:type_name -> muster.link.Device
+	54,  // 101: muster.link.Row.view:type_name -> muster.link.View
+	55,  // 102: muster.link.Views.rows:type_name -> muster.link.Row
+	54,  // 103: muster.link.Change.views:type_name -> muster.link.View
+	54,  // 104: muster.link.Remask.views:type_name -> muster.link.View
+	54,  // 105: muster.link.SelfView.view:type_name -> muster.link.View
+	42,  // 106: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	45,  // 107: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	50,  // 108: muster.link.SelfView.standing:type_name -> muster.link.Standing
+	50,  // 109: muster.link.Resight.standing:type_name -> muster.link.Standing
+	6,   // 110: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	65,  // 111: muster.link.Announce.watched:type_name -> muster.link.Watched
+	66,  // 112: muster.link.Announce.seen:type_name -> muster.link.Seen
+	68,  // 113: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	76,  // 114: muster.link.Announce.follows:type_name -> muster.link.Follow
+	2,   // 115: muster.link.Announce.departures:type_name -> muster.link.Up
+	71,  // 116: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 117: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	72,  // 118: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	70,  // 119: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	72,  // 120: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
+	126, // 121: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
+	72,  // 122: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 123: muster.link.RoomReply.code:type_name -> muster.link.Code
+	72,  // 124: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	91,  // 125: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	72,  // 126: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	72,  // 127: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	72,  // 128: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	131, // 129: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	131, // 130: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	131, // 131: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 132: muster.link.Following.code:type_name -> muster.link.Code
+	132, // 133: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	132, // 134: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	132, // 135: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	133, // 136: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	87,  // 137: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	134, // 138: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	135, // 139: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	89,  // 140: muster.link.Find.quick:type_name -> muster.link.Quick
+	136, // 141: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	137, // 142: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	122, // 143: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	123, // 144: muster.link.Ask.explain:type_name -> muster.link.Explain
+	118, // 145: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	119, // 146: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	120, // 147: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	117, // 148: muster.link.Ask.sights:type_name -> muster.link.Sights
+	116, // 149: muster.link.Ask.naming:type_name -> muster.link.Naming
+	113, // 150: muster.link.Ask.consent:type_name -> muster.link.Consent
+	110, // 151: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	79,  // 152: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	81,  // 153: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	83,  // 154: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	133, // 155: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	92,  // 156: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	91,  // 157: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	106, // 158: muster.link.Ask.erased:type_name -> muster.link.Erased
+	108, // 159: muster.link.Ask.settle:type_name -> muster.link.Settle
+	107, // 160: muster.link.Ask.removal:type_name -> muster.link.Removal
+	98,  // 161: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	96,  // 162: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	88,  // 163: muster.link.Ask.find:type_name -> muster.link.Find
+	114, // 164: muster.link.Ask.party:type_name -> muster.link.Party
+	99,  // 165: muster.link.Ask.relay:type_name -> muster.link.Relay
+	103, // 166: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	101, // 167: muster.link.Ask.census:type_name -> muster.link.Census
+	97,  // 168: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	104, // 169: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	125, // 170: muster.link.Ask.export:type_name -> muster.link.Export
+	109, // 171: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	16,  // 172: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
+	95,  // 173: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
+	138, // 174: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	124, // 175: muster.link.Relay.answer:type_name -> muster.link.Answer
+	100, // 176: muster.link.Relay.post:type_name -> muster.link.Post
+	101, // 177: muster.link.Relay.census:type_name -> muster.link.Census
+	139, // 178: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	140, // 179: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	141, // 180: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 181: muster.link.Answer.code:type_name -> muster.link.Code
+	55,  // 182: muster.link.Answer.rows:type_name -> muster.link.Row
+	127, // 183: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	24,  // 184: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	121, // 185: muster.link.Answer.events:type_name -> muster.link.Event
+	112, // 186: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	111, // 187: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	142, // 188: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	132, // 189: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	143, // 190: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	90,  // 191: muster.link.Answer.found:type_name -> muster.link.Found
+	144, // 192: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	105, // 193: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	115, // 194: muster.link.Answer.party:type_name -> muster.link.Companion
+	93,  // 195: muster.link.Answer.channels:type_name -> muster.link.Channel
+	59,  // 196: muster.link.Answer.self:type_name -> muster.link.SelfView
+	102, // 197: muster.link.Answer.counted:type_name -> muster.link.Counted
+	198, // [198:198] is the sub-list for method output_type
+	198, // [198:198] is the sub-list for method input_type
+	198, // [198:198] is the sub-list for extension type_name
+	198, // [198:198] is the sub-list for extension extendee
+	0,   // [0:198] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -13814,19 +13959,22 @@ func file_actors_link_link_proto_init() {
 		(*Act_ClearStatus)(nil),
 		(*Act_StatusUpdate)(nil),
 		(*Act_RelayInput)(nil),
+		(*Act_SetContact)(nil),
+		(*Act_RemoveContent)(nil),
 		(*Act_Veto)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[16].OneofWrappers = []any{}
-	file_actors_link_link_proto_msgTypes[32].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[33].OneofWrappers = []any{
 		(*Transfer_BlockedBy)(nil),
 		(*Transfer_Contact)(nil),
 		(*Transfer_NotifyWhen)(nil),
 		(*Transfer_Publish)(nil),
 		(*Transfer_Erased)(nil),
+		(*Transfer_SetContact)(nil),
 		(*Transfer_ActorMessage)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[46].OneofWrappers = []any{}
-	file_actors_link_link_proto_msgTypes[65].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[47].OneofWrappers = []any{}
+	file_actors_link_link_proto_msgTypes[66].OneofWrappers = []any{
 		(*RoomCommand_Enter)(nil),
 		(*RoomCommand_Leave)(nil),
 		(*RoomCommand_List)(nil),
@@ -13834,14 +13982,14 @@ func file_actors_link_link_proto_init() {
 		(*RoomCommand_Info)(nil),
 		(*RoomCommand_Background)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[85].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[86].OneofWrappers = []any{
 		(*Find_List)(nil),
 		(*Find_Quick)(nil),
 		(*Find_Code)(nil),
 		(*Find_Friend)(nil),
 		(*Find_Try)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[91].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[92].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -13881,7 +14029,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_BotRooms)(nil),
 		(*Ask_FirstUse)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[96].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[97].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -13892,7 +14040,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   125,
+			NumMessages:   126,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

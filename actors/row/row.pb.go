@@ -774,6 +774,7 @@ type Transfer struct {
 	//	*Transfer_NotifyWhen
 	//	*Transfer_Publish
 	//	*Transfer_Erased
+	//	*Transfer_ContactSide
 	//	*Transfer_ActorMessage
 	//	*Transfer_Group
 	What          isTransfer_What `protobuf_oneof:"what"`
@@ -895,6 +896,15 @@ func (x *Transfer) GetErased() bool {
 	return false
 }
 
+func (x *Transfer) GetContactSide() *ContactSide {
+	if x != nil {
+		if x, ok := x.What.(*Transfer_ContactSide); ok {
+			return x.ContactSide
+		}
+	}
+	return nil
+}
+
 func (x *Transfer) GetActorMessage() []byte {
 	if x != nil {
 		if x, ok := x.What.(*Transfer_ActorMessage); ok {
@@ -965,6 +975,10 @@ type Transfer_Erased struct {
 	Erased bool `protobuf:"varint,9,opt,name=erased,proto3,oneof"`
 }
 
+type Transfer_ContactSide struct {
+	ContactSide *ContactSide `protobuf:"bytes,620,opt,name=contact_side,json=contactSide,proto3,oneof"` // from level 0.6
+}
+
 type Transfer_ActorMessage struct {
 	ActorMessage []byte `protobuf:"bytes,13,opt,name=actor_message,json=actorMessage,proto3,oneof"`
 }
@@ -982,6 +996,8 @@ func (*Transfer_NotifyWhen) isTransfer_What() {}
 func (*Transfer_Publish) isTransfer_What() {}
 
 func (*Transfer_Erased) isTransfer_What() {}
+
+func (*Transfer_ContactSide) isTransfer_What() {}
 
 func (*Transfer_ActorMessage) isTransfer_What() {}
 
@@ -1185,6 +1201,58 @@ func (x *Guest) GetHere() bool {
 	return false
 }
 
+type ContactSide struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Relation      uint32                 `protobuf:"varint,1,opt,name=relation,proto3" json:"relation,omitempty"`
+	Add           bool                   `protobuf:"varint,2,opt,name=add,proto3" json:"add,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ContactSide) Reset() {
+	*x = ContactSide{}
+	mi := &file_actors_row_row_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ContactSide) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ContactSide) ProtoMessage() {}
+
+func (x *ContactSide) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_row_row_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ContactSide.ProtoReflect.Descriptor instead.
+func (*ContactSide) Descriptor() ([]byte, []int) {
+	return file_actors_row_row_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *ContactSide) GetRelation() uint32 {
+	if x != nil {
+		return x.Relation
+	}
+	return 0
+}
+
+func (x *ContactSide) GetAdd() bool {
+	if x != nil {
+		return x.Add
+	}
+	return false
+}
+
 type Claim_Revert struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Part          uint32                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"`
@@ -1196,7 +1264,7 @@ type Claim_Revert struct {
 
 func (x *Claim_Revert) Reset() {
 	*x = Claim_Revert{}
-	mi := &file_actors_row_row_proto_msgTypes[14]
+	mi := &file_actors_row_row_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1208,7 +1276,7 @@ func (x *Claim_Revert) String() string {
 func (*Claim_Revert) ProtoMessage() {}
 
 func (x *Claim_Revert) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[14]
+	mi := &file_actors_row_row_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1256,7 +1324,7 @@ type Audience_Rule struct {
 
 func (x *Audience_Rule) Reset() {
 	*x = Audience_Rule{}
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1268,7 +1336,7 @@ func (x *Audience_Rule) String() string {
 func (*Audience_Rule) ProtoMessage() {}
 
 func (x *Audience_Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1316,7 +1384,7 @@ type Audience_Grant struct {
 
 func (x *Audience_Grant) Reset() {
 	*x = Audience_Grant{}
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1328,7 +1396,7 @@ func (x *Audience_Grant) String() string {
 func (*Audience_Grant) ProtoMessage() {}
 
 func (x *Audience_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1375,7 +1443,7 @@ type Revoked_Token struct {
 
 func (x *Revoked_Token) Reset() {
 	*x = Revoked_Token{}
-	mi := &file_actors_row_row_proto_msgTypes[17]
+	mi := &file_actors_row_row_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1387,7 +1455,7 @@ func (x *Revoked_Token) String() string {
 func (*Revoked_Token) ProtoMessage() {}
 
 func (x *Revoked_Token) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[17]
+	mi := &file_actors_row_row_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1499,7 +1567,7 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x10\n" +
 	"\x03ttl\x18\x02 \x01(\x03R\x03ttl\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\bR\x03end\x12\x16\n" +
-	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\xc6\x03\n" +
+	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\x85\x04\n" +
 	"\bTransfer\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
@@ -1511,7 +1579,8 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\vnotify_when\x18\a \x01(\v2\x16.muster.row.NotifyWhenH\x00R\n" +
 	"notifyWhen\x12/\n" +
 	"\apublish\x18\b \x01(\v2\x13.muster.row.PublishH\x00R\apublish\x12\x18\n" +
-	"\x06erased\x18\t \x01(\bH\x00R\x06erased\x12%\n" +
+	"\x06erased\x18\t \x01(\bH\x00R\x06erased\x12=\n" +
+	"\fcontact_side\x18\xec\x04 \x01(\v2\x17.muster.row.ContactSideH\x00R\vcontactSide\x12%\n" +
 	"\ractor_message\x18\r \x01(\fH\x00R\factorMessage\x12\x16\n" +
 	"\x05group\x18\x0f \x01(\fH\x00R\x05group\x12\x16\n" +
 	"\x06serial\x18\n" +
@@ -1537,7 +1606,10 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x05Guest\x12\x12\n" +
 	"\x04stay\x18\x01 \x01(\x03R\x04stay\x12\x10\n" +
 	"\x03due\x18\x02 \x01(\x03R\x03due\x12\x12\n" +
-	"\x04here\x18\x03 \x01(\bR\x04hereB\x13Z\x11muster/actors/rowb\x06proto3"
+	"\x04here\x18\x03 \x01(\bR\x04here\";\n" +
+	"\vContactSide\x12\x1a\n" +
+	"\brelation\x18\x01 \x01(\rR\brelation\x12\x10\n" +
+	"\x03add\x18\x02 \x01(\bR\x03addB\x13Z\x11muster/actors/rowb\x06proto3"
 
 var (
 	file_actors_row_row_proto_rawDescOnce sync.Once
@@ -1551,7 +1623,7 @@ func file_actors_row_row_proto_rawDescGZIP() []byte {
 	return file_actors_row_row_proto_rawDescData
 }
 
-var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_actors_row_row_proto_goTypes = []any{
 	(*Claim)(nil),          // 0: muster.row.Claim
 	(*Invisible)(nil),      // 1: muster.row.Invisible
@@ -1567,24 +1639,26 @@ var file_actors_row_row_proto_goTypes = []any{
 	(*TransferGroup)(nil),  // 11: muster.row.TransferGroup
 	(*Event)(nil),          // 12: muster.row.Event
 	(*Guest)(nil),          // 13: muster.row.Guest
-	(*Claim_Revert)(nil),   // 14: muster.row.Claim.Revert
-	(*Audience_Rule)(nil),  // 15: muster.row.Audience.Rule
-	(*Audience_Grant)(nil), // 16: muster.row.Audience.Grant
-	(*Revoked_Token)(nil),  // 17: muster.row.Revoked.Token
+	(*ContactSide)(nil),    // 14: muster.row.ContactSide
+	(*Claim_Revert)(nil),   // 15: muster.row.Claim.Revert
+	(*Audience_Rule)(nil),  // 16: muster.row.Audience.Rule
+	(*Audience_Grant)(nil), // 17: muster.row.Audience.Grant
+	(*Revoked_Token)(nil),  // 18: muster.row.Revoked.Token
 }
 var file_actors_row_row_proto_depIdxs = []int32{
-	14, // 0: muster.row.Claim.reverts:type_name -> muster.row.Claim.Revert
+	15, // 0: muster.row.Claim.reverts:type_name -> muster.row.Claim.Revert
 	0,  // 1: muster.row.Invisible.claims:type_name -> muster.row.Claim
-	15, // 2: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
-	16, // 3: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
-	17, // 4: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
+	16, // 2: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
+	17, // 3: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
+	18, // 4: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
 	9,  // 5: muster.row.Transfer.notify_when:type_name -> muster.row.NotifyWhen
 	8,  // 6: muster.row.Transfer.publish:type_name -> muster.row.Publish
-	7,  // [7:7] is the sub-list for method output_type
-	7,  // [7:7] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	14, // 7: muster.row.Transfer.contact_side:type_name -> muster.row.ContactSide
+	8,  // [8:8] is the sub-list for method output_type
+	8,  // [8:8] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_actors_row_row_proto_init() }
@@ -1598,6 +1672,7 @@ func file_actors_row_row_proto_init() {
 		(*Transfer_NotifyWhen)(nil),
 		(*Transfer_Publish)(nil),
 		(*Transfer_Erased)(nil),
+		(*Transfer_ContactSide)(nil),
 		(*Transfer_ActorMessage)(nil),
 		(*Transfer_Group)(nil),
 	}
@@ -1607,7 +1682,7 @@ func file_actors_row_row_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_row_row_proto_rawDesc), len(file_actors_row_row_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   18,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
