@@ -368,6 +368,7 @@ func (x *Command) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"epoch":`, x.Epoch)
 	b = putBool(b, start, `"strict":`, x.Strict)
 	b = putString(b, start, `"secrecy":`, x.Secrecy)
+	b = putOptional(b, start, `"age_ms":`, x.AgeMs)
 	switch v := x.Method.(type) {
 	case *Command_Connect:
 		b = v.Connect.AppendJSON(putKey(b, start, `"connect":`))
@@ -575,6 +576,8 @@ func (x *Command) decodeJSON(d *decoder) error {
 			f.boolean(3, "strict", &x.Strict)
 		case "secrecy":
 			f.str(4, "secrecy", &x.Secrecy)
+		case "age_ms":
+			optional(&f, 5, "age_ms", &x.AgeMs)
 		case "connect":
 			if v := new(Connect); f.alone(x.Method == nil, "connect") {
 				x.Method = &Command_Connect{v}
@@ -1781,6 +1784,8 @@ func (x *Error) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"retry_after_ms":`, x.RetryAfterMs)
 	b = putStrings(b, start, `"users":`, x.Users)
 	b = putRaw(b, start, `"data":`, x.Data)
+	b = putString(b, start, `"reason":`, x.Reason)
+	b = putNumber(b, start, `"until":`, x.Until)
 	b = putMessages(b, start, `"lobbies":`, x.Lobbies)
 	return append(b, '}')
 }
@@ -1803,8 +1808,12 @@ func (x *Error) decodeJSON(d *decoder) error {
 			f.strings(5, "users", &x.Users)
 		case "data":
 			f.raw(6, "data", &x.Data)
+		case "reason":
+			f.str(7, "reason", &x.Reason)
+		case "until":
+			number(&f, 8, "until", &x.Until)
 		case "lobbies":
-			messages(&f, 7, "lobbies", &x.Lobbies)
+			messages(&f, 9, "lobbies", &x.Lobbies)
 		default:
 			f.unknown()
 		}
@@ -1838,6 +1847,7 @@ func (x *Connect) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"strict":`, x.Strict)
 	b = putNumber(b, start, `"max_frame_bytes":`, x.MaxFrameBytes)
 	b = putBool(b, start, `"websocket_pings":`, x.WebsocketPings)
+	b = putNumber(b, start, `"revision":`, x.Revision)
 	return append(b, '}')
 }
 
@@ -1888,6 +1898,8 @@ func (x *Connect) decodeJSON(d *decoder) error {
 			number(&f, 17, "max_frame_bytes", &x.MaxFrameBytes)
 		case "websocket_pings":
 			f.boolean(18, "websocket_pings", &x.WebsocketPings)
+		case "revision":
+			number(&f, 19, "revision", &x.Revision)
 		default:
 			f.unknown()
 		}

@@ -1455,6 +1455,9 @@ type Command struct {
 	// Set by the server; clients omit it. It names an unknown field that asks for secrecy, so that the room rejects the
 	// command unless its target is already private.
 	Secrecy string `protobuf:"bytes,143,opt,name=secrecy,proto3" json:"secrecy,omitempty"`
+	// For a write that has waited in the client's queue: the time since the user made it, in milliseconds. A write counts
+	// as the user's input at that time. It requires a server with `revision` 3.
+	AgeMs *uint64 `protobuf:"varint,144,opt,name=age_ms,json=ageMs,proto3,oneof" json:"age_ms,omitempty"`
 	// Types that are valid to be assigned to Method:
 	//
 	//	*Command_Connect
@@ -1619,6 +1622,13 @@ func (x *Command) GetSecrecy() string {
 		return x.Secrecy
 	}
 	return ""
+}
+
+func (x *Command) GetAgeMs() uint64 {
+	if x != nil && x.AgeMs != nil {
+		return *x.AgeMs
+	}
+	return 0
 }
 
 func (x *Command) GetMethod() isCommand_Method {
@@ -4694,6 +4704,11 @@ type Error struct {
 	// Details of the error. For `CONFLICT`, the current state, in the format of the command's normal reply. For `FULL`,
 	// the length of the waitlist as `{"waiting":n}`. For `ELSEWHERE`, the lobby or pool that the user is already in.
 	Data string `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
+	// Distinguishes errors that have the same `name`, for example `muted`. A reason never changes its meaning, but later
+	// releases can add more. Absent if the name says enough, and on servers before 0.6.
+	Reason string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
+	// When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end.
+	Until uint64 `protobuf:"varint,9,opt,name=until,proto3" json:"until,omitempty"`
 	// For a failed `room.join` that set `others`, up to 3 alternative lobbies.
 	Lobbies       []*ListedLobby `protobuf:"bytes,50,rep,name=lobbies,proto3" json:"lobbies,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -4779,6 +4794,20 @@ func (x *Error) GetData() string {
 	return ""
 }
 
+func (x *Error) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Error) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 func (x *Error) GetLobbies() []*ListedLobby {
 	if x != nil {
 		return x.Lobbies
@@ -4830,7 +4859,8 @@ type Connect struct {
 	Conversations bool `protobuf:"varint,15,opt,name=conversations,proto3" json:"conversations,omitempty"`
 	// Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true,
 	// Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If
-	// false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.
+	// false, rejections are final. If both this and `revision` are absent, Muster assumes true for a client that looks
+	// like an earlier release of the JavaScript SDK.
 	Resends *bool `protobuf:"varint,140,opt,name=resends,proto3,oneof" json:"resends,omitempty"`
 	// If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is
 	// unknown or would have no effect.
@@ -4841,8 +4871,11 @@ type Connect struct {
 	// If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the
 	// page's code is stopped. It cannot be used with server-sent events.
 	WebsocketPings bool `protobuf:"varint,421,opt,name=websocket_pings,json=websocketPings,proto3" json:"websocket_pings,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like
+	// those of releases before 0.6.
+	Revision      uint32 `protobuf:"varint,142,opt,name=revision,proto3" json:"revision,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Connect) Reset() {
@@ -5008,6 +5041,13 @@ func (x *Connect) GetWebsocketPings() bool {
 	return false
 }
 
+func (x *Connect) GetRevision() uint32 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 // OutboxPosition records how far a device has read the user's outbox.
 type OutboxPosition struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5103,7 +5143,8 @@ type ConnectReply struct {
 	// with `NOT_READY`.
 	MadeRooms bool `protobuf:"varint,15,opt,name=made_rooms,json=madeRooms,proto3" json:"made_rooms,omitempty"`
 	// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and
-	// `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers.
+	// `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason`
+	// to errors. Absent on earlier servers.
 	Revision uint32 `protobuf:"varint,140,opt,name=revision,proto3" json:"revision,omitempty"`
 	// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
 	Limits *SessionLimits `protobuf:"bytes,141,opt,name=limits,proto3" json:"limits,omitempty"`
@@ -25207,13 +25248,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"ɲ\x01\n" +
+	"\x04NONE\x10\x02\"\xf1\xb2\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
 	"\x05epoch\x18\x8d\x01 \x01(\tR\x05epoch\x12\x1d\n" +
 	"\x06strict\x18\x8e\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strict\x12#\n" +
-	"\asecrecy\x18\x8f\x01 \x01(\tB\b\xf0\xb6\x18\x05\xc0\xb7\x18\x01R\asecrecy\x12A\n" +
+	"\asecrecy\x18\x8f\x01 \x01(\tB\b\xf0\xb6\x18\x05\xc0\xb7\x18\x01R\asecrecy\x12\x1b\n" +
+	"\x06age_ms\x18\x90\x01 \x01(\x04H\x01R\x05ageMs\x88\x01\x01\x12A\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\x11\x9a\xb5\x18\r\b\x01\x10\x01\x18\x00@\x03`\x01\xa0\x01\x02H\x00R\aconnect\x12>\n" +
 	"\arefresh\x18\x03 \x01(\v2\x12.muster.v1.RefreshB\x0e\x9a\xb5\x18\n" +
 	"\b\x01\x10\x01\x18\x008\x01@\x03H\x00R\arefresh\x122\n" +
@@ -25463,7 +25505,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.R\x05roomsH\x00R\x05unpin\x12\xce\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\xa6\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x95\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.J\x05roomsH\x00R\x04pinsB\b\n" +
-	"\x06method\"\x89)\n" +
+	"\x06methodB\t\n" +
+	"\a_age_ms\"\x89)\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -25584,7 +25627,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05unpin\x18R \x01(\v2\x10.muster.v1.EmptyH\x00R\x05unpin\x12*\n" +
 	"\x04pins\x18S \x01(\v2\x14.muster.v1.PinsReplyH\x00R\x04pinsB\x06\n" +
 	"\x04body\"\a\n" +
-	"\x05Empty\"\x81\x02\n" +
+	"\x05Empty\"\xaf\x02\n" +
 	"\x05Error\x12\x18\n" +
 	"\x04code\x18\x01 \x01(\rB\x04\xa8\xb5\x18\x01R\x04code\x12\x18\n" +
 	"\x04name\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04name\x12\x1e\n" +
@@ -25592,8 +25635,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\tretryable\x18\x04 \x01(\bR\tretryable\x12$\n" +
 	"\x0eretry_after_ms\x18\x05 \x01(\x04R\fretryAfterMs\x12\x14\n" +
 	"\x05users\x18\x06 \x03(\tR\x05users\x12\x18\n" +
-	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x120\n" +
-	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xaf\x05\n" +
+	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x16\n" +
+	"\x06reason\x18\b \x01(\tR\x06reason\x12\x14\n" +
+	"\x05until\x18\t \x01(\x04R\x05until\x120\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xcc\x05\n" +
 	"\aConnect\x12\x1a\n" +
 	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12!\n" +
 	"\tdevice_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bdeviceId\x12,\n" +
@@ -25615,7 +25660,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\aresends\x18\x8c\x01 \x01(\bH\x02R\aresends\x88\x01\x01\x12\x1d\n" +
 	"\x06strict\x18\x8d\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strict\x12-\n" +
 	"\x0fmax_frame_bytes\x18\xa4\x03 \x01(\rB\x04\xf0\xb6\x18\x05R\rmaxFrameBytes\x12.\n" +
-	"\x0fwebsocket_pings\x18\xa5\x03 \x01(\bB\x04\xf0\xb6\x18\x05R\x0ewebsocketPingsB\n" +
+	"\x0fwebsocket_pings\x18\xa5\x03 \x01(\bB\x04\xf0\xb6\x18\x05R\x0ewebsocketPings\x12\x1b\n" +
+	"\brevision\x18\x8e\x01 \x01(\rR\brevisionB\n" +
 	"\n" +
 	"\b_idle_msB\v\n" +
 	"\t_grace_msB\n" +

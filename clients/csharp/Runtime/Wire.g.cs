@@ -62,6 +62,8 @@ namespace Muster {
 		public bool Strict;
 		/// <summary>Set by the server; clients omit it. It names an unknown field that asks for secrecy, so that the room rejects the command unless its target is already private.</summary>
 		public string Secrecy = "";
+		/// <summary>For a write that has waited in the client's queue: the time since the user made it, in milliseconds. A write counts as the user's input at that time. It requires a server with `revision` 3.</summary>
+		public ulong? AgeMs;
 		public Connect Connect;
 		public Refresh Refresh;
 		public Bye Bye;
@@ -163,6 +165,7 @@ namespace Muster {
 			Epoch = Codec.String(json["epoch"]),
 			Strict = Codec.Bool(json["strict"]),
 			Secrecy = Codec.String(json["secrecy"]),
+			AgeMs = json["age_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["age_ms"]),
 			Connect = Muster.Connect.FromJson(json["connect"]),
 			Refresh = Muster.Refresh.FromJson(json["refresh"]),
 			Bye = Muster.Bye.FromJson(json["bye"]),
@@ -265,6 +268,7 @@ namespace Muster {
 			Codec.Put(json, "epoch", Epoch);
 			Codec.Put(json, "strict", Strict);
 			Codec.Put(json, "secrecy", Secrecy);
+			Codec.Put(json, "age_ms", AgeMs);
 			Codec.Put(json, "connect", Connect);
 			Codec.Put(json, "refresh", Refresh);
 			Codec.Put(json, "bye", Bye);
@@ -693,6 +697,10 @@ namespace Muster {
 		public List<string> Users = new List<string>();
 		/// <summary>Details of the error. For `CONFLICT`, the current state, in the format of the command's normal reply. For `FULL`, the length of the waitlist as `{"waiting":n}`. For `ELSEWHERE`, the lobby or pool that the user is already in.</summary>
 		public JsonValue Data = JsonValue.Null;
+		/// <summary>Distinguishes errors that have the same `name`, for example `muted`. A reason never changes its meaning, but later releases can add more. Absent if the name says enough, and on servers before 0.6.</summary>
+		public string Reason = "";
+		/// <summary>When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end.</summary>
+		public ulong Until;
 		/// <summary>For a failed `room.join` that set `others`, up to 3 alternative lobbies.</summary>
 		public List<ListedLobby> Lobbies = new List<ListedLobby>();
 
@@ -704,6 +712,8 @@ namespace Muster {
 			RetryAfterMs = Codec.Uint64(json["retry_after_ms"]),
 			Users = Codec.List(json["users"], v => Codec.String(v)),
 			Data = json["data"],
+			Reason = Codec.String(json["reason"]),
+			Until = Codec.Uint64(json["until"]),
 			Lobbies = Codec.List(json["lobbies"], v => Muster.ListedLobby.FromJson(v)),
 		};
 		public override JsonValue ToJson() {
@@ -715,6 +725,8 @@ namespace Muster {
 			Codec.Put(json, "retry_after_ms", RetryAfterMs);
 			Codec.Put(json, "users", Users);
 			Codec.Put(json, "data", Data);
+			Codec.Put(json, "reason", Reason);
+			Codec.Put(json, "until", Until);
 			Codec.Put(json, "lobbies", Lobbies);
 			return json;
 		}
@@ -752,7 +764,7 @@ namespace Muster {
 		public bool Away;
 		/// <summary>Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes.</summary>
 		public bool Conversations;
-		/// <summary>Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.</summary>
+		/// <summary>Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If both this and `revision` are absent, Muster assumes true for a client that looks like an earlier release of the JavaScript SDK.</summary>
 		public bool? Resends;
 		/// <summary>If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect.</summary>
 		public bool Strict;
@@ -760,6 +772,8 @@ namespace Muster {
 		public uint MaxFrameBytes;
 		/// <summary>If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events.</summary>
 		public bool WebsocketPings;
+		/// <summary>The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6.</summary>
+		public uint Revision;
 
 		internal override string Method => "connect";
 		internal override Repeat Repeat => Repeat.Never;
@@ -784,6 +798,7 @@ namespace Muster {
 			Strict = Codec.Bool(json["strict"]),
 			MaxFrameBytes = Codec.Uint32(json["max_frame_bytes"]),
 			WebsocketPings = Codec.Bool(json["websocket_pings"]),
+			Revision = Codec.Uint32(json["revision"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -806,6 +821,7 @@ namespace Muster {
 			Codec.Put(json, "strict", Strict);
 			Codec.Put(json, "max_frame_bytes", MaxFrameBytes);
 			Codec.Put(json, "websocket_pings", WebsocketPings);
+			Codec.Put(json, "revision", Revision);
 			return json;
 		}
 	}
@@ -861,7 +877,7 @@ namespace Muster {
 		public ConversationsReply Conversations;
 		/// <summary>True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`.</summary>
 		public bool MadeRooms;
-		/// <summary>The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers.</summary>
+		/// <summary>The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Absent on earlier servers.</summary>
 		public uint Revision;
 		/// <summary>The limits of this connection. Absent on servers before 0.4, which count casts as commands.</summary>
 		public SessionLimits Limits;

@@ -17,7 +17,7 @@ export interface Socket {
 }
 
 /** The name of a protocol command. */
-export type Method = Exclude<keyof wire.Command, "id" | "cancel" | "epoch" | "strict" | "secrecy">;
+export type Method = Exclude<keyof wire.Command, "id" | "cancel" | "epoch" | "strict" | "secrecy" | "age_ms">;
 export type Params<M extends Method> = NonNullable<wire.Command[M]>;
 export type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
 

@@ -30,6 +30,8 @@ export interface Command {
   strict?: boolean;
   /** Set by the server; clients omit it. It names an unknown field that asks for secrecy, so that the room rejects the command unless its target is already private. */
   secrecy?: string;
+  /** For a write that has waited in the client's queue: the time since the user made it, in milliseconds. A write counts as the user's input at that time. It requires a server with `revision` 3. */
+  age_ms?: number;
   connect?: Connect;
   refresh?: Refresh;
   bye?: Bye;
@@ -247,6 +249,10 @@ export interface Error {
   users?: string[];
   /** Details of the error. For `CONFLICT`, the current state, in the format of the command's normal reply. For `FULL`, the length of the waitlist as `{"waiting":n}`. For `ELSEWHERE`, the lobby or pool that the user is already in. */
   data?: unknown;
+  /** Distinguishes errors that have the same `name`, for example `muted`. A reason never changes its meaning, but later releases can add more. Absent if the name says enough, and on servers before 0.6. */
+  reason?: string;
+  /** When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end. */
+  until?: number;
   /** For a failed `room.join` that set `others`, up to 3 alternative lobbies. */
   lobbies?: ListedLobby[];
 }
@@ -283,7 +289,7 @@ export interface Connect {
   away?: boolean;
   /** Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes. */
   conversations?: boolean;
-  /** Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK. */
+  /** Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If both this and `revision` are absent, Muster assumes true for a client that looks like an earlier release of the JavaScript SDK. */
   resends?: boolean;
   /** If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect. */
   strict?: boolean;
@@ -291,6 +297,8 @@ export interface Connect {
   max_frame_bytes?: number;
   /** If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events. */
   websocket_pings?: boolean;
+  /** The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6. */
+  revision?: number;
 }
 
 /** OutboxPosition records how far a device has read the user's outbox. */
@@ -333,7 +341,7 @@ export interface ConnectReply {
   conversations?: ConversationsReply;
   /** True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`. */
   made_rooms?: boolean;
-  /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers. */
+  /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Absent on earlier servers. */
   revision?: number;
   /** The limits of this connection. Absent on servers before 0.4, which count casts as commands. */
   limits?: SessionLimits;

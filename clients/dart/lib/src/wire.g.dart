@@ -234,6 +234,8 @@ final class ErrorReply extends Message {
     this.retryAfterMs = 0,
     this.users = const [],
     this.data,
+    this.reason = '',
+    this.until = 0,
     this.lobbies = const [],
   });
 
@@ -245,6 +247,8 @@ final class ErrorReply extends Message {
     retryAfterMs: readInt(json['retry_after_ms']),
     users: readList(json['users'], (v) => readString(v)),
     data: json['data'],
+    reason: readString(json['reason']),
+    until: readInt(json['until']),
     lobbies: readList(json['lobbies'], (v) => ListedLobby.fromJson(readObject(v))),
   );
 
@@ -269,6 +273,12 @@ final class ErrorReply extends Message {
   /// Details of the error. For `CONFLICT`, the current state, in the format of the command's normal reply. For `FULL`, the length of the waitlist as `{"waiting":n}`. For `ELSEWHERE`, the lobby or pool that the user is already in.
   final Object? data;
 
+  /// Distinguishes errors that have the same `name`, for example `muted`. A reason never changes its meaning, but later releases can add more. Absent if the name says enough, and on servers before 0.6.
+  final String reason;
+
+  /// When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end.
+  final int until;
+
   /// For a failed `room.join` that set `others`, up to 3 alternative lobbies.
   final List<ListedLobby> lobbies;
 
@@ -281,6 +291,8 @@ final class ErrorReply extends Message {
     int? retryAfterMs,
     List<String>? users,
     Object? data = unchanged,
+    String? reason,
+    int? until,
     List<ListedLobby>? lobbies,
   }) => ErrorReply(
     code: code ?? this.code,
@@ -290,6 +302,8 @@ final class ErrorReply extends Message {
     retryAfterMs: retryAfterMs ?? this.retryAfterMs,
     users: users ?? this.users,
     data: identical(data, unchanged) ? this.data : data,
+    reason: reason ?? this.reason,
+    until: until ?? this.until,
     lobbies: lobbies ?? this.lobbies,
   );
 
@@ -302,6 +316,8 @@ final class ErrorReply extends Message {
     if (retryAfterMs != 0) 'retry_after_ms': retryAfterMs,
     if (users.isNotEmpty) 'users': [for (final v in users) v],
     'data': ?data,
+    if (reason != '') 'reason': reason,
+    if (until != 0) 'until': until,
     if (lobbies.isNotEmpty) 'lobbies': [for (final v in lobbies) v.toJson()],
   };
 }
@@ -328,6 +344,7 @@ final class Connect extends Request<ConnectReply> {
     this.strict = false,
     this.maxFrameBytes = 0,
     this.websocketPings = false,
+    this.revision = 0,
   });
 
   factory Connect.fromJson(Json json) => Connect(
@@ -350,6 +367,7 @@ final class Connect extends Request<ConnectReply> {
     strict: readBool(json['strict']),
     maxFrameBytes: readInt(json['max_frame_bytes']),
     websocketPings: readBool(json['websocket_pings']),
+    revision: readInt(json['revision']),
   );
 
   /// A JWT signed by your backend. Its `sub` claim is the user ID and its `app` claim is the app (tenant).
@@ -397,7 +415,7 @@ final class Connect extends Request<ConnectReply> {
   /// Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes.
   final bool conversations;
 
-  /// Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.
+  /// Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If both this and `revision` are absent, Muster assumes true for a client that looks like an earlier release of the JavaScript SDK.
   final bool? resends;
 
   /// If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect.
@@ -408,6 +426,9 @@ final class Connect extends Request<ConnectReply> {
 
   /// If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events.
   final bool websocketPings;
+
+  /// The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6.
+  final int revision;
 
   @override
   RequestSpec<ConnectReply> get spec => const RequestSpec('connect', ConnectReply.fromJson, Retry.never, callable: false, skipsBackoff: true);
@@ -433,6 +454,7 @@ final class Connect extends Request<ConnectReply> {
     bool? strict,
     int? maxFrameBytes,
     bool? websocketPings,
+    int? revision,
   }) => Connect(
     token: token ?? this.token,
     deviceId: deviceId ?? this.deviceId,
@@ -453,6 +475,7 @@ final class Connect extends Request<ConnectReply> {
     strict: strict ?? this.strict,
     maxFrameBytes: maxFrameBytes ?? this.maxFrameBytes,
     websocketPings: websocketPings ?? this.websocketPings,
+    revision: revision ?? this.revision,
   );
 
   @override
@@ -476,6 +499,7 @@ final class Connect extends Request<ConnectReply> {
     if (strict != false) 'strict': strict,
     if (maxFrameBytes != 0) 'max_frame_bytes': maxFrameBytes,
     if (websocketPings != false) 'websocket_pings': websocketPings,
+    if (revision != 0) 'revision': revision,
   };
 }
 
@@ -602,7 +626,7 @@ final class ConnectReply extends Message {
   /// True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`.
   final bool madeRooms;
 
-  /// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Absent on earlier servers.
+  /// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Absent on earlier servers.
   final int revision;
 
   /// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
