@@ -79,10 +79,11 @@ func (s *Shard) decodeCommand(act *link.Act, in *kernel.Input) bool {
 		content, idempotent = s.On.Content(in.Command)
 	}
 	if idempotent {
-		in.Digest = Digest(content)
+		in.Digest = ContentDigest(content, act.Keyed)
 	} else if len(act.Id) > 0 {
 		idempotent = true
-		in.Digest = Digest(string((&wire.Command{Method: in.Command.Method}).AppendJSON(make([]byte, 0, 128))))
+		text := (&wire.Command{Method: in.Command.Method}).AppendJSON(make([]byte, 0, 128))
+		in.Digest = ContentDigest(string(text), act.Keyed)
 	}
 	// The digest is of the original, so a retry is the same message whatever the moderation hook returns for it.
 	if (act.Body != "" || act.Preview != "") && wire.WrittenBy(in.Command) != nil {
@@ -100,7 +101,7 @@ func (d *durable) execute(step *DurableStep, now time.Time) (rejection []row.Wri
 	k, act, outcomes := d.of, step.Cause.GetAct(), &d.shard.Storage.Outcomes
 	request := Request{
 		To: d.Name(), Caller: act.GetUser(), ID: RequestID(act), Content: act.Request(),
-		Backend: act.GetSession() == "", Resender: act.GetResender(),
+		Backend: act.GetSession() == "", Resender: act.GetResender(), Keyed: act.GetKeyed(),
 	}
 	switch earlier, stale := outcomes.Recall(&request, now); {
 	case earlier != nil:

@@ -7,26 +7,57 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/kernel"
+	"muster/actors/link"
 	"muster/actors/row"
+	"muster/internal/release"
 )
 
-// answerFirstUse returns when the hash of an idempotency key was first used, which is now if it is new. The edge node
-// needs that time to turn the key into a client ID. A key is new again once that ID has expired.
+// answerFirstUse returns when the hash of a request with an idempotency key was first used, which is now if it is new.
+// The edge node needs that time to turn the key into a client ID. A hash is new again once that ID has expired.
+//
+// The rows hold only times and hashes, so an erasure need not visit them.
 func (oc *Outcomes) answerFirstUse(q *Query, hash []byte, now time.Time) {
+	use := q.Ask.GetKeyUse()
+	var puts []core.Put
+	if key := use.GetKey(); key != nil {
+		first, known := oc.readFirstUse(key, now)
+		if !known {
+			first.Digest = use.Request
+			puts = append(puts, putFirstUse(key, first))
+		} else if use.Strict && first.Digest != use.Request {
+			q.SetCode(link.Code_ID_REUSED, "the key was already used for a different request")
+			oc.Answer(q, nil, now)
+			return
+		}
+	}
+	record, known := oc.readFirstUse(hash, now)
+	if !known && use.GetLegacy() && oc.shard.Config.Level() >= release.V06 {
+		return
+	}
+	if !known || use.GetFinish() {
+		record.Finished = use.GetFinish()
+		puts = append(puts, putFirstUse(hash, record))
+	}
+	q.Answer.FirstUsedAt, q.Answer.Finished = record.At, record.Finished
+	oc.Answer(q, row.Puts(nil, outcomesOwner, puts), now)
+}
+
+// readFirstUse returns the record of a hash, or a new one if it has none.
+func (oc *Outcomes) readFirstUse(hash []byte, now time.Time) (_ *kernel.DedupeRecord, known bool) {
 	rows := oc.shard.Storage.Rows(outcomesOwner)
 	oldest := now.Add(-kernel.MaxIDAge)
 	newest := now.Add(kernel.MaxIDAhead) // the clock of an earlier leader may have been ahead
 	record := &kernel.DedupeRecord{}
 	for at := newest; row.HourOf(at) >= row.HourOf(oldest); at = at.Add(-time.Hour) {
 		if rows.Get(firstUseRow(hash, at), record) && record.At >= oldest.UnixMilli() {
-			q.Answer.FirstUsedAt = record.At
-			oc.Answer(q, nil, now)
-			return
+			return record, true
 		}
 	}
-	record.At = now.UnixMilli()
-	q.Answer.FirstUsedAt = record.At
-	oc.Answer(q, row.Puts(nil, outcomesOwner, []core.Put{{Row: firstUseRow(hash, now), Value: record}}), now)
+	return &kernel.DedupeRecord{At: now.UnixMilli()}, false
+}
+
+func putFirstUse(hash []byte, record *kernel.DedupeRecord) core.Put {
+	return core.Put{Row: firstUseRow(hash, time.UnixMilli(record.At)), Value: record}
 }
 
 // firstUseRow returns the row of a key that was first used in the hour of a time. No user ID can equal its name.

@@ -37,6 +37,7 @@ type Request struct {
 	Caller   string
 	ID       kernel.ClientID // zero if it has none, and then nothing is recorded
 	Content  proto.Message   // a request with the same ID and other content is not a copy
+	Keyed    bool            // see link.Act.Keyed; Content is then ignored
 	Backend  bool            // the caller is trusted, so their outcomes are not bounded
 	Resender *link.Resender  // may be nil
 }
@@ -187,6 +188,14 @@ func (r *Request) row() core.Row {
 	return kernel.DedupeRow("\x00"+wire.RoomName("", r.To.App, r.Caller), hourID(r.ID))
 }
 
+// ContentDigest returns the hash by which an owner tells a retry from a reused client ID. A keyed ID cannot be reused.
+func ContentDigest(content string, keyed bool) uint64 {
+	if keyed {
+		return 0
+	}
+	return Digest(content)
+}
+
 // fingerprint hashes what all copies of a request have in common.
 func (r *Request) fingerprint() uint64 {
 	content := r.Content
@@ -197,6 +206,8 @@ func (r *Request) fingerprint() uint64 {
 		content = &link.Act{What: m.GetWhat()}
 	}
 	key := fmt.Appendf(nil, "%q %q %q %q %x ", r.To.Kind, r.To.App, r.To.ID, r.Caller, r.ID)
-	key, _ = proto.MarshalOptions{Deterministic: true}.MarshalAppend(key, content) // its strings are UTF-8
+	if !r.Keyed {
+		key, _ = proto.MarshalOptions{Deterministic: true}.MarshalAppend(key, content) // its strings are UTF-8
+	}
 	return Digest(string(key))
 }

@@ -215,7 +215,6 @@ func handle[I, O any](a *API, route access.Route, op huma.Operation, f func(cont
 		&huma.Param{Name: "X-Muster-App", In: "header", Schema: app,
 			Description: "The app (tenant) to act in, if the key is not bound to one. Defaults to \"default\"."},
 		&huma.Param{Name: "app", In: "query", Schema: app, Description: "An alternative to the X-Muster-App header."})
-	describeIdempotencyKey(&op)
 	a.addRights(&op, reflect.TypeFor[I]())
 	declared := declaredRoute{Route: route, upload: takesBinary(&op), transfer: takesBinary(&op) || returnsBinary(&op)}
 	declared.waits = slices.Contains(longPolls, op.OperationID)
@@ -246,6 +245,10 @@ func (a *API) validateUser(id string) *Error {
 }
 
 func register[I, O any](a *API, route declaredRoute, op huma.Operation, f func(context.Context, *I) (O, error)) {
+	route.keyed = takesIdempotencyKey(&op, route)
+	if route.keyed {
+		f = withIdempotencyKey(a, &op, f)
+	}
 	a.declare(&op, route)
 	f = withActionLog(a, route.Log, op.Path, f)
 	op.MaxBodyBytes = maxBody + 1
@@ -274,7 +277,7 @@ type caller struct {
 	bound   bool   // the caller can act only in that app
 	strict  bool   // see strictHeader
 
-	idempotency idempotencyKey
+	idempotency *idempotencyKey // nil if the request has none
 
 	log    access.Log     // how the route is logged
 	action actions.Action // the entry for the action log, while the handler runs

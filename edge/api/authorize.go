@@ -22,6 +22,7 @@ type declaredRoute struct {
 	upload   bool   // its request body has BinaryType
 	transfer bool   // it streams a file, and limits its own time
 	waits    bool   // it is a long poll, which ends when its caller disconnects
+	keyed    bool   // it honors idempotencyHeader
 }
 
 // declare records a route's declaration, and adds it to the OpenAPI document. It panics if the declaration is

@@ -26,7 +26,7 @@ func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Co
 	if err := restrictToServer(ctx, from, c); err != nil {
 		return err
 	}
-	if err := a.applyIdempotencyKey(ctx, from.User, c); err != nil {
+	if err := a.applyIdempotencyKey(ctx, from, c); err != nil {
 		return err
 	}
 	if bad := line.Check(*from, c); bad != nil {

@@ -1,12 +1,18 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
+	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/google/uuid"
@@ -14,47 +20,177 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/request"
 )
 
-// idempotencyHeader stands in for a missing client_id. Actors rely on the time in a client ID, which an arbitrary key
-// lacks. A shard therefore records when the key was first used, and every node derives the same UUIDv7 from that.
+// idempotencyHeader makes a write happen once. The key and the request's content yield an ID, which the owner of the
+// data records in the commit of the write, like any client ID. No response is stored.
+//
+// Owners rely on the time in an ID, which an arbitrary key lacks. The key's shard therefore records when the request
+// was first seen, and every node derives the same UUIDv7 from that.
 const idempotencyHeader = "Idempotency-Key"
 
-// idempotencyKey is the value of idempotencyHeader. It is zero if the request has none.
+// idempotencyKey is the value of idempotencyHeader, and what follows from it for one request.
 type idempotencyKey struct {
 	text    string
-	command *wire.CommandSpec // of the route; the key does not apply to other commands that its handler sends
+	hash    digest            // of the text and of whose key it is
+	request digest            // of hash and the whole request
+	command *wire.CommandSpec // of the route, or nil; the key does not apply to other commands that its handler sends
+
+	firstUse func() (*link.Answer, error) // of request; it asks the key's shard once
 }
 
-func takesClientID(method, operation string) bool {
-	return method != http.MethodGet && method != http.MethodHead && wire.SpecOfOperation(operation).GetWrites()
+// digest is a hash. Its first half names a row of a shard, and its second half supplies the random bits of an ID.
+type digest [sha256.Size]byte
+
+func digestOf(format string, args ...any) digest {
+	return sha256.Sum256(fmt.Appendf(nil, format, args...))
 }
 
-// describeIdempotencyKey adds the header to an operation's parameters, if it applies.
-func describeIdempotencyKey(op *huma.Operation) {
-	if takesClientID(op.Method, op.OperationID) {
-		op.Parameters = append(op.Parameters, &huma.Param{
-			Name: idempotencyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString},
-			Description: "An alternative to client_id that can be any unique text, such as a UUIDv4.",
-		})
+func (d digest) shard() uint32 { return uint32(d[0]) % link.Shards }
+
+func (d digest) id(first *link.Answer) uuid.UUID { return uuidV7(first.FirstUsedAt, d[16:]) }
+
+// storesNothing lists the operations that need the right to write, but leave no data that a retry could change.
+var storesNothing = []string{"cast", "lobby-token", "test-push", "compressed-backup", "check-file-store"}
+
+// takesIdempotencyKey reports whether an operation honors the header. Hidden operations belong to muster import, which
+// identifies each record by itself.
+func takesIdempotencyKey(op *huma.Operation, route declaredRoute) bool {
+	writes := op.Method != http.MethodGet && !route.ReadOnly
+	return writes && !op.Hidden && !slices.Contains(storesNothing, op.OperationID)
+}
+
+// withIdempotencyKey adds the header to an operation's parameters, and returns a handler that records the key before it
+// calls f. If the operation sends a command, that is left to applyIdempotencyKey.
+func withIdempotencyKey[I, O any](
+	a *API, op *huma.Operation, f func(context.Context, *I) (O, error),
+) func(context.Context, *I) (O, error) {
+	op.Parameters = append(op.Parameters, &huma.Param{
+		Name: idempotencyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString},
+		Description: "Any unique text, such as a UUIDv4. For 24 hours, a retry with the same key is not applied again.",
+	})
+	if wire.SpecOfOperation(op.OperationID) != nil {
+		return f
+	}
+	return func(ctx context.Context, in *I) (out O, err error) {
+		if _, err := a.requestID(ctx); err != nil {
+			return out, err
+		}
+		return f(ctx, in)
 	}
 }
 
-func (a *API) readIdempotencyKey(r *http.Request, route string) idempotencyKey {
+// readIdempotencyKey returns the key of a request, or nil if it has none. It leaves the body readable.
+func (a *API) readIdempotencyKey(w http.ResponseWriter, r *http.Request, route string) (*idempotencyKey, *Error) {
 	text := strings.Trim(r.Header.Get(idempotencyHeader), `"`)
-	if text == "" {
-		return idempotencyKey{}
+	if text == "" || !a.routes[route].keyed {
+		return nil, nil
 	}
-	operation := a.routes[route].id
-	if !takesClientID(r.Method, operation) {
-		return idempotencyKey{}
+	body, err := peekBody(w, r)
+	if err != nil {
+		return nil, bodyReadError(err)
 	}
-	return idempotencyKey{text, wire.SpecOfOperation(operation)}
+	ctx, gameServer := r.Context(), ""
+	if claims := serverOf(ctx); claims != nil {
+		gameServer = claims.User
+	}
+	query := r.URL.Query()
+	query.Del("app") // a header or the API key can also name it
+
+	key := &idempotencyKey{text: text, command: wire.SpecOfOperation(a.routes[route].id)}
+	key.hash = digestOf("key %q %q %q", text, appOf(ctx), gameServer)
+	key.request = digestOf("%x %q %q %q %s", key.hash, route, r.URL.Path, query.Encode(), canonicalJSON(body))
+	key.firstUse = sync.OnceValues(func() (*link.Answer, error) { return a.useKey(ctx, key, key.request) })
+	return key, nil
+}
+
+// peekBody returns a request's body in UTF-8, or an empty object if it has none.
+func peekBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+	control := http.NewResponseController(w)
+	_ = control.SetReadDeadline(time.Now().Add(bodyReadTimeout))
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
+	if err != nil {
+		return nil, err
+	}
+	_ = control.SetReadDeadline(time.Time{}) // it would cancel a long request
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	if len(body) == 0 {
+		return []byte("{}"), nil
+	}
+	return toUTF8(body, ""), nil
+}
+
+// canonicalJSON returns JSON with sorted fields, uniform escapes and no white space. Numbers keep their text, because
+// distinct ones can round to the same float. Invalid JSON is returned unchanged.
+func canonicalJSON(text []byte) []byte {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	var value any
+	if decoder.Decode(&value) != nil {
+		return text
+	}
+	canonical, _ := json.Marshal(value) // it was just decoded
+	return canonical
+}
+
+// useKey returns when a key was first used with some content. It rejects a strict request that is not the key's first.
+func (a *API) useKey(ctx context.Context, key *idempotencyKey, content digest) (*link.Answer, error) {
+	return a.askFirstUse(ctx, key.hash.shard(), content, &link.KeyUse{
+		Key: key.hash[:16], Request: binary.BigEndian.Uint64(key.request[:]), Strict: callerOf(ctx).strict,
+	})
+}
+
+func (a *API) askFirstUse(ctx context.Context, shard uint32, content digest, use *link.KeyUse) (*link.Answer, error) {
+	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_FirstUse{FirstUse: content[:16]}, KeyUse: use})
+	if err != nil {
+		return nil, err
+	}
+	answer := down.GetAnswer()
+	if answer.GetCode() == link.Code_ID_REUSED {
+		reused := Fail(wire.CodeIDReused, 0, "%s: %s", idempotencyHeader, answer.Message)
+		reused.status = http.StatusUnprocessableEntity
+		return nil, reused
+	}
+	return answer, refusalOf(down)
+}
+
+// requestID returns the ID that all retries of a request share, for link.Act.Id, or nil if the request has no key.
+// Owners compare the content of a retry, so it must not depend on the clock or on chance.
+func (a *API) requestID(ctx context.Context) ([]byte, error) {
+	key := callerOf(ctx).idempotency
+	if key == nil {
+		return nil, nil
+	}
+	first, err := key.firstUse()
+	if err != nil {
+		return nil, err
+	}
+	id := key.request.id(first)
+	return id[:], nil
+}
+
+// requestTime returns when a request was first seen, which is now unless it has a key.
+func (a *API) requestTime(ctx context.Context) (time.Time, error) {
+	key := callerOf(ctx).idempotency
+	if key == nil {
+		return a.cfg.Now(), nil
+	}
+	first, err := key.firstUse()
+	return time.UnixMilli(first.GetFirstUsedAt()), err
+}
+
+// applyOnce is applyUserCommand under the request's ID.
+func (a *API) applyOnce(ctx context.Context, act *link.Act) (err error) {
+	if act.Id, err = a.requestID(ctx); err != nil {
+		return err
+	}
+	return a.applyUserCommand(ctx, act)
 }
 
 // defaultID is newID, but leaves a missing ID to applyIdempotencyKey if the request has a key.
 func defaultID(ctx context.Context, given string) string {
-	if callerOf(ctx).idempotency.text != "" {
+	if callerOf(ctx).idempotency != nil {
 		return given
 	}
 	return newID(given)
@@ -62,27 +198,34 @@ func defaultID(ctx context.Context, given string) string {
 
 // applyIdempotencyKey derives a command's client ID from the request's key, unless it has one. The ID also depends on
 // the command, so a backend that sends one key with several different requests gets all of them applied.
-func (a *API) applyIdempotencyKey(ctx context.Context, user string, c *wire.Command) error {
-	from := callerOf(ctx)
-	key := from.idempotency
-	if key.text == "" || key.command != wire.SpecOf(c.Name()) {
+func (a *API) applyIdempotencyKey(ctx context.Context, from *request.Caller, c *wire.Command) error {
+	key := callerOf(ctx).idempotency
+	if key == nil || key.command != wire.SpecOf(c.Name()) {
 		return nil
 	}
 	message, field := idField(c)
 	if field == nil || message.Has(field) {
 		return nil
 	}
-	scope := fmt.Appendf(nil, "%q %q %q %q %t ", key.text, from.app, from.request.URL.Path, user, hasUserRights(ctx))
-	hash := sha256.Sum256((&wire.Command{Method: c.Method}).AppendJSON(scope))
-	down, err := a.askShard(ctx, uint32(hash[0])%link.Shards, &link.Ask{What: &link.Ask_FirstUse{FirstUse: hash[:16]}})
+	path := callerOf(ctx).request.URL.Path
+	scope := fmt.Sprintf("%q %q %q %q %t", key.text, appOf(ctx), path, from.User, hasUserRights(ctx))
+	text := (&wire.Command{Method: c.Method}).AppendJSON(nil)
+	content := digestOf("command %s %s", scope, canonicalJSON(text))
+	first, err := a.useKey(ctx, key, content)
 	if err != nil {
 		return err
 	}
-	if err := refusalOf(down); err != nil {
+	// Release 0.5 hashes the command as it is written. A request that began at that level keeps its ID.
+	legacy := digestOf("%s %s", scope, text)
+	legacyFirst, err := a.askFirstUse(ctx, legacy.shard(), legacy, &link.KeyUse{Legacy: true})
+	if err != nil {
 		return err
 	}
-	id := uuidV7(down.GetAnswer().GetFirstUsedAt(), hash[16:])
-	message.Set(field, protoreflect.ValueOfString(id.String()))
+	from.Keyed = legacyFirst.FirstUsedAt == 0
+	if !from.Keyed {
+		content, first = legacy, legacyFirst
+	}
+	message.Set(field, protoreflect.ValueOfString(content.id(first).String()))
 	return nil
 }
 

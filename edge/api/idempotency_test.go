@@ -22,7 +22,7 @@ func TestEveryRouteWithAClientIDTakesAnIdempotencyKey(t *testing.T) {
 			hasKey := slices.ContainsFunc(op.Parameters, func(p *huma.Param) bool {
 				return p.Name == idempotencyHeader
 			})
-			if hasID != hasKey {
+			if hasID && !hasKey {
 				t.Errorf("%s: takes a client_id: %t, takes a key: %t", op.OperationID, hasID, hasKey)
 			}
 		}

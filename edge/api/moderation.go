@@ -157,8 +157,12 @@ type restriction func(until int64) *link.Restrict
 
 func (a *API) restrictWith(set restriction) func(context.Context, *restrictRequest) (empty, error) {
 	return func(ctx context.Context, in *restrictRequest) (empty, error) {
+		now, err := a.requestTime(ctx)
+		if err != nil {
+			return empty{}, err
+		}
 		until := cmp.Or(orEmpty(in.Body).Until, wire.NoEnd)
-		if until <= a.cfg.Now().UnixMilli() {
+		if until <= now.UnixMilli() {
 			return empty{}, badRequest("body.until: is in the past (use Unix milliseconds)")
 		}
 		if until != wire.NoEnd {
@@ -175,7 +179,7 @@ func (a *API) liftWith(set restriction) func(context.Context, *UserPath) (empty,
 }
 
 func (a *API) restrictUser(ctx context.Context, user string, m *link.Restrict) error {
-	return a.applyUserCommand(ctx, &link.Act{User: user, What: &link.Act_Restrict{Restrict: m}})
+	return a.applyOnce(ctx, &link.Act{User: user, What: &link.Act_Restrict{Restrict: m}})
 }
 
 func (a *API) readRestrictions(ctx context.Context, in *userRequest) (out Restrictions, _ error) {

@@ -136,7 +136,6 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // dispatch passes an admitted request to its handler.
 func (a *API) dispatch(w *recorder, r *http.Request, route string, from *caller) {
 	from.request = r
-	from.idempotency = a.readIdempotencyKey(r, route)
 	ctx := context.WithValue(r.Context(), callerKey{}, from)
 	if route == eventsRoute && wantsStream(r) {
 		ctx, stop := a.whileAuthorized(ctx, w, route)
@@ -158,7 +157,13 @@ func (a *API) dispatch(w *recorder, r *http.Request, route string, from *caller)
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	}
 	defer cancel()
-	a.serveTraced(w, r.WithContext(ctx), route)
+	r = r.WithContext(ctx)
+	var refused *Error
+	if from.idempotency, refused = a.readIdempotencyKey(w, r, route); refused != nil {
+		writeError(w, refused)
+		return
+	}
+	a.serveTraced(w, r, route)
 }
 
 // serveTraced serves a request, as part of the caller's trace if there is one. Only authenticated requests create

@@ -72,7 +72,7 @@ func (a *API) addSessionRoutes() {
 
 func (a *API) reportActivity(ctx context.Context, in *activityRequest) (empty, error) {
 	input := &link.Act_RelayInput{RelayInput: orEmpty(in.Body).DeviceID}
-	return empty{}, a.applyUserCommand(ctx, &link.Act{User: in.ID, What: input})
+	return empty{}, a.applyOnce(ctx, &link.Act{User: in.ID, What: input})
 }
 
 func (a *API) disconnect(ctx context.Context, in *disconnectRequest) (empty, error) {
@@ -81,7 +81,7 @@ func (a *API) disconnect(ctx context.Context, in *disconnectRequest) (empty, err
 		return empty{}, badRequest("body: set device_id or session_id, not both")
 	}
 	ActionOf(ctx).Detail = b.describe()
-	return empty{}, a.applyUserCommand(ctx, &link.Act{User: in.ID, What: &link.Act_Kick{Kick: &link.Kick{
+	return empty{}, a.applyOnce(ctx, &link.Act{User: in.ID, What: &link.Act_Kick{Kick: &link.Kick{
 		Device: b.DeviceID, Session: b.SessionID, Reason: b.Reason, Close: cmp.Or(b.Code, uint32(wire.CloseRevoked)),
 	}}})
 }
@@ -112,7 +112,11 @@ func orEmpty[T any](body *T) *T {
 const defaultRevocationTTL = 30 * 24 * time.Hour
 
 func (a *API) revoke(ctx context.Context, in *revokeRequest) (empty, error) {
-	b, now := orEmpty(in.Body), a.cfg.Now()
+	now, err := a.requestTime(ctx)
+	if err != nil {
+		return empty{}, err
+	}
+	b := orEmpty(in.Body)
 	r := &link.Revoke{Before: b.Before, Jti: b.JTI, Until: b.Until}
 	switch {
 	case b.Before > 0 && b.JTI != "":
@@ -128,7 +132,7 @@ func (a *API) revoke(ctx context.Context, in *revokeRequest) (empty, error) {
 	case b.JTI == "" && b.Before == 0:
 		r.Before = now.Unix() + 1 // iat is in whole seconds, so include the current second
 	}
-	err := a.applyUserCommand(ctx, &link.Act{User: in.ID, What: &link.Act_Revoke{Revoke: r}})
+	err = a.applyOnce(ctx, &link.Act{User: in.ID, What: &link.Act_Revoke{Revoke: r}})
 	if err == nil && r.Before > 0 {
 		a.awaitSecond(ctx, r.Before)
 	}

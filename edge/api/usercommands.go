@@ -84,7 +84,7 @@ func (a *API) device(ctx context.Context, in *deviceRequest) (empty, error) {
 			return empty{}, badRequest("body.dead: cannot be combined with other fields, or with rights")
 		}
 		dead := &link.DeviceSet{Dead: b.Dead}
-		return empty{}, a.applyUserCommand(ctx, &link.Act{User: in.ID, What: &link.Act_Device{Device: dead}})
+		return empty{}, a.applyOnce(ctx, &link.Act{User: in.ID, What: &link.Act_Device{Device: dead}})
 	}
 	from := request.Caller{User: in.ID, Device: in.Device}
 	_, err := a.runForResponse(ctx, from, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{

@@ -29,6 +29,7 @@ type Caller struct {
 	Imported bool
 
 	Resender *link.Resender // see link.Act.Resender
+	Keyed    bool           // see link.Act.Keyed
 
 	Unknown []wire.UnknownField // of the command that Check receives
 	Ignored IgnoredLog          // nil unless ignored fields are logged
@@ -143,6 +144,7 @@ func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 		}
 		if act := up.GetAct(); act != nil {
 			act.IdempotentId, act.Cancel = encodeID(l.idempotentID(c)), c.Cancel
+			act.Keyed = from.Keyed
 			if l.Spec.Owner == wire.CommandSpec_USER { // translations don't set the ID
 				_, clientID := l.address(from, c)
 				identify(act, encodeID(clientID))

@@ -59,7 +59,7 @@ func Entry(from Caller, m *wire.Publish) *link.Publish {
 	id, _ := ClientID(m.ClientId)
 	class, _ := publish.ClassOf(m.Class)
 	e := &link.Publish{
-		Id: id[:], ClientId: m.ClientId, Body: m.Body, Class: class,
+		Id: id[:], ClientId: m.ClientId, Keyed: from.Keyed, Body: m.Body, Class: class,
 		TtlMs: int64(m.TtlMs), Collapse: m.CollapseKey, AnyDevice: m.AckMode == "any_device",
 	}
 	if !from.Backend {

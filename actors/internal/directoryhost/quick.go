@@ -40,10 +40,12 @@ func (h *Host) findQuick(q *shard.Query, find *link.Find, now time.Time) {
 	encoded, _ := proto.Marshal(quick.Join) // for the stored digest; its strings were validated as UTF-8
 	var id [16]byte
 	copy(id[:], quick.Id)
-	at, digest, refusal := pinRow(id[:], q.Ask.App, find.User), shard.Digest(string(encoded)), directory.Refusal{}
+	at, refusal := pinRow(id[:], q.Ask.App, find.User), directory.Refusal{}
+	digest := shard.ContentDigest(string(encoded), quick.Keyed)
 	outcomes := &h.shard.Storage.Outcomes
 	request := shard.Request{
 		To: core.Actor{Key: q.Key("")}, Caller: find.User, ID: id, Content: quick.Join, Backend: quick.Backend,
+		Keyed: quick.Keyed,
 	}
 	earlier, stale := outcomes.Recall(&request, now)
 	var rejection []row.Write

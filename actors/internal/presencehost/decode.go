@@ -138,7 +138,7 @@ func decodeStatusUpdate(session string, c core.Conn, m *link.StatusUpdate) prese
 // decodePublish returns nil if the client ID is invalid.
 func decodePublish(p *link.Publish) *presence.Publish {
 	in := &presence.Publish{Sender: p.GetSender(), ClientID: p.GetClientId(), Body: p.GetBody(),
-		Digest: shard.Digest(p.GetBody()),
+		Digest: shard.ContentDigest(p.GetBody(), p.GetKeyed()),
 		Class:  Enum[presence.Urgency](p.GetClass()), TTL: Duration(p.GetTtlMs()), Collapse: p.GetCollapse(),
 		AnyDevice: p.GetAnyDevice()}
 	if len(p.GetId()) != len(in.ID) {

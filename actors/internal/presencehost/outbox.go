@@ -137,7 +137,8 @@ func (u *user) attemptOf(act *link.Act) (*presence.Attempt, error) {
 	}
 	content, _ := proto.MarshalOptions{Deterministic: true}.Marshal(&link.Act{What: act.What}) // its text is UTF-8
 	known, err := u.readDedupe(row.DedupeKey(u.Name(), presence.OwnCommands, presence.ID(act.Id)))
-	return &presence.Attempt{ID: presence.ID(act.Id), Digest: shard.Digest(string(content)), Known: known}, err
+	digest := shard.ContentDigest(string(content), act.Keyed)
+	return &presence.Attempt{ID: presence.ID(act.Id), Digest: digest, Known: known}, err
 }
 
 // readDedupe returns nil if there is no such row.

@@ -292,6 +292,7 @@ func (u *user) execute(
 	outcomes, deduplicated := &u.host.storage.Outcomes, attempt != nil
 	applied := deduplicated && presence.Applied(u.state, presence.OwnCommands, attempt.ID, attempt.Known)
 	request := shard.Request{To: u.Name(), Caller: u.Key.ID, ID: shard.RequestID(act), Content: act}
+	request.Keyed = act.GetKeyed() || act.GetPublish().GetKeyed()
 	if p, ok := in.(presence.Publish); ok {
 		request.Caller, request.ID, request.Backend = p.Sender, kernel.ClientID(p.ID), p.Sender == ""
 		deduplicated, applied = true, presence.Applied(u.state, p.Sender, p.ID, p.Known)

@@ -55,7 +55,7 @@ func (call Directory) locate(from request.Caller, m *wire.RoomJoin) *link.Down {
 		friend := &link.Find{Id: id[:], What: &link.Find_Friend{Friend: m.Friend}}
 		return call.find(from, link.ShardOf(from.App, link.KindUser, m.Friend), friend)
 	}
-	quick := &link.Quick{Id: id[:], Refused: m.Room, Backend: from.Backend, Join: proto.CloneOf(m)}
+	quick := &link.Quick{Id: id[:], Refused: m.Room, Backend: from.Backend, Keyed: from.Keyed, Join: proto.CloneOf(m)}
 	quick.Join.Room = ""
 	return call.find(from, link.ListShard(from.App, m.Quick.Kind), &link.Find{What: &link.Find_Quick{Quick: quick}})
 }
