@@ -150,22 +150,21 @@ func (s *Step) deleteAllQuestions() {
 	}
 }
 
-// botsTimer returns when the room's bots need the stored timer, in Unix ms, or 0. That is early, so that the room is in
+// botsDue returns when the room's bots need the stored timer, in Unix ms, or 0. That is early, so that the room is in
 // memory in time for its punctual deadline, even after a failover.
-func (s *Step) botsTimer() int64 {
-	due := s.head.Bots.GetDueAt()
-	if due-storedTimerLateness > s.Now {
+func (r *Room) botsDue() int64 {
+	due := r.head.Bots.GetDueAt()
+	if due-storedTimerLateness > r.now {
 		return due - storedTimerLateness
 	}
 	return due
 }
 
-// earlierOrBotsDue returns the earlier of a time and that of the bots' next step, if the room must stay in memory for
-// the latter. Times are in Unix ms, or 0.
-func (r *Room) earlierOrBotsDue(at int64) int64 {
+// botsDeadline returns the time of the bots' next step in Unix ms, or 0 if the room can leave memory until then.
+func (r *Room) botsDeadline() int64 {
 	idleAt, _ := r.idle.Deadline()
 	if due := r.head.Bots.GetDueAt(); due <= idleAt.UnixMilli()+storedTimerLateness {
-		return core.Earlier(at, due)
+		return due
 	}
-	return at
+	return 0
 }

@@ -170,7 +170,7 @@ func (s *Step) recordBlock(user string, blocks bool) {
 		return
 	}
 	if blocks && !m.Blocks {
-		s.announceReactions(nil, true)
+		s.flushReactions()
 		s.flushReceipts()
 	}
 	m.Unlisted = m.Unlisted && (blocks || m.BlocksKnown) // only the list's first answer means that it has the room

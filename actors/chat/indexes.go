@@ -25,9 +25,6 @@ func (r *Room) LacksIndexes() bool { return r.Exists() && r.head.IndexedFrom != 
 // buildIndexes indexes the next batch of such a log, newest first. It also deletes what that release has left behind.
 func (s *Step) buildIndexes() {
 	h := s.head
-	if !s.room.LacksIndexes() {
-		return
-	}
 	to := cmp.Or(h.IndexedFrom, h.Offset+1) - 1
 	from := to - min(to, entriesPerIndexStep) + 1
 	for _, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(to)) {

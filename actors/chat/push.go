@@ -36,9 +36,9 @@ func (s *Step) newScanner() *unread.Scanner {
 	}
 }
 
-// roundDue returns when the room needs a timer for its push rounds, in Unix ms, or 0.
-func (r *Room) roundDue() int64 {
-	at := unread.RoundDue(&r.head)
+// roundDeadline returns when the room needs a timer for its push rounds, in Unix ms, or 0.
+func (r *Room) roundDeadline() int64 {
+	at := r.roundDue()
 	severalSteps := r.head.Round != nil || r.head.Members > membersPerRoundStep // their reports leave together
 	if severalSteps || r.head.NextRound.GetCorrectAt() != 0 {
 		return at
@@ -46,12 +46,9 @@ func (r *Room) roundDue() int64 {
 	return kernel.AlignSoon(at)
 }
 
-// runPushRound starts or continues a push round, if one is due.
+// runPushRound starts or continues a push round.
 func (s *Step) runPushRound() {
 	h := s.head
-	if due := unread.RoundDue(h); due == 0 || s.Now < due {
-		return
-	}
 	if slices.ContainsFunc(s.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfDeleted }) {
 		return // the scanner cannot read this step's deletions, so the round waits for the next step
 	}

@@ -203,6 +203,8 @@ func (r *Room) reactionsDue() int64 {
 	return r.head.ReactedAt + reactionsEvery
 }
 
+func (s *Step) flushReactions() { s.announceReactions(nil, true) }
+
 // announceReactions appends the entry for the pending batch, if it is due or early is set. The stored entry has only
 // offsets, and the published one also has the counts. changed is a message that this step has written, or nil.
 func (s *Step) announceReactions(changed *schema.Entry, early bool) {

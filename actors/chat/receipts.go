@@ -111,8 +111,8 @@ func (r *Room) hasEarlierMessages(m *schema.Member) bool {
 	return m.Read == m.Since && m.ReadCount > 0 && !r.hidesEarlierHistory()
 }
 
-// receiptsDue returns when the room needs a timer to flush its receipts, in Unix ms, or 0.
-func (r *Room) receiptsDue() int64 {
+// receiptsDeadline returns when the room needs a timer to flush its receipts, in Unix ms, or 0.
+func (r *Room) receiptsDeadline() int64 {
 	if r.receipts.Throttled() {
 		return kernel.AlignSoon(r.receipts.DueAt())
 	}

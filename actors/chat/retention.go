@@ -28,6 +28,18 @@ func (r *Room) keepBytes() uint64 { return cmp.Or(r.settings.GetKeepBytes(), lim
 // trimTime returns when to trim an entry. That is slightly after it expires, so that entries are trimmed in batches.
 func (r *Room) trimTime(writtenAt int64) int64 { return writtenAt + r.keepMs() + r.keepMs()/1000 }
 
+// maintain trims the log and updates the members' lists, or continues to delete a room that has ended.
+func (s *Step) maintain() {
+	if s.head.EndedAt != 0 {
+		s.releaseMembers()
+		return
+	}
+	s.head.MaintenanceAt = s.trimLog(trimsPerTimer)
+	s.Out.Unfinished = s.head.MaintenanceAt == s.Now+1
+	s.updateAllLists()
+	s.WriteHead()
+}
+
 // trimLog deletes up to n of the oldest entries that exceed the room's retention. It returns when to trim again, or 0
 // if the log is empty or held.
 func (s *Step) trimLog(n uint64) (next int64) {

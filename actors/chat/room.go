@@ -34,6 +34,7 @@ type Room struct {
 	positions    positionCache // emptied by every step
 	listenerJoin uint64        // the offset of the latest join that AddListener has seen
 
+	now        int64 // the time of the latest step, in Unix ms
 	rejectedAt int64 // in a direct room: when a conversation list last refused to take it back, in Unix ms
 	idsBefore  int64 // all recorded client IDs are older than this, in Unix ms; 0 if unknown
 	indexAt    int64 // see search.Step.WakeAt
@@ -108,6 +109,6 @@ func (r *Room) rejectUnknown() kernel.Reply {
 // reset makes the room unused. It keeps only what belongs to the shard.
 func (r *Room) reset() {
 	generation, timer := r.head.Generation, r.head.Timer
-	*r = Room{id: r.id, idle: r.idle, settings: &wire.RoomSettings{}}
+	*r = Room{id: r.id, now: r.now, idle: r.idle, settings: &wire.RoomSettings{}}
 	r.head.Generation, r.head.Timer = generation, timer
 }

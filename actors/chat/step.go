@@ -108,6 +108,7 @@ func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows co
 	s.Now, s.In, s.Env, s.Rows, s.Effects = now.UnixMilli(), in, env, rows, e
 	s.room, s.head, s.ext, s.time = r, &r.head, ext, now
 	s.lastOffset, r.positions = r.head.Offset, nil
+	r.now = s.Now
 }
 
 // Run handles the input.
@@ -117,7 +118,6 @@ func (s *Step) Run() {
 		s.handleRejected(s.In.Rejected)
 	case s.In.Timer:
 		s.handleTimer()
-		s.hasEndings = false // it has logged as many as fit
 	case s.In.Message != nil:
 		s.Out.Reply = s.handleMessage()
 	default:

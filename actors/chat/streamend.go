@@ -69,6 +69,7 @@ func (s *Step) expireStreams() {
 		}
 	}
 	s.logEndings()
+	s.hasEndings = false // it has logged as many as fit
 }
 
 // logEndings appends the entries for streams that EndStream has ended. They have no author and no client ID.
@@ -89,6 +90,14 @@ func (s *Step) logEndings() {
 		budget -= int(e.Size())
 	}
 	s.In = in
+}
+
+// streamsDue returns when the next stream may have ended, in Unix ms, or 0.
+func (r *Room) streamsDue() (at int64) {
+	for _, stream := range r.head.Streams {
+		at = core.Earlier(at, stream.EndsAt)
+	}
+	return at
 }
 
 // endingsDue returns when a timer must call logEndings, in Unix ms, or 0.

@@ -145,9 +145,6 @@ func (s *Step) unindexMessage(e *schema.Entry) {
 
 // buildThreadIndex continues to index the log. Once it is done, clients fetch the summaries that they have missed.
 func (s *Step) buildThreadIndex() {
-	if !s.room.buildsThreadIndex() {
-		return
-	}
 	s.indexEarlierThreads()
 	importing := s.head.Offset == s.head.Imported.GetOffset() // an entry would end the import
 	if !s.room.buildsThreadIndex() && s.room.hasThreads() && !importing {

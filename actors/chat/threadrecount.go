@@ -24,7 +24,7 @@ func (s *Step) leavesToRecount(offset uint64) bool {
 
 // recountThreads continues the pass. Once it is done, clients fetch the summaries that it has corrected.
 func (s *Step) recountThreads() {
-	if !s.room.AwaitsRecount() || s.room.buildsThreadIndex() {
+	if s.room.buildsThreadIndex() {
 		return
 	}
 	h, state := s.head, s.head.Threads

@@ -214,9 +214,6 @@ func (s *Step) announceParent(e *schema.Entry) {
 // parents. One that changes after its turn has begun is pending again, for the next round.
 func (s *Step) runThreadRound() {
 	state := s.head.Threads
-	if state.GetRoundAt() == 0 || s.Now < state.RoundAt {
-		return
-	}
 	s.WriteHead()
 	state.RoundAt = s.Now + 1
 	for budget := followersPerRoundStep; budget > 0; budget-- {

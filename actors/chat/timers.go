@@ -9,90 +9,104 @@ import (
 	"muster/actors/kernel"
 )
 
-// handleTimer does the work that is due.
+// job is one kind of a room's timed work. Times are in Unix ms, and 0 means never.
+type job struct {
+	// due returns when the job has work. The room's stored timer follows it, and can fire two seconds late.
+	due func(*Room) int64
+	// run does a bounded part of that work. It is nil for work that is part of every step.
+	run func(*Step)
+	// deadline is set for work that users wait for. The room stays in memory, and gets a punctual timer then.
+	deadline func(*Room) int64
+	unstored bool // it needs no stored timer, because losing it does no harm
+	alone    bool // Rows does not show what it has deleted, so the jobs after it wait for the next step
+}
+
+// jobs lists a room's timed work, in the order in which a timer runs it.
+var jobs = []job{
+	{due: func(r *Room) int64 { return r.head.MaintenanceAt }, run: (*Step).maintain, alone: true},
+	{due: (*Room).deletionDue, run: (*Step).continueDeletion, deadline: (*Room).deletionDue, alone: true},
+	{due: (*Room).receiptsDue, run: (*Step).flushReceipts, deadline: (*Room).receiptsDeadline, unstored: true},
+	{due: (*Room).reactionsDue, run: (*Step).flushReactions, deadline: (*Room).reactionsDue},
+	{due: (*Room).streamsDue, run: (*Step).expireStreams, deadline: (*Room).endingsDue},
+	{due: dueWhile((*Room).LacksIndexes), run: (*Step).buildIndexes, unstored: true},
+	{due: (*Room).roundDue, run: (*Step).runPushRound, deadline: (*Room).roundDeadline},
+	{due: (*Room).threadRoundDue, run: (*Step).runThreadRound, deadline: (*Room).threadRoundDue},
+	{due: dueWhile((*Room).buildsThreadIndex), run: (*Step).buildThreadIndex},
+	{due: dueWhile((*Room).AwaitsRecount), run: (*Step).recountThreads},
+	{due: (*Room).botsDue, deadline: (*Room).botsDeadline},     // see settleBots
+	{due: (*Room).searchDue, deadline: (*Room).searchDeadline}, // see updateSearchIndex
+}
+
+func (r *Room) deletionDue() int64    { return r.head.DeletionAt }
+func (r *Room) receiptsDue() int64    { return r.receipts.DueAt() }
+func (r *Room) roundDue() int64       { return unread.RoundDue(&r.head) }
+func (r *Room) threadRoundDue() int64 { return r.head.Threads.GetRoundAt() }
+func (r *Room) searchDue() int64      { return search.NextTimer(&r.head) }
+func (r *Room) searchDeadline() int64 { return r.indexAt }
+
+// dueWhile returns the due function of a job that runs without a pause until it is done.
+func dueWhile(pending func(*Room) bool) func(*Room) int64 {
+	return func(r *Room) int64 {
+		if pending(r) {
+			return r.now
+		}
+		return 0
+	}
+}
+
+func isDue(at, now int64) bool { return at != 0 && at <= now }
+
+// handleTimer runs the jobs that are due.
 func (s *Step) handleTimer() {
 	if s.room.Exists() && !s.room.IsLobby() && s.head.Bots == nil { // players and workers wait for their timers
 		s.Out.Urgency = kernel.Lazy
 	}
-	switch h := s.head; {
-	case h.MaintenanceAt == 0 || s.Now < h.MaintenanceAt:
-	case h.EndedAt != 0:
-		s.releaseMembers()
-		return
-	default:
-		h.MaintenanceAt = s.trimLog(trimsPerTimer)
-		s.Out.Unfinished = h.MaintenanceAt == s.Now+1
-		s.updateAllLists()
-		s.WriteHead()
-		return // Rows still shows the trimmed entries, so all other work waits for the next step
+	for _, j := range jobs {
+		if j.run != nil && isDue(j.due(s.room), s.Now) {
+			j.run(s)
+			if j.alone {
+				return
+			}
+		}
 	}
-	if h := s.head; h.DeletionAt != 0 && h.DeletionAt <= s.Now {
-		s.continueDeletion()
-		return // likewise, Rows still shows the deleted messages
-	}
-	if s.room.receipts.DueAt() <= s.Now {
-		s.flushReceipts()
-	}
-	s.announceReactions(nil, false)
-	s.expireStreams()
-	s.buildIndexes()
-	s.runPushRound()
-	s.runThreadRound()
-	s.buildThreadIndex()
-	s.recountThreads()
 }
 
 // ChangesTimers reports whether the step can have changed when the room needs its next timer.
 func (s *Step) ChangesTimers() bool { return len(s.Out.Writes) > 0 || s.In.Timer }
 
-// setTimer sets the stored timer to the earliest of the room's stored times and the extension's.
+// setTimer sets the stored timer to the earliest of the jobs' times and the extension's.
 func (s *Step) setTimer(next int64) {
 	if !s.ChangesTimers() {
 		return
 	}
-	h := s.head
-	next = core.Earlier(core.Earlier(next, h.MaintenanceAt), core.Earlier(unread.RoundDue(h), s.room.reactionsDue()))
-	next = core.Earlier(core.Earlier(next, h.DeletionAt), h.Threads.GetRoundAt())
-	if s.room.buildsThreadIndex() || s.room.AwaitsRecount() {
-		next = s.Now + 1
-	}
-	next = core.Earlier(core.Earlier(next, search.NextTimer(h)), s.botsTimer())
-	for _, stream := range h.Streams {
-		next = core.Earlier(next, stream.EndsAt)
-	}
-	if next != 0 {
-		next = max(next, s.Now+1)
+	for _, j := range jobs {
+		if !j.unstored {
+			next = core.Earlier(next, j.due(s.room))
+		}
 	}
 	// A busy room must not keep postponing a timer that is about to fire.
-	firing := next == s.Now+1 && h.Timer != 0 && h.Timer <= s.Now && !s.In.Timer
-	if next == h.Timer || firing {
-		return
-	}
-	s.Out.Timer, h.Timer = (kernel.Timer{At: next, Cancel: h.Timer}), next
-	if !s.room.Unused() {
+	firing := isDue(next, s.Now+1) && isDue(s.head.Timer, s.Now) && !s.In.Timer
+	if !firing && s.Out.SetTimer(s.Now, &s.head.Timer, next) && !s.room.Unused() {
 		s.WriteHead()
 	}
 }
 
-// NextDeadline returns the room's Deadline in Unix ms, or 0. A resident room has no deadline for leaving memory. The
-// stored timer can fire two seconds late, so work that users wait for also has a deadline, which is punctual.
-func (r *Room) NextDeadline(resident bool) int64 {
-	at := r.workDue()
+// NextDeadline returns the room's Deadline in Unix ms, or 0. A resident room has no deadline for leaving memory.
+func (r *Room) NextDeadline(resident bool) (at int64) {
+	for _, j := range jobs {
+		if j.deadline != nil {
+			at = core.Earlier(at, j.deadline(r))
+		}
+	}
 	if at == 0 && !resident {
 		idleAt, _ := r.idle.Deadline()
-		at = idleAt.UnixMilli() + 1
+		return idleAt.UnixMilli() + 1
 	}
-	return core.Earlier(core.Earlier(at, r.indexAt), core.Earlier(r.receiptsDue(), r.reactionsDue()))
-}
-
-// workDue returns when the work that keeps the room in memory continues, in Unix ms, or 0.
-func (r *Room) workDue() int64 {
-	at := core.Earlier(core.Earlier(r.roundDue(), r.head.DeletionAt), r.head.Threads.GetRoundAt())
-	return r.earlierOrBotsDue(core.Earlier(at, r.endingsDue()))
+	return at
 }
 
 // Deadline implements kernel.Actor.
 func (r *Room) Deadline() (time.Time, bool) { return time.UnixMilli(r.NextDeadline(false)), true }
 
 // Idle implements kernel.Actor.
-func (r *Room) Idle(now time.Time) bool { return r.workDue() == 0 && r.idle.Idle(now) }
+func (r *Room) Idle(now time.Time) bool { return r.NextDeadline(true) == 0 && r.idle.Idle(now) }
