@@ -2,7 +2,6 @@ package request
 
 import (
 	"cmp"
-	"math"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -167,19 +166,3 @@ func (l *Command) Reply(c *wire.Command, d *link.Down) *wire.Reply {
 
 // Done returns the empty reply to a request.
 func (l *Command) Done(c *wire.Command) *wire.Reply { return &wire.Reply{Id: c.Id, Body: l.done.Body} }
-
-// Input returns the time of the user input that caused a request, in Unix ms, or [Now]. It returns 0 for the many
-// commands that programs also send by themselves, for example when they connect.
-func (l *Command) Input(c *wire.Command) int64 {
-	switch c.Method.(type) {
-	case *wire.Command_Typing:
-		return typingInput(c)
-	case *wire.Command_Send, *wire.Command_Edit, *wire.Command_React, *wire.Command_Publish,
-		*wire.Command_Status, *wire.Command_StatusUpdate:
-		return written(c)
-	}
-	return 0
-}
-
-// Now stands for the present in the result of Input. It is later than any time.
-const Now = math.MaxInt64

@@ -1,9 +1,6 @@
 package request
 
 import (
-	"cmp"
-	"encoding/binary"
-
 	"github.com/google/uuid"
 	"github.com/oklog/ulid/v2"
 
@@ -33,25 +30,6 @@ func checkPublish(from Caller, m *wire.Publish) *Fault {
 		return Bad("publish.ack_mode: must be each_device or any_device")
 	}
 	return checkBody(from, m.Body).In("publish.body")
-}
-
-// written returns when the user made a write, which may have waited in a queue since. Its ID has that time, unless an
-// SDK has moved the ID of an old write to the start of the current minute. Receipts have the class presence.
-func written(c *wire.Command) int64 {
-	if c.GetPublish().GetClass() == "presence" {
-		return 0
-	}
-	id, ok := ClientID(cmp.Or(
-		c.GetPublish().GetClientId(), c.GetSend().GetClientId(), c.GetEdit().GetClientId(), c.GetReact().GetClientId(),
-		c.GetStatus().GetClientId(), c.GetStatusUpdate().GetClientId()))
-	if !ok {
-		return Now // a reaction and a status need no ID
-	}
-	at := int64(binary.BigEndian.Uint64(id[:]) >> 16)
-	if at%60_000 == 0 {
-		return 0
-	}
-	return at
 }
 
 // Entry is what a publish that was checked puts into an outbox, whosever it is.

@@ -99,11 +99,18 @@ func checkTyping(from Caller, m *wire.Typing) *Fault {
 	return nil
 }
 
-func typingInput(c *wire.Command) int64 {
-	if c.GetTyping().Stop {
-		return 0
+// IsInput reports whether a command shows that its user is at the device. Most do not, because programs also send them
+// by themselves, for example when they connect.
+func IsInput(c *wire.Command) bool {
+	switch m := c.Method.(type) {
+	case *wire.Command_Typing:
+		return !m.Typing.Stop
+	case *wire.Command_Publish:
+		return m.Publish.Class != "presence" // the class of receipts
+	case *wire.Command_Send, *wire.Command_Edit, *wire.Command_React, *wire.Command_Status, *wire.Command_StatusUpdate:
+		return true
 	}
-	return Now
+	return false
 }
 
 func checkRoomEnter(from Caller, m *wire.RoomEnter) *Fault {

@@ -131,7 +131,7 @@ func (sv *Service) runReleased(s *conn.Socket, c *wire.Command) {
 	}
 	sv.flushAcksBefore(s, c)
 	entry := request.Of(c)
-	input := sv.inputTime(entry, c)
+	input := sv.inputTime(s, entry, c)
 	if Invisible(s.User) { // a status may make the user visible, and must not show them as away first
 		sv.recordInput(s, input)
 	}

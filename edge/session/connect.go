@@ -150,6 +150,7 @@ func checkPings(s *conn.Socket, m *wire.Connect) *request.Fault {
 func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.Claims) {
 	s.Session = conn.Session{
 		ID: m.SessionId, Device: m.DeviceId, Client: m.Client, Attempt: m.Attempt, Class: uint8(m.Class), GraceMs: -1,
+		Legacy: request.IsLegacy(m),
 	}
 	if m.SessionId == "" {
 		var id [16]byte
@@ -172,8 +173,8 @@ func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.C
 	d.initIdle(s, m)
 	s.Set(conn.Inactive, m.Inactive)
 	s.Set(strict, m.Strict)
-	s.Set(resendsRejected, declaresResends(m))
-	s.DetectFirstGoClient(m)
+	s.Set(resendsRejected, request.Resends(m))
+	s.Set(conn.ShallowJSON, request.IsFirstGoClient(m, s.Is(conn.DefaultGoAgent)))
 	s.SetFrameCap(m.MaxFrameBytes)
 	if m.WebsocketPings {
 		s.UseControlPings()

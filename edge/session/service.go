@@ -211,17 +211,6 @@ func (sv *Service) caller(s *conn.Socket) request.Caller {
 // resendsRejected marks a socket whose client resends a rejected message under the same client_id on purpose.
 var resendsRejected = conn.NewFlag()
 
-// declaresResends returns the value for resendsRejected. Releases of the JavaScript SDK that predate the field resend
-// without declaring it. They are recognized by their name or device class, of which an application can replace one.
-func declaresResends(m *wire.Connect) bool {
-	if m.Resends != nil {
-		return *m.Resends
-	}
-	const year2001 = 1e12 // their attempts are Unix ms
-	return m.Attempt >= year2001 &&
-		(m.Client == "muster.js" || m.Client != "" && m.Class == wire.DeviceClass_DEVICE_CLASS_WEB)
-}
-
 var neverResends = &link.Resender{}
 
 // resenderOf returns link.Act.Resender for a command.

@@ -17,14 +17,6 @@ const (
 	minDeepLine  = 4 + shallowDepth + 1 // the least depth of a line with such a value: a presence field in a push
 )
 
-// DetectFirstGoClient recognizes that client by Go's default User-Agent and by the fields that its connect always
-// sets. Later releases send their own User-Agent.
-func (s *Socket) DetectFirstGoClient(c *wire.Connect) {
-	const year2001 = 1e12 // its attempts are Unix ms
-	first := c.Client != "" && c.DeviceId != "" && c.Class != 0 && c.Attempt > year2001
-	s.Set(shallowJSON, first && s.Is(defaultGoAgent))
-}
-
 // flattenFrames applies flatten to the replies in frames.
 func flattenFrames(frames []byte) []byte {
 	out, changed := make([]byte, 0, len(frames)), false

@@ -31,8 +31,8 @@ const (
 	Sessionless                  // the socket carries one HTTP command and is never attached
 	Traced                       // a hub has, or had, the span of a write to this socket
 
-	defaultGoAgent // the User-Agent is that of Go's HTTP client
-	shallowJSON    // the client cannot read deeply nested JSON; see shallow.go
+	DefaultGoAgent // the User-Agent is that of Go's HTTP client
+	ShallowJSON    // the client cannot read deeply nested JSON; see shallow.go
 	capped         // the client has limited the size of frames; see parts.go
 	controlPings   // the client is pinged with WebSocket ping frames
 	polled         // the poller watches the descriptor
@@ -94,6 +94,7 @@ type Session struct {
 	Attempt            uint64
 	GraceMs            int32 // -1 selects the default
 	Class              uint8
+	Legacy             bool // see request.IsLegacy
 
 	frameCap uint16 // in capUnit; valid with the flag capped
 }

@@ -58,7 +58,7 @@ func (s *Socket) adapt(frames []byte) []byte {
 	switch {
 	case s.speaker != nil:
 		return s.translate(frames)
-	case !s.Is(shallowJSON | capped):
+	case !s.Is(ShallowJSON | capped):
 		return frames
 	case s.Is(capped):
 		return splitFrames(frames, s.frameCap())
