@@ -208,6 +208,8 @@ func (e *testEdge) take(p *port, d *link.Down) {
 			}
 		}
 		e.answers[b.Views.Call] = d
+	case *link.Down_Following:
+		e.answers[b.Following.Call] = d
 	case *link.Down_Change:
 		for _, w := range e.watchersOf(b.Change.User) {
 			for _, v := range b.Change.Views {

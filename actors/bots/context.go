@@ -23,7 +23,7 @@ func (w *Step) readContext(s *chat.Step, lease *wire.BotLease, n int) (context [
 	}
 	head := w.room.Head()
 	reader := s.BotReader(lease.Bot)
-	floor := max(head.First, reader.Floor, s.FirstReadableByAll(lease.Messages))
+	floor := max(reader.Start(), s.FirstReadableByAll(lease.Messages))
 	scope := history.AllMessages
 	if lease.Thread != 0 {
 		scope = reader.Thread(lease.Thread)

@@ -150,9 +150,10 @@ func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
 func (r *Room) Shown(viewer string, users []string, rows core.Rows) (shown []string) {
 	me := core.Read[schema.Member](rows, schema.MemberRow(viewer))
 	_, gameServer := wire.LaunchOf(viewer)
+	first := r.FirstRetained(rows)
 	add := func(user string, m *schema.Member) {
 		last := max(m.LastEntry, m.LastNamed)
-		if m.IsMember() && (me.IsMember() || gameServer) || last >= max(r.firstReadable(me), r.head.First, 1) {
+		if m.IsMember() && (me.IsMember() || gameServer) || last >= max(r.firstReadable(me), first, 1) {
 			shown = append(shown, user)
 		}
 	}
@@ -221,6 +222,7 @@ func (s *Step) reader(me *schema.Member) history.Reader {
 
 func (s *Step) readerFor(user string, m *schema.Member, role schema.Role) history.Reader {
 	r := history.Reader{Rows: s.Rows, User: user, Role: role, Number: m.Number, Threads: s.room.settings.GetThreads()}
+	r.First = s.room.FirstRetained(s.Rows)
 	if r.User != "" {
 		r.Floor, r.Trimmed = s.room.firstReadable(m), s.head.PrivateLogOf(m.Number).GetFirst()
 	}

@@ -64,6 +64,7 @@
 //	lists.go, erase.go          messages to and from conversation lists; erasing a user
 //	remove.go, authors.go       removing a user's content; their part of the document and the listing
 //	timers.go, retention.go     the table of timed jobs; trimming the log
+//	expiry.go                   hiding expired entries until they are trimmed
 //	bots.go                     the hooks through which package bots extends a room
 //	extension.go                the hooks through which package lobby extends a room
 package chat

@@ -46,7 +46,7 @@ func (s *Step) attachFiles(offset uint64, uploads []*files.Upload) {
 // handleDownload returns the files of a message, if history would show it to the caller. The edge node adds the URLs.
 func (s *Step) handleDownload(me *schema.Member, m *wire.Download) kernel.Reply {
 	reader, e := s.reader(me), schema.ReadEntry(s.Rows, m.Offset)
-	if e == nil || m.Offset < reader.Floor {
+	if e == nil || m.Offset < reader.Start() {
 		return rejectNoMessage("download.offset")
 	}
 	message := reader.Present(e)

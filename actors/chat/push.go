@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -16,6 +17,9 @@ import (
 // membersPerRoundStep is the number of members that a push round examines in one step.
 const membersPerRoundStep = 200
 
+// maxPushWait is how long a push can be expected to wait for its user or their device.
+const maxPushWait = 48 * time.Hour
+
 // causesPush reports whether a message, or any if m is nil, can cause a push notification.
 func (s *Step) causesPush(m *wire.RoomMessage) bool {
 	return s.Env.Push && !s.head.Ephemeral && (!s.room.Large() || len(m.GetMentions()) > 0 || m.GetInRoom())
@@ -26,13 +30,13 @@ func (s *Step) causesPush(m *wire.RoomMessage) bool {
 func (s *Step) mayAwaitPush(e *schema.Entry) bool {
 	m := e.Message
 	last := s.head.LastInRoom().Offset
-	return (m.Offset == last || len(m.Mentions) > 0) && s.Now-int64(m.At) < (48*time.Hour).Milliseconds()
+	return (m.Offset == last || len(m.Mentions) > 0) && s.Now-int64(m.At) < maxPushWait.Milliseconds()
 }
 
 func (s *Step) newScanner() *unread.Scanner {
 	return &unread.Scanner{
 		Head: s.head, Rows: s.Rows, Now: s.Now, Epoch: s.room.Epoch(), MentionsOnly: s.room.Large(),
-		Title: document.Title(s.room.publicDocument(s.Rows)),
+		Title: document.Title(s.room.publicDocument(s.Rows)), First: s.room.FirstRetained(s.Rows),
 	}
 }
 
@@ -121,6 +125,9 @@ func (s *Step) sendToNotifier(user string, report *notify.Unread) {
 func (s *Step) sendInBackground(user string, m *notify.Message) {
 	if s.isBot(user) { // its workers claim the messages instead
 		return
+	}
+	if keep := s.room.keepMs(); keep < maxPushWait.Milliseconds() {
+		cmp.Or(m.GetUnread(), m.GetReplies()).ExpireAfter(keep)
 	}
 	s.Out.Send(notify.NotifierKind, user, m)
 	s.Out.Messages[len(s.Out.Messages)-1].Background = true

@@ -34,7 +34,10 @@ type Room struct {
 	positions    positionCache // emptied by every step
 	listenerJoin uint64        // the offset of the latest join that AddListener has seen
 
-	now        int64 // the time of the latest step, in Unix ms
+	retainedFrom uint64 // the result of the last search in FirstRetained, or 0
+	retainedAt   uint64 // the time of that entry, or 0
+
+	now        int64 // the time of the latest step or SetTime, in Unix ms
 	rejectedAt int64 // in a direct room: when a conversation list last refused to take it back, in Unix ms
 	idsBefore  int64 // all recorded client IDs are older than this, in Unix ms; 0 if unknown
 	indexAt    int64 // see search.Step.WakeAt

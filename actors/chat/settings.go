@@ -134,6 +134,7 @@ func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	}
 	s.trackTimeouts(change.GetLobby())
 	wire.ChangeSettings(current, change)
+	s.room.retainedFrom, s.room.retainedAt = 0, 0
 	s.Write(schema.SettingsRow(), current)
 	s.startThreads()
 	return change

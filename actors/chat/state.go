@@ -78,7 +78,7 @@ func (s *Step) handleHistory(me *schema.Member, m *wire.History) kernel.Reply {
 	reader, h := s.reader(me), s.head
 	page := &wire.HistoryReply{
 		Room: s.room.id, Epoch: wire.EpochWord(s.room.Epoch()), Head: h.Offset, Began: h.Began,
-		First: max(h.First, reader.Floor), Threads: reader.Threads,
+		First: reader.Start(), Threads: reader.Threads,
 	}
 	if me.IsMember() {
 		page.Ticks = s.room.ticks(s.In.User, s.Rows)

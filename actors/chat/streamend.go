@@ -81,7 +81,7 @@ func (s *Step) logEndings() {
 			continue
 		}
 		e := schema.ReadEntry((*currentRows)(s), stream.Offset)
-		if e == nil || stream.Offset < s.head.First { // it has expired
+		if e == nil || stream.Offset < s.room.FirstRetained(s.Rows) { // it has expired
 			s.closeStream(stream.Offset)
 			continue
 		}

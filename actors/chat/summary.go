@@ -13,6 +13,7 @@ import (
 
 // Conversation returns the room as it appears in a user's conversation list. Do not call it during a step.
 func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
+	r.FirstRetained(rows) // empties the cache if entries have expired
 	p, cached := r.positions.find(user)
 	if !cached {
 		m := r.listedMember(user, rows)
@@ -51,10 +52,10 @@ type position struct {
 }
 
 func (r *Room) positionOf(user string, m *schema.Member, rows core.Rows) position {
-	h := &r.head
+	h, first := &r.head, r.FirstRetained(rows)
 	p := position{
-		peer: m.Peer, number: uint64(m.Number), first: max(h.First, r.firstReadable(m)), read: m.Read,
-		unread: unread.Count(h, m), visible: unread.Visible(h, m, rows), mentions: unread.Mentions(h, m),
+		peer: m.Peer, number: uint64(m.Number), first: max(first, r.firstReadable(m)), read: m.Read,
+		unread: unread.Count(h, m), visible: unread.Visible(h, m, rows, first), mentions: unread.Mentions(h, m),
 		replies: m.UnreadReplies, replyMentions: max(m.UnreadMentions, uint64(len(m.ReplyMentions))),
 	}
 	// If the receipt lags behind the read position, acked stays 0, so the client sends an ack that updates it.

@@ -52,7 +52,7 @@ func (s *Step) parentOf(me *schema.Member, replyTo uint64) *schema.Entry {
 		return nil
 	}
 	reader := s.reader(me)
-	if reader.Knows(parent) || s.room.hasThreads() && parent.LastReply != 0 && replyTo >= reader.Trimmed {
+	if reader.Knows(parent) || s.room.hasThreads() && parent.LastReply != 0 && !reader.Expired(replyTo) {
 		return parent
 	}
 	return nil

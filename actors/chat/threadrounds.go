@@ -307,7 +307,7 @@ func (s *Step) lastUnreadReply(m *schema.Member) (last uint64) {
 // member's rows can list a deleted reply until a round reaches them.
 func (s *Step) lastNotifying(offsets []uint64, after uint64) uint64 {
 	for _, at := range slices.Backward(offsets) {
-		if at <= after {
+		if at <= after || at < s.room.FirstRetained(s.Rows) {
 			break
 		}
 		if e := new(schema.Entry); s.ReadRow(schema.EntryRow(at), e) && unread.Notifies(s.head, e.Message) {

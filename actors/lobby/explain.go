@@ -79,7 +79,7 @@ func (r *Room) Explain(now time.Time, rows core.Rows) (*Explanation, kernel.Repl
 	x := &Explanation{State: s.chat.Snapshot().AppendJSON(nil), Alarm: s.seats().Deadline()}
 	x.Invited, x.Waiting = s.seats().Guests()
 	last := r.Head().Offset
-	size, first := 0, max(r.Head().First, last-min(last, explainEntries)+1)
+	size, first := 0, max(r.FirstRetained(rows), last-min(last, explainEntries)+1)
 	for at := last; at >= first && len(x.Changes) < explainChanges && size < explainBytes; at-- {
 		if e := schema.ReadEntry(rows, at); e.GetCause() != "" {
 			x.Changes = append(x.Changes, Change{int64(e.Message.At), e.Cause, e.Message.AppendJSON(nil)})

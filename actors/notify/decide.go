@@ -191,6 +191,20 @@ func (n *Note) keepFinished(old, report *Unread) {
 	}
 }
 
+// teasers returns the fields that can hold a message.
+func (u *Unread) teasers() [5]**Teaser {
+	return [...]**Teaser{&u.Last, &u.Urgent, &u.Offer, &u.Finished, &u.Followed}
+}
+
+// ExpireAfter keeps the report's messages from being pushed once they are older than some ms.
+func (u *Unread) ExpireAfter(ms int64) {
+	for _, field := range u.teasers() {
+		if t := *field; t != nil {
+			t.Expires = t.At + ms
+		}
+	}
+}
+
 // withoutErased returns what a push may show of a message, or nil if it was erased with its author. It modifies t.
 func (r *Reach) withoutErased(t *Teaser) *Teaser {
 	if t == nil || r.Erased == nil {

@@ -146,9 +146,12 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 	if report != nil {
 		s.applyReport(about, n, proto.CloneOf(report))
 	}
-	n.Unread.Last, n.Unread.Urgent = s.reach.withoutErased(n.Unread.Last), s.reach.withoutErased(n.Unread.Urgent)
-	n.Unread.Offer, n.Unread.Finished = s.reach.withoutErased(n.Unread.Offer), s.reach.withoutErased(n.Unread.Finished)
-	n.Unread.Followed = s.reach.withoutErased(n.Unread.Followed)
+	for _, t := range n.Unread.teasers() {
+		*t = s.reach.withoutErased(*t)
+		if expires := (*t).GetExpires(); expires != 0 && expires < s.now && isConversation(about) {
+			*t = nil
+		}
+	}
 	var settings *wire.ConversationSettings
 	if isConversation(about) && n.pending() != nil {
 		if settings = s.settingsOf(about); settings == nil { // the room closed, or the user has left it since

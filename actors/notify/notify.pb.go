@@ -340,7 +340,7 @@ type Teaser struct {
 	FileKind      string                 `protobuf:"bytes,77,opt,name=file_kind,json=fileKind,proto3" json:"file_kind,omitempty"` // see wire.PushEvent.FileKind
 	ReplyTo       uint64                 `protobuf:"varint,250,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`  // for a reply in a followed thread: its parent
 	Followed      bool                   `protobuf:"varint,251,opt,name=followed,proto3" json:"followed,omitempty"`               // see Unread.followed
-	Class         string                 `protobuf:"bytes,5,opt,name=class,proto3" json:"class,omitempty"`                        // this field and the following ones are only for outbox entries
+	Class         string                 `protobuf:"bytes,5,opt,name=class,proto3" json:"class,omitempty"`                        // this field and the next are only for outbox entries
 	ClientId      string                 `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	Expires       int64                  `protobuf:"varint,7,opt,name=expires,proto3" json:"expires,omitempty"`
 	Lobby         string                 `protobuf:"bytes,225,opt,name=lobby,proto3" json:"lobby,omitempty"`                             // for a lobby's notice: its room

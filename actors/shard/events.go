@@ -91,7 +91,7 @@ func (n *Node) readExpanded(shard uint32, span row.Range, limit int) ([]*link.Ev
 	size := 0
 	events, err := n.readStored(shard, span, pageLimit(limit))
 	for i, e := range events {
-		err = cmp.Or(err, n.cfg.ExpandEvent(n.cfg.Store, shard, e))
+		err = cmp.Or(err, n.cfg.ExpandEvent(n.cfg.Store, shard, e, n.clock.Now()))
 		size += len(e.Json)
 		if size >= maxEventBytes {
 			return events[:i+1], err

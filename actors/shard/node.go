@@ -60,7 +60,7 @@ type Config struct {
 	OnEvents func(shard uint32)
 	// ExpandEvent fills in an event that is stored as a reference to another row. It is called from any goroutine,
 	// and is required if events are read.
-	ExpandEvent func(store Store, shard uint32, e *link.Event) error
+	ExpandEvent func(store Store, shard uint32, e *link.Event, now time.Time) error
 
 	Lease        time.Duration // of an edge node, renewed by each beat; default 5 s
 	Unreachable  time.Duration // how long an edge node's state is kept after its lease has ended

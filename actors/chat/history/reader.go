@@ -19,10 +19,17 @@ type Reader struct {
 	Role   schema.Role // schema.Backend for the backend, even if it acts for User
 	Number uint32      // the user's Member.Number
 	Floor  uint64      // the first offset that the caller may read, whether or not it is retained
+	First  uint64      // earlier entries have expired, even if they are still stored
 	// Trimmed is where retention has moved the start of a blocked user's log. Earlier entries don't exist for them.
 	Trimmed uint64
 	Threads bool // the room has the setting threads
 }
+
+// Start returns the first offset that is retained, and that the caller may read.
+func (r Reader) Start() uint64 { return max(r.First, r.Floor) }
+
+// Expired reports whether retention has taken an entry from the caller.
+func (r Reader) Expired(offset uint64) bool { return offset < max(r.First, r.Trimmed) }
 
 // Message returns the entry of a message, even a deleted one. It returns nil if the entry is not a message or the
 // caller may not know of it.
@@ -41,11 +48,11 @@ func (r Reader) Message(offset uint64) *schema.Entry {
 func (r Reader) Hidden(e *schema.Entry) bool { return r.User != "" && !e.Admits(r.User) }
 
 // Knows reports whether an entry exists for the caller, even if they may not read it.
-func (r Reader) Knows(e *schema.Entry) bool { return !r.Hidden(e) && e.Message.Offset >= r.Trimmed }
+func (r Reader) Knows(e *schema.Entry) bool { return !r.Hidden(e) && !r.Expired(e.Message.Offset) }
 
 // read returns a stored entry, or nil if it is not retained for the caller.
 func (r Reader) read(offset uint64) *schema.Entry {
-	if offset < r.Trimmed {
+	if r.Expired(offset) {
 		return nil
 	}
 	return schema.ReadEntry(r.Rows, offset)
@@ -76,7 +83,7 @@ func (r Reader) Root(offset uint64) *schema.Entry {
 		return e
 	}
 	e := core.Read[schema.RecentReplies](r.Rows, schema.RecentRow(offset)).Remnant
-	if e == nil && r.Threads && offset < r.Trimmed {
+	if e == nil && r.Threads && r.Expired(offset) {
 		e = schema.ReadEntry(r.Rows, offset).ToRemnant()
 	}
 	e.ApplyView(r.Number)

@@ -42,7 +42,7 @@ type Request struct {
 
 // Find returns the next matches, newest first, and the work that they took. The reply's Next is a query.Position.
 func Find(h *schema.Head, r Request) (reply *wire.SearchReply, work int) {
-	f := &finder{Request: r, head: h, first: max(h.First, r.Reader.Floor, 1)}
+	f := &finder{Request: r, head: h, first: max(r.Reader.Start(), 1)}
 	f.extractor.Fields, f.clauses = r.Fields, slices.Clone(r.Query.Clauses)
 	if f.Before == 0 || f.Before > h.Offset {
 		f.Before = h.Offset + 1

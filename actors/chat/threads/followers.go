@@ -73,6 +73,9 @@ func (r *Reader) countFollowed(t *wire.RoomThread, parent *schema.Entry) {
 	recent := core.Read[schema.RecentReplies](r.Rows, schema.RecentRow(t.Offset))
 	DropDeleted(r.Rows, recent, f)
 	for _, at := range Unread(r.Head, recent, f, r.Member) {
+		if r.Expired(at) {
+			continue
+		}
 		t.Unread++
 		if Mentions(f, at) || slices.Contains(r.Member.ReplyMentions, at) {
 			t.Mentions = min(t.Mentions+1, MaxRecent)

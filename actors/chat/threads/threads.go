@@ -60,13 +60,11 @@ type Reader struct {
 	examined int // entries
 }
 
-func (r *Reader) first() uint64 { return max(r.Floor, r.Head.First) }
-
 // List returns the threads whose last reply precedes an offset, or the latest ones if that is 0. A page can exceed
 // maxBytes by one thread.
 func (r *Reader) List(before uint64, maxBytes int) *wire.ThreadsReply {
 	page, bytes, latest := &wire.ThreadsReply{}, 0, min(before-1, r.Head.Offset)
-	if latest < r.first() {
+	if latest < r.Start() {
 		return page
 	}
 	cursor := before
@@ -92,9 +90,9 @@ func (r *Reader) List(before uint64, maxBytes int) *wire.ThreadsReply {
 // threadsFrom yields the index by last reply, from an offset down. It skips the threads that a block has hidden.
 func (r *Reader) threadsFrom(latest uint64) iter.Seq2[uint64, *schema.ThreadRef] {
 	return func(yield func(uint64, *schema.ThreadRef) bool) {
-		for skipped := true; skipped && latest >= r.first(); {
+		for skipped := true; skipped && latest >= r.Start(); {
 			skipped = false
-			from, to := schema.ThreadRow(latest), schema.ThreadRow(r.first())
+			from, to := schema.ThreadRow(latest), schema.ThreadRow(r.Start())
 			for at, ref := range core.Scan[schema.ThreadRef](r.Rows, from, to) {
 				lastReply := math.MaxUint64 - at.Offset
 				if !yield(lastReply, ref) {
@@ -104,7 +102,7 @@ func (r *Reader) threadsFrom(latest uint64) iter.Seq2[uint64, *schema.ThreadRef]
 					continue
 				}
 				if e := schema.ReadEntry(r.Rows, lastReply); r.Hidden(e) {
-					latest, skipped = r.SkipHidden(e, r.first()), true
+					latest, skipped = r.SkipHidden(e, r.Start()), true
 					break
 				}
 			}
@@ -115,7 +113,7 @@ func (r *Reader) threadsFrom(latest uint64) iter.Seq2[uint64, *schema.ThreadRef]
 // parent returns a message with the caller's view applied, or nil unless they may read its last reply. They need
 // not be allowed to read the message itself.
 func (r *Reader) parent(offset uint64) *schema.Entry {
-	if e := r.Root(offset); e != nil && e.LastReply >= r.first() {
+	if e := r.Root(offset); e != nil && e.LastReply >= r.Start() {
 		return e
 	}
 	return nil
@@ -145,7 +143,7 @@ func (r *Reader) Thread(offset, read uint64) *wire.RoomThread {
 // ThreadOrMessage is Thread, but also accepts a message without replies that the caller may read.
 func (r *Reader) ThreadOrMessage(offset uint64) *wire.RoomThread {
 	e := r.Root(offset)
-	if e != nil && (e.LastReply >= r.first() || e.IsMessage() && offset >= r.Floor && !r.Hidden(e)) {
+	if e != nil && (e.LastReply >= r.Start() || e.IsMessage() && offset >= r.Floor && !r.Hidden(e)) {
 		return r.describe(e, 0)
 	}
 	return nil
@@ -176,7 +174,7 @@ func (r *Reader) describe(parent *schema.Entry, read uint64) *wire.RoomThread {
 		r.countFollowed(t, parent)
 		return t
 	}
-	for at, n := parent.LastReply, 0; at > t.Read && at >= r.first() && n < repliesPerThread; n++ {
+	for at, n := parent.LastReply, 0; at > t.Read && at >= r.Start() && n < repliesPerThread; n++ {
 		reply := r.View(at)
 		r.examined++
 		if own := reply.Message.From == r.User; own && !reply.Scheduled {

@@ -10,20 +10,20 @@ import (
 )
 
 // Visible is Count without the messages that are deleted, expired or silenced, and with those that the member has
-// marked as unread. It reads no row unless some are deleted or have expired.
-func Visible(head *schema.Head, m *schema.Member, rows core.Rows) uint64 {
+// marked as unread. It reads no row unless some are deleted or have expired, which are those before first.
+func Visible(head *schema.Head, m *schema.Member, rows core.Rows, first uint64) uint64 {
 	if mark := m.Mark; mark != nil && mark.Read < m.Read {
 		m = proto.CloneOf(m)
 		m.Read, m.ReadCount, m.ReadSent = mark.Read, mark.ReadCount, mark.ReadSent
 	}
-	return countUndeleted(head, m, rows)
+	return countUndeleted(head, m, rows, first)
 }
 
 // countUndeleted is Count without the messages that are deleted, expired or silenced.
-func countUndeleted(head *schema.Head, m *schema.Member, rows core.Rows) uint64 {
-	if m.Read+1 < head.First && Count(head, m) > 0 {
+func countUndeleted(head *schema.Head, m *schema.Member, rows core.Rows, first uint64) uint64 {
+	if m.Read+1 < first && Count(head, m) > 0 {
 		m = proto.CloneOf(m)
-		MarkRead(head, m, rows, 0) // it skips the expired entries
+		MarkRead(head, m, rows, first-1)
 	}
 	n := Count(head, m)
 	n -= min(n, countSilenced(m))

@@ -117,7 +117,8 @@ func RoundDue(head *schema.Head) int64 {
 type Scanner struct {
 	Head         *schema.Head
 	Rows         core.Rows
-	Now          int64 // Unix ms
+	Now          int64  // Unix ms
+	First        uint64 // earlier entries have expired
 	Epoch        uint64
 	MentionsOnly bool
 	Title        string
@@ -165,7 +166,7 @@ func (s *Scanner) Report(user string, m *schema.Member, upTo uint64, round *sche
 		u.Count, u.Urgent, u.Title = Count(s.Head, m), s.lastMention(user, m, m.Read, upTo), s.Title
 		u.Finished = s.lastFinished(user, m, round)
 		u.Followed = s.followedReply(user, m, m.Read, upTo)
-		u.Hidden = u.Count - min(u.Count, countUndeleted(s.Head, m, s.Rows))
+		u.Hidden = u.Count - min(u.Count, countUndeleted(s.Head, m, s.Rows, s.First))
 	}
 	m.Notified, m.FollowsRounds = u.Last.GetOffset(), false
 	return u
@@ -184,7 +185,7 @@ func (s *Scanner) lastMessage(user string, m *schema.Member, after, upTo uint64)
 		case e.Counts():
 			at, n = at-1, n+1
 		default:
-			at = e.SkipUncounted(s.Head.First, s.entry)
+			at = e.SkipUncounted(s.First, s.entry)
 		}
 	}
 	return s.lastMention(user, m, after, upTo) // however many blocked or deleted messages follow it
@@ -222,7 +223,7 @@ func (s *Scanner) lastFinished(user string, m *schema.Member, round *schema.Roun
 // entry returns the entry at an offset, or nil if it is not retained.
 func (s *Scanner) entry(offset uint64) *schema.Entry {
 	e, cached := s.entries[offset]
-	if !cached {
+	if !cached && offset >= s.First {
 		if s.entries == nil {
 			s.entries = map[uint64]*schema.Entry{}
 		}

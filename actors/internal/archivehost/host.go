@@ -48,7 +48,7 @@ func (h host) answerQuery(q *shard.Query, now time.Time) bool {
 		if !q.Holds(q.Key(m.Room), link.KindRoom) {
 			return true
 		}
-		rows := h.shard.Storage.Rows(core.Actor{Kind: chat.RoomKind, Key: q.Key(m.Room)})
+		rows := chat.RetainedRows(now, h.shard.Storage.Rows(core.Actor{Kind: chat.RoomKind, Key: q.Key(m.Room)}))
 		exported, r := archive.Export(rows, m.Room, m.User, m.After, now.UnixMilli(), h.bots.Of(q.Ask.App)...)
 		page = exported
 		q.SetCode(link.Code(r.Code), r.Message)

@@ -38,14 +38,18 @@ func (h *Host) addEvents(step *roomhost.Step, p *shard.Proposal, _ time.Time) {
 }
 
 // ExpandEvent replaces a reference with its entry, for shard.Config. The data of every other event is an object.
-func ExpandEvent(store shard.Store, id uint32, e *link.Event) error {
+func ExpandEvent(store shard.Store, id uint32, e *link.Event, now time.Time) error {
 	offset, notReference := strconv.ParseUint(e.Json, 10, 64)
 	if notReference != nil {
 		return nil
 	}
 	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: e.App, ID: e.User}}
 	rows := &committedRows{store: store, shard: id, of: room}
-	m := history.Event(&wire.RoomMessage{Room: e.User, Offset: offset, At: uint64(e.At)}, rows)
+	m := &wire.RoomMessage{Room: e.User, Offset: offset, At: uint64(e.At)}
+	recent := now.UnixMilli()-e.At <= wire.MinKeepMs // most are, and need not read the room's settings
+	if recent || !chat.RestoreAt(now, rows).HasExpired(offset, m.At) {
+		m = history.Event(m, rows)
+	}
 	e.Room, e.Offset, e.User, e.Json = m.Room, offset, m.From, string(m.AppendJSON(nil))
 	return rows.err
 }

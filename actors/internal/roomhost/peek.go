@@ -4,6 +4,12 @@ import "muster/actors/core"
 
 // Peek returns a room's current state without activating it. The caller must not step it.
 func (h *Host) Peek(k core.Key) *Room {
+	room := h.find(k)
+	room.SetTime(h.shard.Now())
+	return room
+}
+
+func (h *Host) find(k core.Key) *Room {
 	if room, active := h.Active(k).(*Room); active {
 		return room
 	}
