@@ -149,7 +149,7 @@ func (w *Step) withdraw(s *chat.Step, bot *schema.Bot, offset uint64) {
 		}
 	case slices.Contains(bot.Streaming, offset):
 		bot.Streaming = without(bot.Streaming, offset)
-	case bot.Next != 0 && offset >= bot.Next && s.ReadRow(schema.QuestionRow(bot.Number, offset), &schema.Question{}):
+	case bot.Next != 0 && offset >= bot.Next && s.Rows.Get(schema.QuestionRow(bot.Number, offset), &schema.Question{}):
 		w.removeQuestion(s, bot, offset)
 	default:
 		return

@@ -187,7 +187,7 @@ func (r *Room) ShowsTyping(now time.Time, user string, rows core.Rows) bool {
 	return !r.settings.GetClosed() && r.peekMember(user, rows).MutedUntil <= now.UnixMilli()
 }
 
-// peekMember returns a user's row outside a step. The caller must not modify it.
+// peekMember returns a user's row without caching it. The caller must not modify it.
 func (r *Room) peekMember(user string, rows core.Rows) *schema.Member {
 	if m := r.members[user]; m != nil {
 		return m

@@ -15,11 +15,10 @@ import (
 
 // recordAuthors makes the caller the author of the values that their patch has changed in the document.
 func (s *Step) recordAuthors(before, after *wire.RoomDocument) {
-	user, stored := s.In.User, &schema.DocumentAuthors{}
+	user, stored := s.In.User, core.Read[schema.DocumentAuthors](s.Rows, schema.AuthorsRow())
 	if user == "" && !s.In.Backend {
 		user = s.Env.Creator
 	}
-	s.ReadRow(schema.AuthorsRow(), stored)
 	if next := document.Attribute(stored, before, after, user); !proto.Equal(next, stored) {
 		s.Write(schema.AuthorsRow(), next)
 	}
@@ -76,9 +75,8 @@ func (s *Step) withdrawFromRoom(user string, patched []document.Value) {
 // authors. Such a value is the user's if it is in patched, or if they created the room and nobody else can have
 // written it.
 func (s *Step) removalPatch(user string, patched []document.Value) *wire.RoomDocument {
-	d, stored := &wire.RoomDocument{}, &schema.DocumentAuthors{}
-	s.ReadRow(schema.DocumentRow(), d)
-	s.ReadRow(schema.AuthorsRow(), stored)
+	d := core.Read[wire.RoomDocument](s.Rows, schema.DocumentRow())
+	stored := core.Read[schema.DocumentAuthors](s.Rows, schema.AuthorsRow())
 	authors, alone := document.Authors(stored), s.isOnlyFor(user) || s.head.Ver == 0 && catalog.CreatedBy(user, s.Rows)
 	slices.Sort(patched)
 	return document.RemovalPatch(d, func(v document.Value) bool {

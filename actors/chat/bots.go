@@ -59,14 +59,9 @@ func (s *Step) ActAsMember() {
 	s.In, s.Leased = &in, true
 }
 
-// MemberCanSend reports whether a user is a member, and can send now. Unlike Member, it is safe after an erasure.
+// MemberCanSend reports whether a user is a member, and can send now.
 func (s *Step) MemberCanSend(user string) (isMember, canSend bool) {
-	m := s.room.members[user]
-	if m == nil {
-		m = new(schema.Member)
-		s.ReadRow(schema.MemberRow(user), m)
-	}
-	in := s.In
+	m, in := s.room.peekMember(user, s.Rows), s.In
 	s.In = &kernel.Input{}
 	canSend = m.IsMember() && CanSend(s, m).OK() && NotMuted(s, m).OK()
 	s.In = in
@@ -115,38 +110,38 @@ func (s *Step) FirstReadableByAll(messages []*wire.RoomMessage) (first uint64) {
 	return first
 }
 
-// MessageAt returns a stored message with the changes of this step, or nil. It checks no access.
+// MessageAt returns a stored message, or nil. It checks no access.
 func (s *Step) MessageAt(offset uint64) *wire.RoomMessage {
-	return core.Read[schema.Entry]((*currentRows)(s), schema.EntryRow(offset)).Message
+	return core.Read[schema.Entry](s.Rows, schema.EntryRow(offset)).Message
 }
 
 // RepliesTo reports whether a new reply is to a member's message, or in a thread that they follow.
 func (s *Step) RepliesTo(m *wire.RoomMessage, user string) bool {
 	member := s.Member(user)
-	if f := threads.ReadFollower((*currentRows)(s), m.ReplyTo, member.Number); f.AppliesTo(member) {
+	if f := threads.ReadFollower(s.Rows, m.ReplyTo, member.Number); f.AppliesTo(member) {
 		return !f.Unfollowed
 	}
 	return s.MessageAt(m.ReplyTo).GetFrom() == user
 }
 
-// Questions returns a bot's first n Question rows, including the changes of this step.
+// Questions returns a bot's first n Question rows.
 func (s *Step) Questions(bot *schema.Bot, n int) []*schema.Question {
 	if bot.Next == 0 {
 		return nil
 	}
 	from, to := schema.QuestionRow(bot.Number, bot.Next), schema.QuestionRow(bot.Number, math.MaxUint64)
-	return scanCurrent[schema.Question](s, from, to, n)
+	return core.ReadRange[schema.Question](s.Rows, from, to, n)
 }
 
 // DeleteQuestions deletes a bot's Question rows up to an offset.
 func (s *Step) DeleteQuestions(bot *schema.Bot, through uint64) {
-	s.deleteRows(schema.QuestionRow(bot.Number, bot.Next), schema.QuestionRow(bot.Number, through))
+	s.Rows.DeleteRows(schema.QuestionRow(bot.Number, bot.Next), schema.QuestionRow(bot.Number, through))
 }
 
 // deleteAllQuestions deletes the Question rows of a room that ends.
 func (s *Step) deleteAllQuestions() {
 	if slices.ContainsFunc(s.head.Bots.GetList(), func(b *schema.Bot) bool { return b.Next != 0 }) {
-		s.deleteRows(schema.QuestionRow(0, 0), schema.QuestionRow(math.MaxUint32, math.MaxUint64))
+		s.Rows.DeleteRows(schema.QuestionRow(0, 0), schema.QuestionRow(math.MaxUint32, math.MaxUint64))
 	}
 }
 

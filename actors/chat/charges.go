@@ -110,7 +110,7 @@ func (s *Step) payerOf(e *schema.Entry) string {
 	if e.Payer == 0 {
 		return e.Message.From
 	}
-	return core.Read[schema.Reactor]((*currentRows)(s), schema.ReactorRow(e.Payer)).User
+	return core.Read[schema.Reactor](s.Rows, schema.ReactorRow(e.Payer)).User
 }
 
 // charge adds bytes to what a user stores, or refunds them. A positive charge needs a user whom the room names.
@@ -124,17 +124,7 @@ func (s *Step) charge(user string, bytes int64) {
 	}
 	m.Charged += uint64(bytes)
 	s.Effects.chargeOf(user).Bytes += bytes
-	if !slices.ContainsFunc(s.Out.Writes, func(p core.Put) bool { return p.Value == proto.Message(m) }) {
-		s.Write(schema.MemberRow(user), m)
-	}
-}
-
-// releaseCharges refunds all that a member of an ended room stored before this step. It replaces the step's other
-// charges for them, so calling it twice does no harm.
-func (s *Step) releaseCharges(user string, stored *schema.Member) {
-	if stored.Charged > 0 {
-		s.Effects.chargeOf(user).Bytes = -int64(stored.Charged)
-	}
+	s.Write(schema.MemberRow(user), m)
 }
 
 // chargeEntry updates what an entry that the step has written counts for its author. Only the author's own commands,

@@ -65,6 +65,7 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 	if !r.OK() {
 		s.room.reset()
 		s.Out, *s.Effects = kernel.Output{}, Effects{}
+		s.Rows.Begin(s.Rows.Before(), &s.Out)
 		return r
 	}
 	s.chargeCreator()

@@ -130,7 +130,7 @@ func (s *Step) recordClientID(outcome *kernel.DedupeRecord) {
 	}
 	h, expired := s.head, s.Now-ephemeralFor
 	if h.Ephemeral && expired > max(h.IdsFrom, h.CreatedAt-ephemeralFor)+ephemeralFor/10 {
-		s.deleteRows(dedupeRowsFrom(h.IdsFrom), dedupeRowsFrom(expired))
+		s.Rows.DeleteRows(dedupeRowsFrom(h.IdsFrom), dedupeRowsFrom(expired))
 		h.IdsFrom = expired
 		s.WriteHead()
 	}

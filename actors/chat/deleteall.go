@@ -83,7 +83,7 @@ func (s *Step) continueDeletion() {
 	h, in, budget := s.head, s.In, deletionBudget
 	d := h.Deletions[0]
 	s.In = &kernel.Input{} // the entries have no author and no client ID, whichever step appends them
-	walkChain((*currentRows)(s), &d.Next, &budget, func(e *schema.Entry) uint64 {
+	walkChain(s.Rows, &d.Next, &budget, func(e *schema.Entry) uint64 {
 		s.deleteWithin(&budget, e)
 		if e.Previous < d.Floor {
 			return 0

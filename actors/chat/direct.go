@@ -225,13 +225,12 @@ func (s *Step) publishViews() (pushes []kernel.Publish) {
 		}
 		return []kernel.Publish{{Push: push}}
 	}
-	rows := (*currentRows)(s)
 	for _, user := range s.directMembers() {
 		member, push := s.Member(user), &wire.Push{}
-		reader := history.Reader{Rows: rows, User: user, Role: member.Role, Number: member.Number}
+		reader := history.Reader{Rows: s.Rows, User: user, Role: member.Role, Number: member.Number}
 		reader.Trimmed = s.head.PrivateLogOf(member.Number).GetFirst()
 		for _, published := range s.Effects.Entries {
-			m := reader.Present(schema.ReadEntry(rows, published.Offset))
+			m := reader.Present(schema.ReadEntry(s.Rows, published.Offset))
 			for _, to := range m.Reacted {
 				to.Reactions = history.MarkOwn(to.Reactions, nil) // pushed entries do not mark the recipient's own
 			}

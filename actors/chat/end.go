@@ -67,16 +67,16 @@ func (s *Step) End() {
 	}
 	s.deleteAllQuestions()
 	if h.Search != nil {
-		search.DeleteAll(s.deleteRows)
+		search.DeleteAll(s.Rows)
 	}
 	for _, span := range schema.IndexRanges {
 		if h.HasIndexes {
-			s.deleteRows(span[0], span[1])
+			s.Rows.DeleteRows(span[0], span[1])
 		}
 	}
 	for _, span := range schema.ThreadRanges {
 		if h.Threads != nil {
-			s.deleteRows(span[0], span[1])
+			s.Rows.DeleteRows(span[0], span[1])
 		}
 	}
 	ephemeral, reserved := h.Ephemeral, s.reservedUntil()
@@ -85,10 +85,10 @@ func (s *Step) End() {
 	for _, at := range singleRows {
 		s.Write(at, nil)
 	}
-	s.deleteRows(schema.EntryRow(0), schema.EntryRow(math.MaxUint64))
-	s.deleteRows(schema.ReactionsRow(0, 0), schema.ReactionsRow(math.MaxUint64, 0))
+	s.Rows.DeleteRows(schema.EntryRow(0), schema.EntryRow(math.MaxUint64))
+	s.Rows.DeleteRows(schema.ReactionsRow(0, 0), schema.ReactionsRow(math.MaxUint64, 0))
 	if ephemeral {
-		s.deleteRows(dedupeRowsFrom(0), dedupeRowsFrom(s.Now+2*kernel.MaxIDAhead.Milliseconds()))
+		s.Rows.DeleteRows(dedupeRowsFrom(0), dedupeRowsFrom(s.Now+2*kernel.MaxIDAhead.Milliseconds()))
 	}
 	s.releaseMembers()
 }
@@ -110,7 +110,9 @@ func (s *Step) releaseMembers() {
 		}
 		m.Role = schema.NoRole
 		s.Write(at, nil)
-		s.releaseCharges(at.ID, m)
+		if m.Charged > 0 {
+			s.Effects.chargeOf(at.ID).Bytes -= int64(m.Charged)
+		}
 		ended := &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true}
 		s.sendToList(at.ID, ended)
 		if m.Creator && s.head.Ephemeral {

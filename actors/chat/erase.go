@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -55,7 +54,7 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		searchFrom(previous)
 		return previous
 	})
-	walkChain((*currentRows)(s), &m.EraseAnswers, &budget, func(e *schema.Entry) uint64 {
+	walkChain(s.Rows, &m.EraseAnswers, &budget, func(e *schema.Entry) uint64 {
 		if e.IsMessage() && !e.Message.Deleted { // a bot's answers repeat what the user has told it
 			s.dropPrivateContent(e)
 			s.replaceContent(e, &wire.RoomMessage{Deleted: true, EditedAt: e.Message.EditedAt})
@@ -63,7 +62,7 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		}
 		return e.Previous
 	})
-	walkChain((*currentRows)(s), &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
+	walkChain(s.Rows, &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
 		s.Invalidate(m.LastEntry)
 		budget -= s.removeParticipant(e.Message.ReplyTo, user)
 		if bodies {
@@ -123,19 +122,12 @@ func removeMention(m *wire.RoomMessage, user string) bool {
 // searchLog lets a function change the entries that no chain leads to, and stores those for which it returns true. It
 // continues at *next, which is 0 afterwards if it has reached the end of the log.
 func (s *Step) searchLog(next *uint64, budget int, change func(*schema.Entry) (changed bool)) {
-	written := map[uint64]*schema.Entry{} // Rows does not show these yet
-	for _, p := range s.Out.Writes {
-		if e, ok := p.Value.(*schema.Entry); ok {
-			written[p.Offset] = e
-		}
-	}
 	from, searches := max(*next, s.head.First), searchesPerStep
 	for at, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(s.head.Offset)) {
 		if budget <= 0 || searches <= 0 {
 			*next = at.Offset
 			return
 		}
-		e = cmp.Or(written[at.Offset], e)
 		size, cost := e.Size(), 1+history.Weight(e.Message)/512
 		searches -= cost
 		if change(e) {

@@ -65,10 +65,7 @@ func (s *Step) readSent(e *schema.Entry) *files.Objects {
 	if len(e.Message.Files) == 0 {
 		return nil
 	}
-	if sent := new(files.Objects); s.ReadRow(files.SentRow(e.Message.Offset), sent) {
-		return sent
-	}
-	return nil
+	return core.Find[files.Objects](s.Rows, files.SentRow(e.Message.Offset))
 }
 
 func (s *Step) deleteFiles(e *schema.Entry) {

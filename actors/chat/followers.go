@@ -35,14 +35,14 @@ func mentionedByName(e *schema.Entry) []string {
 func (s *Step) followerOf(user string, parent uint64) *schema.Follower {
 	s.indexReactor(user)
 	m := s.Member(user)
-	if f := threads.ReadFollower((*currentRows)(s), parent, m.Number); f.AppliesTo(m) {
+	if f := threads.ReadFollower(s.Rows, parent, m.Number); f.AppliesTo(m) {
 		return f
 	}
 	return &schema.Follower{Member: m.Number, Unfollowed: true}
 }
 
 func (s *Step) storeFollower(parent uint64, f *schema.Follower) {
-	s.rewrite(schema.FollowerRow(parent, f.Member), f)
+	s.Write(schema.FollowerRow(parent, f.Member), f)
 }
 
 // follow makes a member follow a thread because of the last entry. If they did not, the replies before it are read.
@@ -63,7 +63,7 @@ func (s *Step) followEarlier(user string, parent, at, read uint64) *schema.Follo
 	}
 	s.indexReactor(user)
 	number := s.Member(user).Number
-	f := threads.ReadFollower((*currentRows)(s), parent, number)
+	f := threads.ReadFollower(s.Rows, parent, number)
 	switch {
 	case f == nil:
 		f = &schema.Follower{Member: number}
@@ -155,10 +155,10 @@ func (s *Step) countReply(m *wire.RoomMessage) {
 	}
 	recent := s.readRecent(m.ReplyTo)
 	dropped := threads.AddRecent(recent, m.Offset)
-	s.rewrite(schema.RecentRow(m.ReplyTo), recent)
+	s.Write(schema.RecentRow(m.ReplyTo), recent)
 	for _, user := range s.Env.BlockedBy {
 		blocker := s.room.peekMember(user, s.Rows)
-		if f := threads.ReadFollower((*currentRows)(s), m.ReplyTo, blocker.Number); f.Follows(blocker) {
+		if f := threads.ReadFollower(s.Rows, m.ReplyTo, blocker.Number); f.Follows(blocker) {
 			if dropped > f.Read && !slices.Contains(f.Silenced, dropped) {
 				threads.Keep(f, &schema.KeptReply{Offset: dropped})
 			}
@@ -176,14 +176,14 @@ func (s *Step) uncountReply(e *schema.Entry) {
 	}
 	recent := s.readRecent(m.ReplyTo)
 	if m.Offset <= recent.Dropped || slices.Contains(recent.Offsets, m.Offset) {
-		threads.RemoveRecent((*currentRows)(s), recent, m.Offset)
-		s.rewrite(schema.RecentRow(m.ReplyTo), recent)
+		threads.RemoveRecent(s.Rows, recent, m.Offset)
+		s.Write(schema.RecentRow(m.ReplyTo), recent)
 		s.touchThread(m.ReplyTo, repliesRemoved)
 	}
 }
 
 func (s *Step) readRecent(parent uint64) *schema.RecentReplies {
-	return core.Read[schema.RecentReplies]((*currentRows)(s), schema.RecentRow(parent))
+	return core.Read[schema.RecentReplies](s.Rows, schema.RecentRow(parent))
 }
 
 // readFollowed advances the caller's position in a thread, and reports whether they have a row for it.
@@ -210,7 +210,7 @@ type loadedThread struct {
 
 func (s *Step) loadThread(offset uint64) loadedThread {
 	t := loadedThread{offset: offset, parent: &schema.Entry{}, recent: s.readRecent(offset)}
-	if offset < s.head.First || !s.ReadRow(schema.EntryRow(offset), t.parent) || t.parent.Gap != nil {
+	if offset < s.head.First || !s.Rows.Get(schema.EntryRow(offset), t.parent) || t.parent.Gap != nil {
 		t.parent = t.recent.Remnant
 	}
 	return t
@@ -222,9 +222,9 @@ func (s *Step) loadThread(offset uint64) loadedThread {
 func (s *Step) refreshFollower(user string, f *schema.Follower, t loadedThread, edited []uint64) bool {
 	m, old, next := s.Member(user), &schema.UnreadThread{}, &schema.UnreadThread{}
 	if f.LastReply != 0 && m.UnreadReplies > 0 {
-		s.ReadRow(schema.UnreadRow(f.Member, f.LastReply), old)
+		s.Rows.Get(schema.UnreadRow(f.Member, f.LastReply), old)
 	}
-	if threads.DropDeleted((*currentRows)(s), t.recent, f) {
+	if threads.DropDeleted(s.Rows, t.recent, f) {
 		s.storeFollower(t.offset, f)
 	}
 	if offsets := threads.Unread(s.head, t.recent, f, m); len(offsets) > 0 && t.parent != nil {
@@ -268,10 +268,10 @@ func notIn(offsets []uint64) func(uint64) bool {
 func (s *Step) replaceUnread(user string, f *schema.Follower, parent uint64, old, next *schema.UnreadThread) {
 	m := s.Member(user)
 	if old.LastReply != 0 && old.LastReply != next.LastReply {
-		s.rewrite(schema.UnreadRow(f.Member, old.LastReply), nil)
+		s.Write(schema.UnreadRow(f.Member, old.LastReply), nil)
 	}
 	if next.LastReply != 0 {
-		s.rewrite(schema.UnreadRow(f.Member, next.LastReply), next)
+		s.Write(schema.UnreadRow(f.Member, next.LastReply), next)
 	}
 	f.LastReply = next.LastReply
 	s.storeFollower(parent, f)
@@ -282,7 +282,7 @@ func (s *Step) replaceUnread(user string, f *schema.Follower, parent uint64, old
 	m.UnreadReplies += uint64(len(next.Offsets)) - uint64(len(old.Offsets))
 	m.UnreadMentions += uint64(len(next.Mentions)) - uint64(len(old.Mentions))
 	m.RepliesUnreported = s.Env.Push && (m.RepliesUnreported || slices.ContainsFunc(next.Offsets, notIn(old.Offsets)))
-	s.rewrite(schema.MemberRow(user), m)
+	s.Write(schema.MemberRow(user), m)
 	if !slices.Contains(s.recounted, user) {
 		s.recounted = append(s.recounted, user)
 	}
@@ -297,7 +297,7 @@ func (s *Step) dropUnreadReplies(user string, m *schema.Member) {
 
 func (s *Step) deleteUnreadThreads(user string, m *schema.Member) {
 	if m.UnreadReplies > 0 {
-		s.deleteRows(schema.UnreadRow(m.Number, math.MaxUint64), schema.UnreadRow(m.Number, 0))
+		s.Rows.DeleteRows(schema.UnreadRow(m.Number, math.MaxUint64), schema.UnreadRow(m.Number, 0))
 		s.PublishStale("threads.unread", user)
 	}
 	m.UnreadReplies, m.ReplyMentions = 0, nil

@@ -74,13 +74,11 @@ func (s *Step) trimPrivateLog(p *schema.PrivateLog, n uint64) (more bool) {
 		return false
 	}
 	from := schema.EntryRow(max(p.First, s.head.First))
-	for at, e := range core.Scan[schema.Entry](s.Rows, from, schema.EntryRow(s.head.Offset)) {
+	for at, e := range core.Scan[schema.Entry](s.Rows, from, schema.EntryRow(s.lastOffset)) {
 		if n == 0 || !s.exceedsKeepBytes(p) {
 			break
 		}
 		n--
-		e.Reset()
-		s.ReadRow(at, e) // the step may have linked a reply to it
 		if e.ViewOf(p.Member).GetWhole() || e.OnlyFor != "" && s.Member(e.OnlyFor).Number == p.Member {
 			e = s.replaceWithGap(e, p.Member)
 		} else {
@@ -125,7 +123,7 @@ func (s *Step) replaceWithGap(e *schema.Entry, member uint32) *schema.Entry {
 	}
 	s.unindexThreads(e)
 	gap, before := e.ToGap(member), &schema.Entry{}
-	switch exists := s.ReadRow(schema.EntryRow(offset-1), before); {
+	switch exists := s.Rows.Get(schema.EntryRow(offset-1), before); {
 	case exists && before.Gap.GetMember() == member && before.Message.Reload == nil:
 		gap.ExtendGap(before)
 		s.Write(schema.EntryRow(offset-1), nil)

@@ -15,15 +15,13 @@ import (
 
 // importBatch applies a part of an archive. It causes no push notifications or events.
 func (s *Step) importBatch(batch []byte) kernel.Reply {
-	pending := archive.NewPending(s.Rows, &s.Out)
-	s.Rows = pending
-	r := archive.Import(importTarget{s}, pending, batch, s.Now)
+	r := archive.Import(importTarget{s}, s.Rows, &s.Out, batch, s.Now)
 	if entries := s.Effects.Entries; len(entries) > 0 { // those of an update, apart from its messages
 		if s.fetchRequired = s.fetchRequired || len(s.head.Private) > 0; !s.fetchRequired {
 			s.publish(&wire.Push{Messages: entries})
 		}
 	}
-	s.Rows, s.Effects.Entries = pending.Rows, nil
+	s.Effects.Entries = nil
 	return r
 }
 

@@ -54,7 +54,7 @@ func (t importTarget) restoreUnread(parent *schema.Entry, user string, f *schema
 		}
 	}
 	if offset := parent.Message.Offset; t.readRecent(offset).Imported == 0 {
-		t.rewrite(schema.RecentRow(offset), recent)
+		t.Write(schema.RecentRow(offset), recent)
 	}
 	return read
 }

@@ -67,11 +67,11 @@ func (s *Step) deleteLeftovers() bool {
 	}
 	h.ReactorsChecked = 0
 	if trimmed > 0 {
-		s.deleteRows(schema.ThreadRow(trimmed), schema.ThreadRow(0))
-		s.deleteRows(schema.PositionRow(0, 0), schema.PositionRow(trimmed, math.MaxUint32))
+		s.Rows.DeleteRows(schema.ThreadRow(trimmed), schema.ThreadRow(0))
+		s.Rows.DeleteRows(schema.PositionRow(0, 0), schema.PositionRow(trimmed, math.MaxUint32))
 	}
 	if h.First >= schema.DeletedBlockSize {
-		s.deleteRows(schema.DeletedRow(0), schema.DeletedRow(h.First-schema.DeletedBlockSize))
+		s.Rows.DeleteRows(schema.DeletedRow(0), schema.DeletedRow(h.First-schema.DeletedBlockSize))
 	}
 	return true
 }
@@ -109,12 +109,9 @@ func (s *Step) indexDeletion(e *schema.Entry) {
 	if s.Member(m.From).IsMember() {
 		author = s.memberNumber(m.From)
 	}
-	at, block := schema.DeletedRow(m.Offset), &schema.DeletedBlock{}
-	s.ReadRow(at, block)
+	block := core.Read[schema.DeletedBlock](s.Rows, schema.DeletedRow(m.Offset))
 	unread.AddDeleted(s.head, block, m.Offset, author)
-	// One step can delete hundreds of messages, and must not write the block for each.
-	s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at })
-	s.writeIndex(at, block)
+	s.writeIndex(schema.DeletedRow(m.Offset), block)
 }
 
 // unindexExpired deletes the index rows that are obsolete once an entry has expired.
@@ -148,6 +145,6 @@ func (s *Step) deleteThreadRows(parent *schema.Entry) {
 		s.Write(schema.ThreadRow(last), nil)
 	}
 	if offset := parent.Message.Offset; len(lastReplies) > 0 {
-		s.deleteRows(schema.PositionRow(offset, 0), schema.PositionRow(offset, math.MaxUint32))
+		s.Rows.DeleteRows(schema.PositionRow(offset, 0), schema.PositionRow(offset, math.MaxUint32))
 	}
 }

@@ -15,7 +15,7 @@ import (
 // membersCached is the number of member rows that a room keeps between steps.
 const membersCached = 256
 
-// Member returns a user's row, including the changes of this step. The row is empty if the room does not name the user.
+// Member returns a user's row. The row is empty if the room does not name the user.
 func (s *Step) Member(user string) *schema.Member {
 	m := s.room.members[user]
 	if m != nil {

@@ -178,7 +178,7 @@ func (s *Step) trimPrivate() {
 	end := min(from+searchesPerStep, s.lastOffset+1)
 	for at, n := from, 0; at < end && n < trimsPerTimer && me.PrivateBytes > keep-keep/8; at++ {
 		me.PrivateFrom = at + 1
-		e := schema.ReadEntry((*currentRows)(s), at)
+		e := schema.ReadEntry(s.Rows, at)
 		if e.PrivateBytes == 0 || e.Message.From != user {
 			continue
 		}

@@ -2,13 +2,11 @@ package chat
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"muster/actors/chat/document"
 	"muster/actors/chat/schema"
 	"muster/actors/chat/unread"
-	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/notify"
 	"muster/clients/wire"
@@ -53,9 +51,6 @@ func (r *Room) roundDeadline() int64 {
 // runPushRound starts or continues a push round.
 func (s *Step) runPushRound() {
 	h := s.head
-	if slices.ContainsFunc(s.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfDeleted }) {
-		return // the scanner cannot read this step's deletions, so the round waits for the next step
-	}
 	s.WriteHead()
 	if !s.Env.Push {
 		h.Round, h.NextRound = nil, nil

@@ -146,7 +146,7 @@ func (s *Step) storeReaction(
 		*batch = append(*batch, m.Offset)
 		s.WriteHead()
 	}
-	s.announceReactions(target, false)
+	s.announceReactions(false)
 }
 
 // storeSharedReaction sets a message's shared counts and the caller's keys, and counts the reaction in the peer's view.
@@ -203,11 +203,11 @@ func (r *Room) reactionsDue() int64 {
 	return r.head.ReactedAt + reactionsEvery
 }
 
-func (s *Step) flushReactions() { s.announceReactions(nil, true) }
+func (s *Step) flushReactions() { s.announceReactions(true) }
 
 // announceReactions appends the entry for the pending batch, if it is due or early is set. The stored entry has only
-// offsets, and the published one also has the counts. changed is a message that this step has written, or nil.
-func (s *Step) announceReactions(changed *schema.Entry, early bool) {
+// offsets, and the published one also has the counts.
+func (s *Step) announceReactions(early bool) {
 	h := s.head
 	if n := s.room.pendingReactions(); n == 0 || n < messagesPerBatch && s.Now < s.room.reactionsDue() && !early {
 		return
@@ -220,10 +220,7 @@ func (s *Step) announceReactions(changed *schema.Entry, early bool) {
 	slices.Sort(h.Reacted) // so that the order does not reveal which are private
 	published := schema.Placeholder(stored)
 	for _, offset := range h.Reacted {
-		e := changed
-		if offset != e.GetMessage().GetOffset() {
-			e = schema.ReadEntry(s.Rows, offset)
-		}
+		e := schema.ReadEntry(s.Rows, offset)
 		stored.Reacted = append(stored.Reacted, &wire.Reacted{Offset: offset})
 		counts := &wire.Reacted{Offset: offset, Reactions: e.GetMessage().GetReactions()}
 		published.Reacted = append(published.Reacted, counts)
@@ -240,7 +237,7 @@ func (s *Step) deleteReactions(e *schema.Entry) {
 	}
 	if m := e.Message; len(m.Reactions) > 0 {
 		m.Reactions = nil
-		s.deleteRange(schema.ReactionsRow(m.Offset, 0), schema.ReactionsRow(m.Offset, math.MaxUint32))
+		s.Rows.DeleteRange(schema.ReactionsRow(m.Offset, 0), schema.ReactionsRow(m.Offset, math.MaxUint32))
 	}
 }
 

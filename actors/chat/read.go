@@ -78,8 +78,8 @@ func (s *Step) recordMark(user string, from uint64) {
 		m.Mark = unread.NewMark(s.head, m, s.Rows, max(from, s.room.firstReadable(m)))
 	}
 	s.Write(schema.MemberRow(user), m)
-	if s.room.listedMember(user, (*currentRows)(s)) != nil {
-		c := s.room.summarize(user, m, (*currentRows)(s))
+	if s.room.listedMember(user, s.Rows) != nil {
+		c := s.room.summarize(user, m, s.Rows)
 		s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, user)
 	}
 }
@@ -87,7 +87,7 @@ func (s *Step) recordMark(user string, from uint64) {
 // publishReadPosition sends the caller's new read position to their notifier and to all of their devices.
 func (s *Step) publishReadPosition(me *schema.Member) {
 	s.updateNotifier(s.In.User, me)
-	c := s.room.summarize(s.In.User, me, (*currentRows)(s))
+	c := s.room.summarize(s.In.User, me, s.Rows)
 	s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, s.In.User)
 }
 

@@ -20,15 +20,15 @@ func (s *Step) removeContent(user string) {
 	if m.Removal == nil {
 		s.beginRemoval(user, m)
 	}
-	progress, budget, rows := m.Removal, deletionBudget, (*currentRows)(s)
+	progress, budget := m.Removal, deletionBudget
 	var patched []document.Value
-	walkChain(rows, &progress.NextEntry, &budget, func(e *schema.Entry) uint64 {
+	walkChain(s.Rows, &progress.NextEntry, &budget, func(e *schema.Entry) uint64 {
 		s.deleteWithin(&budget, e)
 		s.removeMoveContent(e)
 		patched = append(patched, s.removeLoggedContent(e)...)
 		return e.Previous
 	})
-	walkChain(rows, &progress.NextNamed, &budget, func(e *schema.Entry) uint64 { return s.removeLoggedSeat(e, user) })
+	walkChain(s.Rows, &progress.NextNamed, &budget, func(e *schema.Entry) uint64 { return s.removeLoggedSeat(e, user) })
 	if progress.NextEntry == 0 && progress.NextNamed == 0 && progress.SearchFrom != 0 {
 		s.searchLog(&progress.SearchFrom, budget, func(e *schema.Entry) bool {
 			private, shared := removePrivateReactions(e, m.Number), s.removeReactions(e, m.Number)

@@ -57,10 +57,10 @@ func (s *Step) trimLog(n uint64) (next int64) {
 	return next
 }
 
-// trimShared is trimLog for the start of the log itself.
+// trimShared is trimLog for the start of the log itself. It spares the entries that the step has yet to publish.
 func (s *Step) trimShared(n uint64) (next int64) {
 	h := s.head
-	for at, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(h.First), schema.EntryRow(h.Offset)) {
+	for at, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(h.First), schema.EntryRow(s.lastOffset)) {
 		switch writtenAt := int64(e.Message.At); {
 		case h.HeldFrom != 0 && at.Offset >= h.HeldFrom:
 			return 0
@@ -74,10 +74,6 @@ func (s *Step) trimShared(n uint64) (next int64) {
 			if p.Passed -= min(p.Passed, e.SharedSize()); at.Offset+1 >= p.First {
 				p.Passed = 0
 			}
-		}
-		if len(s.Effects.Entries) > 0 { // the step may have linked a reply to it
-			e.Reset()
-			s.ReadRow(at, e)
 		}
 		s.Write(at, nil)
 		s.uncountEntry(e)
@@ -149,21 +145,9 @@ func (s *Step) countBytes() {
 		return
 	}
 	h, before, soon := s.head, [3]uint64{s.head.Bytes, s.head.HiddenBytes, s.head.PrivateBytes}, s.Now+trimDelay
-	var done map[uint64]bool // the last write of an entry counts; most steps have one, and need no map
-	last := uint64(0)
 	for _, p := range slices.Backward(s.Out.Writes) {
 		if p.Kind == schema.OfDocument && p.Value != nil {
 			s.chargeDocument(p.Value)
-		}
-		if p.Kind != schema.OfEntry || p.Offset == last || done[p.Offset] {
-			continue
-		}
-		if last != 0 && done == nil {
-			done = map[uint64]bool{last: true}
-		}
-		last = p.Offset
-		if done != nil {
-			done[last] = true
 		}
 		if e, ok := p.Value.(*schema.Entry); ok {
 			h.Bytes -= min(h.Bytes, uint64(e.ExtraBytes))

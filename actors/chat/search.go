@@ -35,7 +35,7 @@ func (s *Step) handleSearch(me *schema.Member, m *wire.Search) kernel.Reply {
 // predecessor. The time of the room's creation does not count, because an archive can have older messages.
 func (s *Step) keepLogTime(e *schema.Entry) {
 	previous := &schema.Entry{}
-	if offset := e.Message.Offset - 1; offset > 1 && s.ReadRow(schema.EntryRow(offset), previous) &&
+	if offset := e.Message.Offset - 1; offset > 1 && s.Rows.Get(schema.EntryRow(offset), previous) &&
 		previous.LogTime() > e.Message.At {
 		e.FollowsAt = previous.LogTime()
 	}
@@ -48,7 +48,7 @@ func (s *Step) updateSearchIndex() {
 	}
 	index := search.Step{
 		Now: s.Now, Timer: s.In.Timer, Head: s.head, Rows: s.Rows, Out: &s.Out, Fields: s.Env.Search,
-		LowDisk: s.Env.LowDisk, DeleteRows: s.deleteRows, WakeAt: s.room.indexAt,
+		LowDisk: s.Env.LowDisk, WakeAt: s.room.indexAt,
 	}
 	if index.Run() {
 		s.WriteHead()

@@ -202,8 +202,7 @@ func (s *Step) trackTimeouts(change *wire.LobbySettings) {
 }
 
 func (s *Step) patchDocument(patches *wire.RoomDocument, role schema.Role) kernel.Reply {
-	d := &wire.RoomDocument{}
-	s.ReadRow(schema.DocumentRow(), d)
+	d := core.Read[wire.RoomDocument](s.Rows, schema.DocumentRow())
 	before := proto.CloneOf(d)
 	r := document.Patch(d, patches, role)
 	if r.OK() {

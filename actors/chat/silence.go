@@ -26,7 +26,7 @@ func (s *Step) silenceForBlockers(me *schema.Member, mentions []string, displace
 		unread.KeepMention(m, displaced)
 		unread.Silence(s.head, m, s.memberNumber(s.In.User), me.Sent, slices.Contains(mentions, schema.MentionAll))
 		s.Write(schema.MemberRow(user), m)
-		c := s.room.summarize(user, m, (*currentRows)(s))
+		c := s.room.summarize(user, m, s.Rows)
 		s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, user)
 	}
 }

@@ -47,7 +47,7 @@ func (s *Step) Snapshot() *wire.RoomState {
 		Room: s.room.id, Members: h.Members, Role: me.RoleName(), Settings: proto.CloneOf(s.room.settings),
 		Asking: me.Asking, MutedUntil: ifFuture(me.MutedUntil, s.Now), ClosedFinal: s.room.hasFinalClosure(),
 	}
-	if d := new(wire.RoomDocument); s.ReadRow(schema.DocumentRow(), d) {
+	if d := new(wire.RoomDocument); s.Rows.Get(schema.DocumentRow(), d) {
 		document.Redact(d, s.rank(me))
 		state.Document = d
 	}

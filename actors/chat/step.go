@@ -60,13 +60,12 @@ type Effects struct {
 // Step is a room while it handles one input.
 //
 // A handler must finish its checks before its first change: a rejected command writes nothing and leaves the Room as it
-// was. Rows does not show the step's own writes, so use Member and ReadRow for rows that the step may have changed.
-// Values passed to Write are encoded after the step, so later changes to them are stored too.
+// was. Rows includes the step's own writes. Store members and entries with Write, which updates the Room's caches.
 type Step struct {
 	Now     int64 // Unix ms
 	In      *kernel.Input
 	Env     *Env
-	Rows    core.Rows
+	Rows    *kernel.Tx
 	Out     kernel.Output
 	Effects *Effects
 
@@ -82,6 +81,7 @@ type Step struct {
 	room    *Room
 	head    *schema.Head // the room's
 	ext     Extension    // may be nil
+	tx      kernel.Tx    // what Rows points to
 	time    time.Time
 	command *registration // nil if the command is unknown
 
@@ -105,7 +105,7 @@ type Step struct {
 // Begin starts a step that adds its effects to e. To change the room, call Run and then Finish. Without them, the step
 // can answer queries.
 func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows core.Rows, e *Effects, ext Extension) {
-	s.Now, s.In, s.Env, s.Rows, s.Effects = now.UnixMilli(), in, env, rows, e
+	s.Now, s.In, s.Env, s.Rows, s.Effects = now.UnixMilli(), in, env, s.tx.Begin(rows, &s.Out), e
 	s.room, s.head, s.ext, s.time = r, &r.head, ext, now
 	s.lastOffset, r.positions = r.head.Offset, nil
 	r.now = s.Now
@@ -193,13 +193,7 @@ func (s *Step) Write(at core.Row, v proto.Message) {
 	if at.Kind == schema.OfMember && at.ID == "" && v != nil {
 		panic("chat: a member must have a user ID; a command that stores its caller needs the Access Members")
 	}
-	if at == kernel.HeadRow() || at == schema.ReceiptsRow() { // one step can write these once for each of many members
-		s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at })
-	}
-	if s.Out.Writes == nil {
-		s.Out.Writes = make([]core.Put, 0, 5) // enough for a message or a change of a seat
-	}
-	s.Out.Writes = append(s.Out.Writes, core.Put{Row: at, Value: v})
+	s.Rows.Write(at, v)
 	if at.Kind == schema.OfMember && v == nil {
 		delete(s.room.members, at.ID)
 	}
@@ -210,59 +204,6 @@ func (s *Step) Write(at core.Row, v proto.Message) {
 
 // WriteHead stores the room's head.
 func (s *Step) WriteHead() { s.Write(kernel.HeadRow(), s.head) }
-
-// deleteRange deletes an inclusive range of rows.
-func (s *Step) deleteRange(from, through core.Row) {
-	s.Out.Writes = append(s.Out.Writes, core.Put{Row: from, Through: through})
-}
-
-// maxSingleDeletes is the number of rows up to which deleteRows avoids a range deletion, because each range deletion
-// slows down the reads of the whole store.
-const maxSingleDeletes = 256
-
-// deleteRows deletes an inclusive range that may contain only a few rows.
-func (s *Step) deleteRows(from, through core.Row) {
-	var rows []core.Row
-	for _, p := range s.Out.Writes { // Rows does not show these yet
-		inRange := from.ID <= p.ID && p.ID <= through.ID && from.Offset <= p.Offset && p.Offset <= through.Offset
-		if p.Kind == from.Kind && p.Value != nil && inRange {
-			rows = append(rows, p.Row)
-		}
-	}
-	s.Rows.Each(from, through, func(at core.Row, _ func(proto.Message)) bool {
-		rows = append(rows, at)
-		return len(rows) <= maxSingleDeletes
-	})
-	if len(rows) > maxSingleDeletes {
-		s.deleteRange(from, through)
-		return
-	}
-	for _, at := range rows {
-		s.Write(at, nil)
-	}
-}
-
-// ReadRow reads a row into an empty message, as of this step's last Write to it. It reports whether the row exists.
-func (s *Step) ReadRow(at core.Row, into proto.Message) bool {
-	for _, p := range slices.Backward(s.Out.Writes) {
-		if p.Row == at {
-			if p.Value != nil {
-				proto.Merge(into, p.Value)
-			}
-			return p.Value != nil
-		}
-	}
-	return s.Rows.Get(at, into)
-}
-
-// currentRows is a step's Rows, except that Get shows the step's own writes.
-type currentRows Step
-
-func (r *currentRows) Get(at core.Row, into proto.Message) bool { return (*Step)(r).ReadRow(at, into) }
-
-func (r *currentRows) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) bool) {
-	r.Rows.Each(from, to, visit)
-}
 
 // publish sends a push after the step's entries: to the given users, or to all subscribers if there are none. Edge
 // nodes pass only entries, trims, casts, chunks and stale queries to all subscribers, and drop other pushes.
@@ -351,10 +292,8 @@ func (s *Step) logReload() {
 		s.appendAnonymous(&wire.RoomMessage{})
 	}
 	s.Effects.Entries[len(s.Effects.Entries)-1].Reload = s.reload
-	for _, p := range s.Out.Writes {
-		if e, ok := p.Value.(*schema.Entry); ok && p.Offset == s.head.Offset {
-			e.Message.Reload = s.reload
-		}
+	if e, ok := s.Rows.Written(schema.EntryRow(s.head.Offset)).(*schema.Entry); ok {
+		e.Message.Reload = s.reload
 	}
 }
 

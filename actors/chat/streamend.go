@@ -80,12 +80,12 @@ func (s *Step) logEndings() {
 		if stream.Outcome == "" || budget <= 0 {
 			continue
 		}
-		e := schema.ReadEntry((*currentRows)(s), stream.Offset)
+		e := schema.ReadEntry(s.Rows, stream.Offset)
 		if e == nil || stream.Offset < s.room.FirstRetained(s.Rows) { // it has expired
 			s.closeStream(stream.Offset)
 			continue
 		}
-		content := streamContent(e, schema.ReadTail((*currentRows)(s), stream.Offset))
+		content := streamContent(e, schema.ReadTail(s.Rows, stream.Offset))
 		s.finishStream(e, content, stream.Outcome, !stream.NeedsApproval)
 		budget -= int(e.Size())
 	}

@@ -15,14 +15,14 @@ import (
 func (s *Step) queueSummary(parent uint64) {
 	s.queueThread(parent, 0, false)
 	at, pending := schema.PendingRow(parent), &schema.PendingThread{}
-	s.ReadRow(at, pending)
+	s.Rows.Get(at, pending)
 	pending.Walk = &schema.SummaryWalk{}
-	s.rewrite(at, pending)
+	s.Write(at, pending)
 }
 
 // continueSummaries reads the next replies for one of a thread's summaries, and reports whether none was left.
 func (s *Step) continueSummaries(offset uint64, walk *schema.SummaryWalk) (done bool) {
-	parent := schema.ReadEntry((*currentRows)(s), offset)
+	parent := schema.ReadEntry(s.Rows, offset)
 	if parent == nil {
 		return true
 	}
@@ -46,7 +46,7 @@ func (s *Step) continueSummaries(offset uint64, walk *schema.SummaryWalk) (done 
 	for _, user := range later {
 		summary.AddParticipant(user)
 	}
-	s.rewrite(schema.EntryRow(offset), parent)
+	s.Write(schema.EntryRow(offset), parent)
 	s.Invalidate(offset)
 	*walk = schema.SummaryWalk{Member: summary.Member + 1}
 	return len(left) == 1
@@ -54,7 +54,7 @@ func (s *Step) continueSummaries(offset uint64, walk *schema.SummaryWalk) (done 
 
 // walkReplies advances a walk, and returns the participants that it has found so far.
 func (s *Step) walkReplies(walk *schema.SummaryWalk) []string {
-	reader := history.Reader{Rows: (*currentRows)(s), Number: walk.Member}
+	reader := history.Reader{Rows: s.Rows, Number: walk.Member}
 	seen := schema.NewSummary()
 	firstReply := map[string]uint64{}
 	add := func(offset uint64) (previous uint64) {

@@ -88,11 +88,10 @@ func (s *Step) replyToFollow(me *schema.Member, parent uint64) kernel.Reply {
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_ThreadFollow{ThreadFollow: t}}}
 }
 
-// currentThread returns a member's view of a thread, including the changes of this step. If they know no such thread,
+// currentThread returns a member's view of a thread. If they know no such thread,
 // the result has only its room and offset.
 func (s *Step) currentThread(user string, m *schema.Member, parent uint64) *wire.RoomThread {
 	reader := &threads.Reader{Reader: s.readerFor(user, m, m.Role), Head: s.head, Member: m}
-	reader.Rows = (*currentRows)(s)
 	if t := reader.ThreadOrMessage(parent); t != nil {
 		return t
 	}

@@ -112,24 +112,18 @@ func topLevelBit(offset uint64) uint64 { return 1 << (offset % schema.TopLevelBl
 // changeTopLevel sets and clears bits in the block that covers an offset.
 func (s *Step) changeTopLevel(offset, set, unset uint64) {
 	at, block := schema.TopLevelRow(offset), &schema.TopLevelBlock{}
-	existed := s.ReadRow(at, block)
+	existed := s.Rows.Get(at, block)
 	switch bits := block.Bits&^unset | set; {
 	case bits == block.Bits:
 	case bits == 0:
-		s.rewrite(at, nil)
-		s.rewrite(schema.TopLevelMarkerRow(offset), nil)
+		s.Write(at, nil)
+		s.Write(schema.TopLevelMarkerRow(offset), nil)
 	default:
-		s.rewrite(at, &schema.TopLevelBlock{Bits: bits})
+		s.Write(at, &schema.TopLevelBlock{Bits: bits})
 		if !existed {
-			s.rewrite(schema.TopLevelMarkerRow(offset), &schema.TopLevelBlock{})
+			s.Write(schema.TopLevelMarkerRow(offset), &schema.TopLevelBlock{})
 		}
 	}
-}
-
-// rewrite is Write for a row that one step can change many times. It keeps only the last write.
-func (s *Step) rewrite(at core.Row, v proto.Message) {
-	s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at && p.Through.Kind == 0 })
-	s.Write(at, v)
 }
 
 // unindexMessage removes an entry that is no longer retained from the rows of the setting threads.
@@ -242,7 +236,7 @@ func (b *threadBatch) parent(offset uint64) *schema.Entry {
 	if known {
 		return parent
 	}
-	if e := new(schema.Entry); b.ReadRow(schema.EntryRow(offset), e) && e.IsMessage() {
+	if e := new(schema.Entry); b.Rows.Get(schema.EntryRow(offset), e) && e.IsMessage() {
 		parent, b.cost = e, b.cost+2+history.Weight(e.Message)/512
 		b.Write(schema.EntryRow(offset), e)
 	}

@@ -2,11 +2,8 @@ package chat
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
-
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/document"
 	"muster/actors/chat/schema"
@@ -62,8 +59,8 @@ func (s *Step) settleThreads() {
 		s.settleThread(touched, &budget)
 	}
 	for _, user := range s.recounted {
-		if m := s.room.listedMember(user, (*currentRows)(s)); m != nil {
-			c := s.room.summarize(user, m, (*currentRows)(s))
+		if m := s.room.listedMember(user, s.Rows); m != nil {
+			c := s.room.summarize(user, m, s.Rows)
 			s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, user)
 		}
 	}
@@ -72,7 +69,7 @@ func (s *Step) settleThreads() {
 
 func (s *Step) settleThread(touched touchedThread, budget *int) {
 	t := s.loadThread(touched.parent)
-	if at := schema.RecentRow(t.offset); t.parent == nil && s.ReadRow(at, &schema.RecentReplies{}) {
+	if at := schema.RecentRow(t.offset); t.parent == nil && s.Rows.Get(at, &schema.RecentReplies{}) {
 		s.Write(at, nil)
 	}
 	var followers []*schema.Follower
@@ -85,7 +82,7 @@ func (s *Step) settleThread(touched touchedThread, budget *int) {
 	}
 	*budget -= len(followers)
 	for _, user := range touched.first {
-		f := threads.ReadFollower((*currentRows)(s), t.offset, s.Member(user).Number)
+		f := threads.ReadFollower(s.Rows, t.offset, s.Member(user).Number)
 		if !slices.ContainsFunc(followers, func(other *schema.Follower) bool { return other.Member == f.Member }) {
 			followers = append(followers, f)
 		}
@@ -100,52 +97,22 @@ func (s *Step) settleThread(touched touchedThread, budget *int) {
 	}
 }
 
-// readFollowers returns up to n of a thread's rows from a member's number on, including the changes of this step.
+// readFollowers returns up to n of a thread's rows from a member's number on.
 func (s *Step) readFollowers(parent uint64, from uint32, n int) []*schema.Follower {
 	first, last := schema.FollowerRow(parent, from), schema.FollowerRow(parent, math.MaxUint32)
-	return scanCurrent[schema.Follower](s, first, last, n)
-}
-
-// scanCurrent returns the values of the first n rows of a range of IDs, including the changes of this step.
-func scanCurrent[T any, P core.RowValue[T]](s *Step, from, to core.Row, n int) (values []P) {
-	current, deleted := map[string]proto.Message{}, false
-	for _, p := range s.Out.Writes {
-		switch {
-		case p.Kind != from.Kind || p.ID < from.ID || p.ID > to.ID:
-		case p.Through == to: // the whole range
-			clear(current)
-			deleted = true
-		default:
-			current[p.ID] = p.Value
-		}
-	}
-	stored := 0
-	for at, value := range core.Scan[T, P](s.Rows, from, to) {
-		if _, written := current[at.ID]; !written && !deleted {
-			current[at.ID], stored = value, stored+1
-		}
-		if deleted || stored == n {
-			break
-		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(current)) {
-		if value := current[id]; value != nil && len(values) < n {
-			values = append(values, value.(P))
-		}
-	}
-	return values
+	return core.ReadRange[schema.Follower](s.Rows, first, last, n)
 }
 
 // visitFollower updates one of a thread's rows, or deletes it if it is void. It returns the follower, or "". They
 // receive the thread if their unread replies have changed, or if announce is set.
 func (s *Step) visitFollower(f *schema.Follower, t loadedThread, edited []uint64, announce bool) (user string) {
-	user = core.Read[schema.Reactor]((*currentRows)(s), schema.ReactorRow(f.Member)).User
+	user = core.Read[schema.Reactor](s.Rows, schema.ReactorRow(f.Member)).User
 	m := s.Member(user)
 	if f.Follows(m) && (s.refreshFollower(user, f, t, edited) || announce) && !m.LeftOutOfList() {
 		s.publish(&wire.Push{Threads: []*wire.RoomThread{s.currentThread(user, m, t.offset)}}, user)
 	}
 	if t.parent == nil || !f.AppliesTo(m) {
-		s.rewrite(schema.FollowerRow(t.offset, f.Member), nil)
+		s.Write(schema.FollowerRow(t.offset, f.Member), nil)
 	}
 	if !f.Follows(m) {
 		return ""
@@ -156,7 +123,7 @@ func (s *Step) visitFollower(f *schema.Follower, t loadedThread, edited []uint64
 // queueThread has the next thread round visit a thread's followers. edited is the offset of a changed message, or 0.
 func (s *Step) queueThread(parent, edited uint64, retracts bool) {
 	state, at, pending := s.head.Threads, schema.PendingRow(parent), &schema.PendingThread{}
-	if s.ReadRow(at, pending) && edited == 0 && (pending.Retracts || !retracts) {
+	if s.Rows.Get(at, pending) && edited == 0 && (pending.Retracts || !retracts) {
 		return
 	}
 	if edited != 0 {
@@ -165,7 +132,7 @@ func (s *Step) queueThread(parent, edited uint64, retracts bool) {
 	if retracts && !pending.Retracts {
 		pending.Retracts, state.Retractions = true, state.Retractions+1
 	}
-	s.rewrite(at, pending)
+	s.Write(at, pending)
 	state.RoundAt = cmp.Or(state.RoundAt, s.Now+threadRoundDelay)
 	s.WriteHead()
 }
@@ -178,9 +145,9 @@ func (s *Step) queueFinishedReply(m *wire.RoomMessage) {
 	}
 	s.queueThread(m.ReplyTo, 0, false)
 	at, pending := schema.PendingRow(m.ReplyTo), &schema.PendingThread{}
-	s.ReadRow(at, pending)
+	s.Rows.Get(at, pending)
 	pending.Finished = unread.KeepNewest(pending.Finished, m.Offset)
-	s.rewrite(at, pending)
+	s.Write(at, pending)
 }
 
 // lastFinishedReply returns what a push shows of the last of some replies that a follower has not read, or nil. It
@@ -189,7 +156,7 @@ func (s *Step) lastFinishedReply(m *schema.Member, f *schema.Follower, finished 
 	if len(finished) == 0 || f.LastReply == 0 || !m.IsMember() {
 		return nil
 	}
-	thread := core.Read[schema.UnreadThread]((*currentRows)(s), schema.UnreadRow(f.Member, f.LastReply))
+	thread := core.Read[schema.UnreadThread](s.Rows, schema.UnreadRow(f.Member, f.LastReply))
 	for _, at := range finished {
 		if !slices.Contains(thread.Offsets, at) {
 			continue
@@ -250,23 +217,15 @@ func (s *Step) runThreadRound() {
 // takePendingThread begins the round's next thread. If there is none, it ends the round and returns false.
 func (s *Step) takePendingThread() bool {
 	state, end := s.head.Threads, schema.PendingRow(math.MaxUint64)
-	for at := range core.Scan[schema.PendingThread](s.Rows, schema.PendingRow(state.RoundParent+1), end) {
-		state.RoundParent, state.Pass, state.PassFrom = at.Offset, &schema.PendingThread{}, 0
-		s.ReadRow(at, state.Pass)
-		s.rewrite(at, nil)
+	for at, pending := range core.Scan[schema.PendingThread](s.Rows, schema.PendingRow(state.RoundParent+1), end) {
+		state.RoundParent, state.Pass, state.PassFrom = at.Offset, pending, 0
+		s.Write(at, nil)
 		return true
 	}
 	next := s.Now + max(threadRoundDelay, int64(state.Visited))
 	state.RoundAt, state.RoundParent, state.PassFrom, state.Visited = 0, 0, 0, 0
-	isPending := func(p core.Put) bool { return p.Kind == schema.OfPending && p.Value != nil }
-	if slices.ContainsFunc(s.Out.Writes, isPending) {
+	if len(core.ReadRange[schema.PendingThread](s.Rows, schema.PendingRow(0), end, 1)) > 0 {
 		state.RoundAt = next
-	}
-	for at := range core.Scan[schema.PendingThread](s.Rows, schema.PendingRow(0), end) {
-		if s.ReadRow(at, &schema.PendingThread{}) {
-			state.RoundAt = next
-			break
-		}
 	}
 	return false
 }
@@ -283,7 +242,7 @@ func (s *Step) reportReplies(user string, m *schema.Member, report *notify.Unrea
 		s.sendInBackground(user, &notify.Message{What: &notify.Message_Replies{Replies: report}})
 	}
 	m.RepliesNotified, m.RepliesUnreported = last != 0, false
-	s.rewrite(schema.MemberRow(user), m)
+	s.Write(schema.MemberRow(user), m)
 }
 
 // lastUnreadReply returns a member's latest unread reply, or 0. It usually ends their first row, which spares a scan
@@ -294,7 +253,7 @@ func (s *Step) lastUnreadReply(m *schema.Member) (last uint64) {
 	}
 	first, end := schema.UnreadRow(m.Number, math.MaxUint64), schema.UnreadRow(m.Number, 0)
 	for _, n := range []int{1, threadsPerReport} {
-		for _, u := range scanCurrent[schema.UnreadThread](s, first, end, n) {
+		for _, u := range core.ReadRange[schema.UnreadThread](s.Rows, first, end, n) {
 			if last = max(last, s.lastNotifying(u.Offsets, last)); last >= u.LastReply {
 				return last
 			}
@@ -310,7 +269,7 @@ func (s *Step) lastNotifying(offsets []uint64, after uint64) uint64 {
 		if at <= after || at < s.room.FirstRetained(s.Rows) {
 			break
 		}
-		if e := new(schema.Entry); s.ReadRow(schema.EntryRow(at), e) && unread.Notifies(s.head, e.Message) {
+		if e := new(schema.Entry); s.Rows.Get(schema.EntryRow(at), e) && unread.Notifies(s.head, e.Message) {
 			return at
 		}
 	}
@@ -322,7 +281,7 @@ func (s *Step) replyTeaser(m *schema.Member, offset uint64) *notify.Teaser {
 	if offset == 0 {
 		return nil
 	}
-	reply := core.Read[schema.Entry]((*currentRows)(s), schema.EntryRow(offset)).Message
+	reply := core.Read[schema.Entry](s.Rows, schema.EntryRow(offset)).Message
 	t := unread.NewTeaser(reply, slices.Contains(m.ReplyMentions, offset))
 	t.ReplyTo = reply.ReplyTo
 	return t

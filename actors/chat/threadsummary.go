@@ -54,17 +54,17 @@ func (s *Step) noteDeletedReply(e *schema.Entry) {
 // storeThinned stores the parent or remnant of a thread that has lost a reply of an author.
 func (s *Step) storeThinned(t loadedThread, author string) {
 	if t.parent == t.recent.Remnant {
-		s.rewrite(schema.RecentRow(t.offset), t.recent)
+		s.Write(schema.RecentRow(t.offset), t.recent)
 		return
 	}
-	s.rewrite(schema.EntryRow(t.offset), t.parent)
+	s.Write(schema.EntryRow(t.offset), t.parent)
 	s.thinThread(t.offset, author)
 }
 
 // removeParticipant removes an erased user from the summary of a thread. It returns the cost, as for walkChain.
 func (s *Step) removeParticipant(offset uint64, user string) (cost int) {
 	parent := &schema.Entry{}
-	if offset == 0 || s.head.Threads == nil || !s.ReadRow(schema.EntryRow(offset), parent) ||
+	if offset == 0 || s.head.Threads == nil || !s.Rows.Get(schema.EntryRow(offset), parent) ||
 		!parent.HasParticipant(user) {
 		return 0
 	}
@@ -77,7 +77,7 @@ func (s *Step) removeParticipant(offset uint64, user string) (cost int) {
 func (s *Step) updateSummaries() {
 	for _, t := range s.thinned {
 		parent := &schema.Entry{}
-		if !s.room.Exists() || !s.ReadRow(schema.EntryRow(t.parent), parent) {
+		if !s.room.Exists() || !s.Rows.Get(schema.EntryRow(t.parent), parent) {
 			continue
 		}
 		outdatesWalk := s.head.Threads.RoundParent == t.parent && s.head.Threads.Pass.GetWalk() != nil
@@ -85,7 +85,7 @@ func (s *Step) updateSummaries() {
 		for _, summary := range parent.Summaries(nil) {
 			exact = s.updateSummary(summary, t.authors, min(repliesPerSummary, repliesPerStep/len(s.thinned))) && exact
 		}
-		s.rewrite(schema.EntryRow(t.parent), parent)
+		s.Write(schema.EntryRow(t.parent), parent)
 		if !exact {
 			s.queueSummary(t.parent)
 		}
@@ -97,7 +97,7 @@ func (s *Step) updateSummaries() {
 // authors of removed replies. It reports whether the earlier replies could not change the result.
 func (s *Step) updateSummary(summary schema.Summary, authors []string, n int) (exact bool) {
 	seen := schema.NewSummary()
-	reader := history.Reader{Rows: (*currentRows)(s), Number: summary.Member}
+	reader := history.Reader{Rows: s.Rows, Number: summary.Member}
 	at := summary.LastReply
 	for ; at != 0 && n > 0; n-- {
 		reply := reader.View(at) // retained, because it is newer than its parent
@@ -127,7 +127,7 @@ func (s *Step) keepRemnant(parent *schema.Entry) bool {
 	}
 	recent := s.readRecent(parent.Message.Offset)
 	recent.Remnant = parent.ToRemnant()
-	s.rewrite(schema.RecentRow(parent.Message.Offset), recent)
+	s.Write(schema.RecentRow(parent.Message.Offset), recent)
 	return true
 }
 
@@ -143,13 +143,13 @@ func (s *Step) shortenRemnant(reply *schema.Entry) {
 	}
 	s.touchThread(parent, repliesRemoved)
 	remains := func(last uint64) bool { // a blocked user's own replies can expire before the shared ones
-		e := schema.ReadEntry((*currentRows)(s), last)
+		e := schema.ReadEntry(s.Rows, last)
 		return last != reply.Message.Offset && e != nil && e.Gap == nil
 	}
 	if slices.ContainsFunc(threads.LastReplies(remnant), remains) {
 		s.noteDeletedReply(reply)
 		return
 	}
-	s.rewrite(schema.RecentRow(parent), nil)
+	s.Write(schema.RecentRow(parent), nil)
 	s.deleteThreadRows(remnant)
 }

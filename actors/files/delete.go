@@ -37,7 +37,7 @@ func Outcome(deletions []Deletion, succeeded int) *Message {
 func IsDeleting(a kernel.Actor) bool { return a.(*uploads).running }
 
 func (s *step) planDeletion(at int64, o *Object) {
-	s.write(core.Put{Row: timedRow(OfDeletion, at, o.Id), Value: o})
+	s.rows.Write(timedRow(OfDeletion, at, o.Id), o)
 }
 
 // startDeletions hands the next batch to the host. Its rows stay until the store has confirmed them.
@@ -65,10 +65,10 @@ func (s *step) finishDeletions(m *Deleted) {
 	}
 	for _, id := range m.Rows {
 		row, o := core.Row{Kind: OfDeletion, ID: id}, &Object{}
-		if _, done := s.written[row]; done || !s.rows.Get(row, o) { // a repeated batch was faster
+		if !s.rows.Get(row, o) { // a repeated batch was faster
 			continue
 		}
-		s.write(core.Put{Row: row})
+		s.rows.Write(row, nil)
 		at, _ := parseTimedRow(row)
 		switch i := slices.IndexFunc(laterDeletions, func(d time.Duration) bool { return o.after(d) > at }); i {
 		case -1:

@@ -4,10 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"slices"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -46,7 +43,7 @@ func keptRow(file string, report uint64) core.Row {
 
 func (s *step) keepFiles(k *Keep) {
 	for _, id := range k.Files {
-		s.write(core.Put{Row: keptRow(id, k.Report), Value: &Keep{Until: k.Until}})
+		s.rows.Write(keptRow(id, k.Report), &Keep{Until: k.Until})
 		delete(s.lingering, id)
 	}
 }
@@ -58,35 +55,23 @@ func (s *step) releaseFiles(k *Keep) {
 		if !s.rows.Get(keptRow(id, k.Report), kept) {
 			continue
 		}
-		s.write(core.Put{Row: keptRow(id, k.Report)})
+		s.rows.Write(keptRow(id, k.Report), nil)
 		if row := timedRow(OfDeletion, kept.Until, id); kept.Until > s.now && s.rows.Get(row, o) {
-			s.write(core.Put{Row: row})
+			s.rows.Write(row, nil)
 			s.planDeletion(s.now, o)
 		}
 	}
 }
 
 // keptUntil returns when the first report that keeps a file lapses, or 0 if there is none.
-func (s *step) keptUntil(id string) (until int64) {
-	for _, p := range s.out.Writes {
-		if k, ok := p.Value.(*Keep); ok && p.ID[:len(id)] == id && k.Until > s.now {
+func (s *step) keptUntil(id string) int64 {
+	for row, k := range core.Scan[Keep](s.rows, keptRow(id, 0), keptRow(id, math.MaxUint64)) {
+		if k.Until > s.now {
 			return k.Until
 		}
+		s.rows.Write(row, nil)
 	}
-	s.rows.Each(keptRow(id, 0), keptRow(id, math.MaxUint64), func(row core.Row, read func(proto.Message)) bool {
-		if _, changed := s.written[row]; changed {
-			return true
-		}
-		k := &Keep{}
-		read(k)
-		if k.Until > s.now {
-			until = k.Until
-		} else {
-			s.write(core.Put{Row: row})
-		}
-		return until == 0
-	})
-	return until
+	return 0
 }
 
 // postpone moves a due deletion to a later time if a report needs the file, and reports whether it did. A kept file is
@@ -97,8 +82,8 @@ func (s *step) postpone(row core.Row) bool {
 	if kept == 0 && s.lingering[id] <= s.now {
 		return false
 	}
-	o := s.object(row)
-	s.write(core.Put{Row: row})
+	o := core.Read[Object](s.rows, row)
+	s.rows.Write(row, nil)
 	if kept == 0 {
 		s.planDeletion(s.lingering[id], o)
 		return true
@@ -106,14 +91,4 @@ func (s *step) postpone(row core.Row) bool {
 	refund(&s.out, o.Account, 1, o.Size)
 	s.planDeletion(kept, &Object{Id: id, UploadUntil: o.UploadUntil})
 	return true
-}
-
-// object returns the value of a deletion row, which this step may have written.
-func (s *step) object(row core.Row) *Object {
-	for _, p := range slices.Backward(s.out.Writes) {
-		if p.Row == row {
-			return p.Value.(*Object)
-		}
-	}
-	return core.Read[Object](s.rows, row)
 }

@@ -44,10 +44,10 @@ func (s *step) reserve() kernel.Reply {
 			env.Quotas.Files, env.Quotas.Bytes)
 	}
 	u := newUpload(in, s.now)
-	s.write(core.Put{Row: row, Value: &kernel.DedupeRecord{At: s.now, Digest: in.Digest}})
+	s.rows.Write(row, &kernel.DedupeRecord{At: s.now, Digest: in.Digest})
 	s.out.Wait = u.Charged
 	if u.Charged {
-		s.write(core.Put{Row: uploadRow(u.File.Id), Value: u})
+		s.rows.Write(uploadRow(u.File.Id), u)
 		s.out.Send(AccountKind, AccountOf(u.User), &Message{What: &Message_Charge{Charge: u.object()}})
 	} else {
 		s.keep(u, u.ReservedAt+UnsentFor.Milliseconds())
@@ -73,15 +73,15 @@ func (u *Upload) reply() kernel.Reply {
 // keep stores an upload with a new expiry.
 func (s *step) keep(u *Upload, until int64) {
 	if u.ExpiresAt != 0 {
-		s.write(core.Put{Row: timedRow(OfExpiry, u.ExpiresAt, u.File.Id)})
+		s.rows.Write(timedRow(OfExpiry, u.ExpiresAt, u.File.Id), nil)
 	}
 	u.ExpiresAt = until
-	s.write(core.Put{Row: uploadRow(u.File.Id), Value: u},
-		core.Put{Row: timedRow(OfExpiry, until, u.File.Id), Value: &wire.Empty{}})
+	s.rows.Write(uploadRow(u.File.Id), u)
+	s.rows.Write(timedRow(OfExpiry, until, u.File.Id), &wire.Empty{})
 }
 
 func (s *step) applyGrant(o *Object) {
-	if u := s.upload(o.Id); u == nil || u.ExpiresAt != 0 { // it was dropped while it waited
+	if u := readUpload(s.rows, o.Id); u == nil || u.ExpiresAt != 0 { // it was dropped while it waited
 		refund(&s.out, o.Account, 1, o.Size)
 	} else {
 		s.keep(u, max(u.ReservedAt+UnsentFor.Milliseconds(), s.now+1))
@@ -90,12 +90,13 @@ func (s *step) applyGrant(o *Object) {
 
 // drop removes an upload, if it exists, and deletes its object.
 func (s *step) drop(id string) {
-	switch u := s.upload(id); {
+	switch u := readUpload(s.rows, id); {
 	case u == nil:
 	case u.ExpiresAt == 0: // nobody has its URL
-		s.write(core.Put{Row: uploadRow(id)}, core.Put{Row: kernel.DedupeRow(u.User, kernel.ClientID(u.ClientId))})
+		s.rows.Write(uploadRow(id), nil)
+		s.rows.Write(kernel.DedupeRow(u.User, kernel.ClientID(u.ClientId)), nil)
 	default:
-		s.write(u.removal()...)
+		s.rows.Apply(u.removal()...)
 		s.planDeletion(s.now, u.object())
 	}
 }
@@ -103,7 +104,7 @@ func (s *step) drop(id string) {
 // hold extends or ends the lifetime of a scheduled message's uploads. If one is gone, the message fails when it is due.
 func (s *step) hold(h *Hold) {
 	for _, id := range h.Files {
-		switch u := s.upload(id); {
+		switch u := readUpload(s.rows, id); {
 		case !u.usableBy(s.in.From, h.ClientId):
 		case h.Until == 0:
 			s.drop(id)
@@ -124,8 +125,8 @@ func (s *step) expire() {
 	due, _ := s.timedRows(OfExpiry, s.now, batchSize)
 	for _, row := range due {
 		_, id := parseTimedRow(row)
-		if s.upload(id) == nil { // a scan does not show that the room has just taken it
-			s.write(core.Put{Row: row})
+		if readUpload(s.rows, id) == nil { // a scan does not show that the room has just taken it
+			s.rows.Write(row, nil)
 		}
 		s.drop(id)
 	}
@@ -136,7 +137,7 @@ func (s *step) dropReservedBy(endedAt int64) {
 	dropped := 0
 	from, through := allRows(OfUpload)
 	s.rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
-		if u := s.upload(row.ID); u != nil && u.ReservedAt <= endedAt {
+		if u := readUpload(s.rows, row.ID); u != nil && u.ReservedAt <= endedAt {
 			s.drop(row.ID)
 			dropped++
 		}

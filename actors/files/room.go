@@ -94,10 +94,10 @@ func (u Unsent) DropAll(out *kernel.Output, now int64) {
 const objectsPerStep = 1000
 
 // DeleteSent deletes the next files of the removed messages up to an offset, and reports whether there may be more.
-func DeleteSent(out *kernel.Output, room string, rows core.Rows, through uint64) (more bool) {
+func DeleteSent(out *kernel.Output, room string, rows *kernel.Tx, through uint64) (more bool) {
 	n := 0
 	for at, sent := range core.Scan[Objects](rows, SentRow(0), SentRow(through)) {
-		out.Writes = append(out.Writes, core.Put{Row: at})
+		rows.Write(at, nil)
 		Delete(out, room, sent)
 		n += len(sent.Objects)
 		if n >= objectsPerStep {

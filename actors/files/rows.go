@@ -46,12 +46,7 @@ func allRows(kind byte) (from, through core.Row) {
 }
 
 // readUpload returns nil if there is no such upload.
-func readUpload(rows core.Rows, id string) *Upload {
-	if u := new(Upload); rows.Get(uploadRow(id), u) {
-		return u
-	}
-	return nil
-}
+func readUpload(rows core.Rows, id string) *Upload { return core.Find[Upload](rows, uploadRow(id)) }
 
 // removal returns the writes that remove an upload's rows.
 func (u *Upload) removal() []core.Put {

@@ -46,16 +46,15 @@ type step struct {
 	*uploads
 	now  int64 // Unix ms
 	in   *kernel.Input
-	rows core.Rows
+	rows *kernel.Tx
 	out  kernel.Output
-
-	written map[core.Row]bool // whether each row that the step has changed still exists
 }
 
 // Step implements kernel.Actor.
 func (u *uploads) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
 	u.Touch(now, in)
-	s := &step{uploads: u, now: now.UnixMilli(), in: in, rows: rows, written: map[core.Row]bool{}}
+	s := &step{uploads: u, now: now.UnixMilli(), in: in}
+	s.rows = new(kernel.Tx).Begin(rows, &s.out)
 	if in.Command != nil {
 		s.out.Reply = s.reserve()
 	} else if m, ok := in.Message.(*Message); ok {
@@ -97,42 +96,19 @@ func (s *step) handleMessage(m *Message) kernel.Reply {
 	return kernel.Reply{}
 }
 
-func (s *step) write(puts ...core.Put) {
-	for _, p := range puts {
-		s.out.Writes, s.written[p.Row] = append(s.out.Writes, p), p.Value != nil
-	}
-}
-
-// upload returns nil if there is no such upload, or if this step has already changed it.
-func (s *step) upload(id string) *Upload {
-	if _, changed := s.written[uploadRow(id)]; changed {
-		return nil
-	}
-	return readUpload(s.rows, id)
-}
-
-// timedRows returns up to limit expiry rows or deletion rows that are due by a time, including those that the step has
-// written. next is the earliest time of any other row, or 0.
+// timedRows returns up to limit expiry rows or deletion rows that are due by a time. next is the earliest time of any
+// other row, or 0.
 func (s *step) timedRows(kind byte, by int64, limit int) (due []core.Row, next int64) {
-	visit := func(row core.Row) bool {
+	from, through := allRows(kind)
+	s.rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
 		at, _ := parseTimedRow(row)
 		if at > by || len(due) == limit {
-			next = core.Earlier(next, at)
+			next = at
 			return false
 		}
 		due = append(due, row)
 		return true
-	}
-	from, through := allRows(kind)
-	s.rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
-		_, changed := s.written[row]
-		return changed || visit(row)
 	})
-	for _, p := range s.out.Writes {
-		if p.Kind == kind && p.Value != nil && s.written[p.Row] {
-			visit(p.Row)
-		}
-	}
 	return due, next
 }
 
@@ -153,5 +129,5 @@ func (s *step) setTimer() {
 	if next != 0 {
 		put.Value = head
 	}
-	s.write(put)
+	s.rows.Apply(put)
 }

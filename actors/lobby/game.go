@@ -194,7 +194,6 @@ func (s *step) logGame() {
 // storeGame carries out the game's changes, except for its entries.
 func (s *step) storeGame() turns.Changes {
 	c := s.lastGame().Flush()
-	s.chat.Out.Writes = append(s.chat.Out.Writes, c.Writes...)
 	for _, user := range c.Entered {
 		s.effects.Playing = append(s.effects.Playing, Playing{user, true})
 	}
@@ -282,7 +281,7 @@ func (s *step) deleteGame() {
 	}
 	game.DropKept(wire.NoEnd)
 	s.storeGame()
-	s.chat.Out.Writes = append(s.chat.Out.Writes, game.Deletions()...)
+	game.Delete()
 	for _, user := range s.seats().MemberIDs() {
 		s.withdrawGamePush(user)
 	}

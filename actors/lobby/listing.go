@@ -85,13 +85,11 @@ func (s *step) project() (p projection) {
 
 // publicDocument returns the public part of the document. It avoids reading the row if the last listing is current.
 func (s *step) publicDocument() string {
-	written := slices.ContainsFunc(s.chat.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfDocument })
+	written := s.chat.Rows.Written(schema.DocumentRow()) != nil
 	if last := s.room.projection; !written && last != nil && last.listing != nil {
 		return last.listing.Public
 	}
-	d := &wire.RoomDocument{}
-	s.chat.ReadRow(schema.DocumentRow(), d)
-	return d.Public
+	return core.Read[wire.RoomDocument](s.chat.Rows, schema.DocumentRow()).Public
 }
 
 // publishProjection sends the difference between an earlier projection and the current one.

@@ -233,7 +233,7 @@ func (s *step) CompleteEntry(changes []*wire.MemberChange) ([]*wire.MemberChange
 	if len(changes) > 0 || status != nil {
 		s.checkInvariants()
 	}
-	room.Out.Writes = append(room.Out.Writes, writes...)
+	room.Rows.Apply(writes...)
 	return changes, status
 }
 

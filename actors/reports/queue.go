@@ -54,14 +54,15 @@ type step struct {
 	now  int64 // Unix ms
 	in   *kernel.Input
 	env  *Env
-	rows core.Rows
+	rows *kernel.Tx
 	out  kernel.Output
 }
 
 // Step implements kernel.Actor.
 func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
 	q.Touch(now, in)
-	s := &step{now: now.UnixMilli(), in: in, env: kernel.EnvOf[Env](in), rows: rows}
+	s := &step{now: now.UnixMilli(), in: in, env: kernel.EnvOf[Env](in)}
+	s.rows = new(kernel.Tx).Begin(rows, &s.out)
 	switch m, _ := in.Message.(*Message); {
 	case in.Timer:
 		s.handleTimer()
@@ -132,10 +133,8 @@ func (s *step) handleGet(id uint64) kernel.Reply {
 }
 
 func (s *step) handleResolve(m *wire.ReportResolve) kernel.Reply {
-	done := map[uint64]bool{}
 	for _, id := range m.Reports {
-		if r := readReport(s.rows, id); r != nil && !done[id] {
-			done[id] = true
+		if r := readReport(s.rows, id); r != nil {
 			s.replace(r, nil)
 			s.addEvent(wire.EventReportResolved, r, r.Reason, m.Note)
 		}
@@ -165,15 +164,13 @@ func (l Limits) expiry(r *wire.OpenReport) uint64 { return r.At + uint64(l.KeepR
 // handleTimer deletes the expired reports, indexes those from before level 0.4, and sets the timer.
 func (s *step) handleTimer() {
 	head := core.Read[Head](s.rows, kernel.HeadRow())
-	next, indexed := s.expireReports(), false
-	if head.Indexed < head.LastId {
-		if indexed = len(s.out.Writes) == 0; indexed { // otherwise the rows still show the expired reports
-			s.indexReports(head)
-		}
+	next, behind := s.expireReports(), head.Indexed < head.LastId
+	if behind {
+		s.indexReports(head)
 		s.out.Unfinished = s.out.Unfinished || head.Indexed < head.LastId
 	}
-	if s.out.SetTimer(s.now, &head.Timer, next) || indexed {
-		s.write(kernel.HeadRow(), head)
+	if s.out.SetTimer(s.now, &head.Timer, next) || behind {
+		s.rows.Write(kernel.HeadRow(), head)
 	}
 }
 

@@ -45,10 +45,10 @@ func (s *step) handleReport(m *wire.Report, record *kernel.DedupeRecord) kernel.
 	if expiry := int64(s.env.expiry(r)); head.Timer == 0 || expiry < head.Timer {
 		s.out.SetTimer(s.now, &head.Timer, expiry)
 	}
-	s.write(kernel.HeadRow(), head)
+	s.rows.Write(kernel.HeadRow(), head)
 	s.replace(nil, r)
 	if !s.in.Backend {
-		s.write(quotaRow(reporter, r.Id), &wire.Empty{})
+		s.rows.Write(quotaRow(reporter, r.Id), &wire.Empty{})
 	}
 	s.addEvent(wire.EventReportCreated, r, r.Reason, "")
 	return replyWithID(r.Id)

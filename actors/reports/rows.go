@@ -81,12 +81,12 @@ func keptFiles(r *wire.OpenReport) *files.Keep {
 // replace is the gate for changing a report. old is nil for a new report, and r for a deletion.
 func (s *step) replace(old, r *wire.OpenReport) {
 	if r != nil {
-		s.write(reportRow(r.Id), r)
+		s.rows.Write(reportRow(r.Id), r)
 	} else {
-		s.write(reportRow(old.Id), nil)
+		s.rows.Write(reportRow(old.Id), nil)
 	}
 	if old.GetFrom() != "" && r.GetFrom() == "" {
-		s.write(quotaRow(old.From, old.Id), nil)
+		s.rows.Write(quotaRow(old.From, old.Id), nil)
 	}
 	s.reindex(old, r)
 }
@@ -96,12 +96,12 @@ func (s *step) reindex(old, r *wire.OpenReport) {
 	before, after := indexRows(old), indexRows(r)
 	for _, row := range before {
 		if !slices.Contains(after, row) {
-			s.write(row, nil)
+			s.rows.Write(row, nil)
 		}
 	}
 	for _, row := range after {
 		if !slices.Contains(before, row) {
-			s.write(row, &wire.Empty{})
+			s.rows.Write(row, &wire.Empty{})
 		}
 	}
 	switch was, is := keptFiles(old), keptFiles(r); {
@@ -110,10 +110,6 @@ func (s *step) reindex(old, r *wire.OpenReport) {
 	case was != nil && is == nil:
 		files.Release(&s.out, old.Room, was)
 	}
-}
-
-func (s *step) write(row core.Row, value proto.Message) {
-	s.out.Writes = append(s.out.Writes, core.Put{Row: row, Value: value})
 }
 
 // IsBehind reports whether a queue has reports from before level 0.4 that it has yet to index.

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
@@ -97,27 +98,25 @@ type World struct {
 
 // Step is a Game while it handles one input. A method that returns a rejection has changed nothing.
 //
-// The settings must not change while a game runs. The room must log and store the result of Flush in one proposal.
+// The settings must not change while a game runs. The room must call Flush and log its result in the same step.
 type Step struct {
 	*Game
 	World
 	Now      int64 // Unix ms
 	Settings *wire.LobbySettings
-	Rows     core.Rows
+	Rows     *kernel.Tx
 	Seats    func() []*wire.Seat // returns the seats of the members who are not spectators
 
 	changes      Changes
 	logStatus    bool // the status has changed
 	headDirty    bool // the head has changed in another way
 	secretsDirty bool
-	nextState    string           // the state after the patch of the submitted move
-	verdict      string           // the cause with which the game must end, if a move or a miss has decided that
-	keptNow      map[uint64]*Head // the rows of kept games that this step has written
+	nextState    string // the state after the patch of the submitted move
+	verdict      string // the cause with which the game must end, if a move or a miss has decided that
 }
 
 // Changes is what has happened to a game.
 type Changes struct {
-	Writes []core.Put
 	Moves  []Played
 	Status *wire.Game // nil if it has not changed
 
@@ -136,28 +135,28 @@ type Played struct {
 	Move *wire.GameMove
 }
 
-// Flush returns the changes since its last call.
+// Flush stores the game, and returns the changes since its last call.
 func (s *Step) Flush() Changes {
 	c := s.changes
 	if s.logStatus {
 		c.Status = proto.CloneOf(s.head.Status)
 	}
 	if s.logStatus || s.headDirty {
-		c.Writes = append(c.Writes, core.Put{Row: headRow(), Value: &s.head})
+		s.Rows.Write(headRow(), &s.head)
 	}
 	if s.secretsDirty {
-		c.Writes = append(c.Writes, core.Put{Row: secretsRow(), Value: &s.secrets})
+		s.Rows.Write(secretsRow(), &s.secrets)
 	}
 	s.changes, s.logStatus, s.headDirty, s.secretsDirty = Changes{}, false, false, false
 	return c
 }
 
-// Deletions returns the writes that delete the rows of a game that is not running.
-func (g *Game) Deletions() []core.Put {
-	if g.head.Status == nil {
-		return nil
+// Delete deletes the rows of a game that is not running.
+func (s *Step) Delete() {
+	if s.head.Status != nil {
+		s.Rows.Write(headRow(), nil)
+		s.Rows.Write(secretsRow(), nil)
 	}
-	return []core.Put{{Row: headRow()}, {Row: secretsRow()}}
 }
 
 // randomBelow returns a number in [0, n). Its bias is below n/2^64.

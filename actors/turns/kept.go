@@ -58,21 +58,9 @@ func (s *Step) makeRoomToKeep() (ok bool) {
 	return i >= 0
 }
 
-// readKept returns the row of a kept game, including what this step has written to it.
-func (s *Step) readKept(k *Kept) *Head {
-	if record := s.keptNow[k.Start]; record != nil {
-		return record
-	}
-	return core.Read[Head](s.Rows, keptRow(k.Start))
-}
+func (s *Step) readKept(k *Kept) *Head { return core.Read[Head](s.Rows, keptRow(k.Start)) }
 
-func (s *Step) storeKept(record *Head) {
-	if s.keptNow == nil {
-		s.keptNow = map[uint64]*Head{}
-	}
-	s.keptNow[record.Status.Start] = record
-	s.changes.Writes = append(s.changes.Writes, core.Put{Row: keptRow(record.Status.Start), Value: record})
-}
+func (s *Step) storeKept(record *Head) { s.Rows.Write(keptRow(record.Status.Start), record) }
 
 func (s *Step) index(record *Head, kept bool) {
 	for _, p := range record.Players {
@@ -84,7 +72,7 @@ func (s *Step) index(record *Head, kept bool) {
 
 func (s *Step) drop(k *Kept) {
 	s.index(s.readKept(k), false)
-	s.changes.Writes = append(s.changes.Writes, core.Put{Row: keptRow(k.Start)})
+	s.Rows.Write(keptRow(k.Start), nil)
 	s.head.Kept = slices.DeleteFunc(s.head.Kept, func(other *Kept) bool { return other == k })
 	s.headDirty, s.changes.Dropped = true, true
 }

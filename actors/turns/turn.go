@@ -152,7 +152,7 @@ func (s *Step) submit(i int, m *wire.GameMove) {
 	}
 	if len(status.Waiting) > 0 {
 		status.Moved = append(status.Moved, m.Seat)
-		s.changes.Writes = append(s.changes.Writes, core.Put{Row: sealedRow(m.Seat), Value: m})
+		s.Rows.Write(sealedRow(m.Seat), m)
 	}
 	s.advance()
 }
@@ -174,7 +174,7 @@ func (s *Step) takeSubmitted(seat uint64) *wire.GameMove {
 	delete(s.submitted, seat)
 	if slices.Contains(status.Moved, seat) {
 		status.Moved = without(status.Moved, seat)
-		s.changes.Writes = append(s.changes.Writes, core.Put{Row: sealedRow(seat)})
+		s.Rows.Write(sealedRow(seat), nil)
 	}
 	return m
 }

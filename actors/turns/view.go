@@ -118,7 +118,7 @@ func (s *Step) RemoveContent(user string) {
 	if i := s.head.indexOfUser(user); i >= 0 {
 		if m := s.submitted[s.head.Status.Players[i].Seat]; m != nil {
 			m.RemoveContent()
-			s.changes.Writes = append(s.changes.Writes, core.Put{Row: sealedRow(m.Seat), Value: m})
+			s.Rows.Write(sealedRow(m.Seat), m)
 		}
 	}
 }

@@ -72,11 +72,12 @@ type Target interface {
 // still recognizes the records that it has, so that an import can be repeated, and an update can append to it.
 type importer struct {
 	log
-	room    Target
-	pending *Pending
-	batch   Batch
-	now     int64
-	used    bool // the log has entries after Imported.Offset
+	room  Target
+	tx    *kernel.Tx
+	size  stepSize
+	batch Batch
+	now   int64
+	used  bool // the log has entries after Imported.Offset
 
 	result   Result
 	index    int    // of the current record
@@ -86,10 +87,10 @@ type importer struct {
 	ids map[uint64]uint64 // Entry.ImportId by offset, for the entries that the step has read or written
 }
 
-// Import applies a Batch that an edge node has validated, and replies with its Result. Both are JSON. The room must
-// read its rows through pending. now is in Unix ms.
-func Import(room Target, pending *Pending, batch []byte, now int64) kernel.Reply {
-	im := &importer{log: log{head: room.Head(), rows: pending}, room: room, pending: pending, now: now}
+// Import applies a Batch that an edge node has validated, and replies with its Result. Both are JSON. tx and out are
+// those of the room's step. now is in Unix ms.
+func Import(room Target, tx *kernel.Tx, out *kernel.Output, batch []byte, now int64) kernel.Reply {
+	im := &importer{log: log{head: room.Head(), rows: tx}, room: room, tx: tx, size: stepSize{out: out}, now: now}
 	if err := json.Unmarshal(batch, &im.batch); err != nil {
 		return kernel.Reject(core.BadRequest, "the batch is malformed: %v", err)
 	}
@@ -98,7 +99,6 @@ func Import(room Target, pending *Pending, batch []byte, now int64) kernel.Reply
 	}
 	im.bytes, im.ids, im.used = im.head.Bytes, map[uint64]uint64{}, im.head.Offset != im.head.Imported.GetOffset()
 	if q := im.batch.Query; q != nil {
-		pending.finish()
 		return kernel.Reply{Data: string(AppendLine(nil, Result{Answer: im.answer(q)}))}
 	}
 	if r := im.batch.Room; r != nil {
@@ -121,11 +121,9 @@ func Import(room Target, pending *Pending, batch []byte, now int64) kernel.Reply
 	}
 	if im.head.Imported != nil {
 		room.Announce(im.batch.Held && im.result.Messages > 0)
-		pending.collect()
 		im.includeEntries()
 		room.Write(kernel.HeadRow(), im.head)
 	}
-	pending.finish()
 	return kernel.Reply{Data: string(AppendLine(nil, im.result))}
 }
 
@@ -133,13 +131,12 @@ func Import(room Target, pending *Pending, batch []byte, now int64) kernel.Reply
 func (im *importer) apply(cost int, importRecord func()) {
 	switch {
 	case im.index < im.batch.From || im.result.Stopped || im.result.Next != 0 || im.result.Hold:
-	case im.index > im.batch.From && !im.pending.fits(cost):
+	case im.index > im.batch.From && !im.size.fits(cost):
 		im.result.Next = im.index
 	case im.head.Imported == nil && (im.batch.Room == nil || im.index > 0):
 		im.stop("the room has ended during the import")
 	default:
 		importRecord()
-		im.pending.collect()
 		im.includeEntries()
 	}
 	im.index++

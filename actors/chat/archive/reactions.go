@@ -205,7 +205,6 @@ func (im *importer) countReaction(e *schema.Entry, key string, change int) bool 
 
 // keysOf returns a member's reactions to a message, and the index of the one with a hash, or -1.
 func (im *importer) keysOf(e *schema.Entry, number, hash uint32) (keys []string, index int) {
-	im.pending.collect() // the same record may have changed the row
 	keys = core.Read[schema.ReactionKeys](im.rows, schema.ReactionsRow(e.Message.Offset, number)).Keys
 	return keys, slices.IndexFunc(keys, func(key string) bool { return keyHash(key) == hash })
 }

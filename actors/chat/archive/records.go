@@ -17,7 +17,7 @@
 //	ids.go        message IDs and offsets
 //	export.go     pages of an export
 //	import.go     batches of an import
-//	pending.go    the writes of a batch
+//	size.go       how much of a batch fits into a step
 //	members.go    importing and updating members
 //	threads.go    exporting and importing what members follow
 //	source.go     what an update may trust

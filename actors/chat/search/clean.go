@@ -1,9 +1,6 @@
 package search
 
-import (
-	"muster/actors/chat/schema"
-	"muster/actors/core"
-)
+import "muster/actors/chat/schema"
 
 // maxTrimmedSegments is the number of segments that one step deletes.
 const maxTrimmedSegments = 8
@@ -41,10 +38,10 @@ func (s *Step) removeTrimmed() {
 			return
 		}
 		seg := st.segmentAt(index.From)
-		s.Out.Writes = st.appendDelete(s.Out.Writes, seg)
 		if seg.To >= first {
-			s.Out.Writes = st.appendPut(s.Out.Writes, st.load(seg).filter(first, seg.To, nil))
+			s.writeSegment(st.load(seg).filter(first, seg.To, nil))
 		}
+		s.deleteSegment(seg)
 		index.From = seg.To + 1
 	}
 	index.From, index.To, index.CleanFrom = first, max(index.To, first-1), 1
@@ -54,7 +51,7 @@ func (s *Step) removeTrimmed() {
 func (s *Step) deleteMarkers(from, to uint64) {
 	st := s.store()
 	for offset := range st.staleOffsets(from, to) {
-		s.Out.Writes = append(s.Out.Writes, core.Put{Row: st.row(OfStale, offset)})
+		s.Rows.Write(st.row(OfStale, offset), nil)
 		if len(s.Out.Writes) == sizes.maxBatch {
 			return
 		}
@@ -66,11 +63,11 @@ func (s *Step) deleteMarkers(from, to uint64) {
 func (s *Step) refresh(seg *Segment, from uint64) {
 	st := s.store()
 	old := st.load(seg)
-	s.Out.Writes = st.appendDelete(s.Out.Writes, seg)
+	s.deleteSegment(seg)
 	if seg.Bytes > sizes.segment && seg.From < seg.To {
 		middle := (seg.From + seg.To) / 2
-		s.Out.Writes = st.appendPut(s.Out.Writes, old.filter(seg.From, middle, nil))
-		s.Out.Writes = st.appendPut(s.Out.Writes, old.filter(middle+1, seg.To, nil))
+		s.writeSegment(old.filter(seg.From, middle, nil))
+		s.writeSegment(old.filter(middle+1, seg.To, nil))
 		return
 	}
 	b, refreshed := s.newBatch(1), &offsetSet{}
@@ -80,12 +77,12 @@ func (s *Step) refresh(seg *Segment, from uint64) {
 			break
 		}
 		refreshed.add(offset)
-		s.Out.Writes = append(s.Out.Writes, core.Put{Row: st.row(OfStale, offset)})
+		s.Rows.Write(st.row(OfStale, offset), nil)
 		s.Head.Search.CleanFrom = offset + 1
 	}
 	updated := old.filter(seg.From, seg.To, refreshed)
 	if len(b.occurrences) > 0 {
 		updated = merge(seg.From, seg.To, updated, b.segment(seg.From, seg.To))
 	}
-	s.Out.Writes = st.appendPut(s.Out.Writes, updated)
+	s.writeSegment(updated)
 }

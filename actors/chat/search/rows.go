@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 )
 
 // Key prefixes of the index's rows. Each ID starts with SearchIndex.Build. A step can still read rows whose range
@@ -75,20 +76,18 @@ func (st store) staleOffsets(from, to uint64) iter.Seq[uint64] {
 	}
 }
 
-// appendDelete appends the writes that delete a segment.
-func (st store) appendDelete(writes []core.Put, seg *Segment) []core.Put {
+func (s *Step) deleteSegment(seg *Segment) {
 	for page := range int(seg.Pages) {
-		writes = append(writes, core.Put{Row: st.pageRow(seg, page)})
+		s.Rows.Write(s.store().pageRow(seg, page), nil)
 	}
-	return append(writes, core.Put{Row: st.segmentRow(seg.From)})
+	s.Rows.Write(s.store().segmentRow(seg.From), nil)
 }
 
-// appendPut appends the writes that store a segment.
-func (st store) appendPut(writes []core.Put, seg *segment) []core.Put {
+func (s *Step) writeSegment(seg *segment) {
 	for page, terms := range seg.pages {
-		writes = append(writes, core.Put{Row: st.pageRow(seg.Segment, page), Value: &Page{Terms: terms}})
+		s.Rows.Write(s.store().pageRow(seg.Segment, page), &Page{Terms: terms})
 	}
-	return append(writes, core.Put{Row: st.segmentRow(seg.From), Value: seg.Segment})
+	s.Rows.Write(s.store().segmentRow(seg.From), seg.Segment)
 }
 
 // allRows returns the inclusive range of the rows of a kind, whichever index they belong to.
@@ -96,10 +95,10 @@ func allRows(kind byte) (from, through core.Row) {
 	return core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}
 }
 
-// DeleteAll deletes the rows of all of a room's indexes, by calling deleteRows with inclusive ranges.
-func DeleteAll(deleteRows func(from, through core.Row)) {
+// DeleteAll deletes the rows of all of a room's indexes.
+func DeleteAll(rows *kernel.Tx) {
 	for _, kind := range rowKinds {
-		deleteRows(allRows(kind))
+		rows.DeleteRows(allRows(kind))
 	}
 }
 

@@ -21,17 +21,15 @@ const (
 // Step is the part of a room's step that maintains its index. It runs last, and finds out from the head and the writes
 // what has happened to the log, so no feature needs to know about search.
 //
-// It builds and rewrites segments only in a timer step that has written nothing else. That bounds the proposal, and
-// means that Rows shows the current log.
+// It builds and rewrites segments only in a timer step that has written nothing else. That bounds the proposal.
 type Step struct {
-	Now        int64 // Unix ms
-	Timer      bool  // the step's input is a timer
-	Head       *schema.Head
-	Rows       core.Rows
-	Out        *kernel.Output
-	Fields     *query.Fields // nil if the room's kind is not searchable
-	LowDisk    bool          // the index must not grow
-	DeleteRows func(from, through core.Row)
+	Now     int64 // Unix ms
+	Timer   bool  // the step's input is a timer
+	Head    *schema.Head
+	Rows    *kernel.Tx
+	Out     *kernel.Output
+	Fields  *query.Fields // nil if the room's kind is not searchable
+	LowDisk bool          // the index must not grow
 
 	// WakeAt is when the room wants a timer that is not stored, or 0. It is updated by Run. A lost one does no harm.
 	WakeAt int64
@@ -104,7 +102,7 @@ const (
 
 // markStale marks the indexed entries whose terms the step has changed, and counts the text of the others.
 func (s *Step) markStale() {
-	index, rewriteWork := s.Head.Search, uint64(0)
+	index, before, rewriteWork := s.Head.Search, s.Rows.Before(), uint64(0)
 	for _, p := range s.Out.Writes {
 		e, isEntry := p.Value.(*schema.Entry)
 		if isEntry && index != nil && p.Offset > index.To && e.IsMessage() {
@@ -118,7 +116,7 @@ func (s *Step) markStale() {
 		case p.Offset == s.Head.Offset && p.Offset > index.GetTo():
 			s.Out.Work += len(e.Message.Body) / indexBytesPerWork
 		case p.Offset > index.GetTo():
-		case !slices.EqualFunc(indexedContents(schema.ReadEntry(s.Rows, p.Offset)), indexedContents(e), haveSameTerms):
+		case !slices.EqualFunc(indexedContents(schema.ReadEntry(before, p.Offset)), indexedContents(e), haveSameTerms):
 			s.writeMarker(p.Offset)
 			rewriteWork = max(rewriteWork, index.To-p.Offset) // older segments are larger
 		}
@@ -129,17 +127,18 @@ func (s *Step) markStale() {
 // markAppended marks an indexed streamed message whose text has grown. Only the first chunk since it was last indexed
 // writes anything, and pays for indexing the message again.
 func (s *Step) markAppended(offset uint64, tail *schema.StreamTail) {
-	if s.Rows.Get(s.store().row(OfStale, offset), &Stale{}) || tail.Text == schema.ReadTail(s.Rows, offset).Text {
+	before := s.Rows.Before()
+	if before.Get(s.store().row(OfStale, offset), &Stale{}) || tail.Text == schema.ReadTail(before, offset).Text {
 		return
 	}
 	s.writeMarker(offset)
-	s.Out.Work += len(schema.ReadEntry(s.Rows, offset).GetMessage().GetText())/indexBytesPerWork +
+	s.Out.Work += len(schema.ReadEntry(before, offset).GetMessage().GetText())/indexBytesPerWork +
 		int(min(s.Head.Search.To-offset, maxRewriteWork))
 }
 
 func (s *Step) writeMarker(offset uint64) {
 	index := s.Head.Search
-	s.Out.Writes = append(s.Out.Writes, core.Put{Row: s.store().row(OfStale, offset), Value: &Stale{Offset: offset}})
+	s.Rows.Write(s.store().row(OfStale, offset), &Stale{Offset: offset})
 	index.Stale, index.CleanAt, s.changed = true, core.Earlier(index.CleanAt, s.Now+staleDelay), true
 }
 
@@ -194,7 +193,7 @@ func (s *Step) handleTimer(wrote bool) {
 func (s *Step) restart() {
 	h, old := s.Head, s.Head.Search
 	if old != nil || !h.SearchSwept && hasRows(s.Rows) {
-		DeleteAll(s.DeleteRows)
+		DeleteAll(s.Rows)
 	}
 	h.Search = nil
 	if s.Fields != nil && isBehind(h) {
@@ -221,11 +220,13 @@ func (s *Step) indexBatch() {
 	if older := st.chooseMerge(added.Segment); len(older) > 0 {
 		var parts []*segment
 		for _, seg := range slices.Backward(older) {
-			parts, s.Out.Writes = append(parts, st.load(seg)), st.appendDelete(s.Out.Writes, seg)
+			parts = append(parts, st.load(seg))
+			s.deleteSegment(seg)
 		}
 		added = merge(parts[0].From, to, append(parts, added)...)
 	}
-	s.Out.Writes, index.To = st.appendPut(s.Out.Writes, added), to
+	s.writeSegment(added)
+	index.To = to
 	if to == s.Head.Offset {
 		index.PendingBytes = 0
 	}
