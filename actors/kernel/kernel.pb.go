@@ -33,6 +33,7 @@ type DedupeRecord struct {
 	Existed       bool                   `protobuf:"varint,5,opt,name=existed,proto3" json:"existed,omitempty"`     // the field `existed` of the reply to room.join or queue.join
 	Rejected      bool                   `protobuf:"varint,50,opt,name=rejected,proto3" json:"rejected,omitempty"`  // the command was rejected, and a retry must be rejected too
 	Finished      bool                   `protobuf:"varint,610,opt,name=finished,proto3" json:"finished,omitempty"` // see link.KeyUse.finish
+	Room          string                 `protobuf:"bytes,611,opt,name=room,proto3" json:"room,omitempty"`          // the lobby that queue.commit returned
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -114,6 +115,13 @@ func (x *DedupeRecord) GetFinished() bool {
 		return x.Finished
 	}
 	return false
+}
+
+func (x *DedupeRecord) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
 }
 
 // Outcome is a decision about a request that all copies of the request must get: a final rejection, or the room that a
@@ -259,7 +267,7 @@ var File_actors_kernel_kernel_proto protoreflect.FileDescriptor
 
 const file_actors_kernel_kernel_proto_rawDesc = "" +
 	"\n" +
-	"\x1aactors/kernel/kernel.proto\x12\rmuster.kernel\"\xbb\x01\n" +
+	"\x1aactors/kernel/kernel.proto\x12\rmuster.kernel\"\xd0\x01\n" +
 	"\fDedupeRecord\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +
@@ -267,7 +275,8 @@ const file_actors_kernel_kernel_proto_rawDesc = "" +
 	"\apartial\x18\x04 \x01(\bR\apartial\x12\x18\n" +
 	"\aexisted\x18\x05 \x01(\bR\aexisted\x12\x1a\n" +
 	"\brejected\x182 \x01(\bR\brejected\x12\x1b\n" +
-	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\"\x95\x01\n" +
+	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\x12\x13\n" +
+	"\x04room\x18\xe3\x04 \x01(\tR\x04room\"\x95\x01\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\x06R\vfingerprint\x12\x12\n" +
