@@ -10,8 +10,8 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/edge/pipeline"
 	"muster/edge/request"
-	"muster/edge/session"
 	"muster/edge/transport/conn"
 )
 
@@ -133,9 +133,9 @@ func (e *Edge) postFrame(w http.ResponseWriter, p *post) *wire.Error {
 }
 
 // Relay runs a command that the backend sends with a user's own rights. See api.Relay.
-func (e *Edge) Relay(app, user, device string, c *wire.Command) (*wire.Reply, *wire.Error) {
-	claims := &auth.Claims{App: app, User: user, Caps: auth.All(), Issued: e.cfg.Clock()}
-	return e.sessions.RunSessionless(session.BackendAddr, claims, device, c, nil)
+func (e *Edge) Relay(from pipeline.Caller, c *wire.Command) (*wire.Reply, *wire.Error) {
+	claims := &auth.Claims{App: from.App, User: from.User, Caps: auth.All(), Issued: e.cfg.Clock()}
+	return e.sessions.Request(from, claims, c)
 }
 
 // postCommand runs one command without a session, and answers with its reply.
@@ -145,7 +145,11 @@ func (e *Edge) postCommand(w http.ResponseWriter, p *post) *wire.Error {
 	if err != nil {
 		return wire.CodeBadRequest.Error("the body must be one command in JSON: "+err.Error(), 0)
 	}
-	r, bad := e.sessions.RunSessionless(p.RemoteAddr, &p.claims, p.URL.Query().Get("device_id"), c, unknown)
+	if c.Method == nil {
+		return wire.CodeMethodNotFound.Error("", 0)
+	}
+	from := request.Caller{Device: p.URL.Query().Get("device_id"), Unknown: unknown}
+	r, bad := e.sessions.Request(pipeline.Caller{Caller: from, Rights: pipeline.Own}, &p.claims, c)
 	if bad == nil {
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")

@@ -29,6 +29,7 @@ import (
 	"muster/edge/actions"
 	"muster/edge/feature/bots"
 	"muster/edge/pass"
+	"muster/edge/pipeline"
 	"muster/edge/request"
 	"muster/internal/release"
 )
@@ -88,6 +89,8 @@ type API struct {
 	metrics *metrics
 	passes  *pass.Issuer
 
+	pipeline pipeline.Pipeline
+
 	routes map[string]declaredRoute // by the mux's pattern
 	keys   atomic.Pointer[keySet]
 
@@ -128,6 +131,8 @@ func New(cfg Config) (*API, error) {
 	}
 	installHumaErrors()
 	a := withOperations(cfg)
+	a.pipeline.Now = func() int64 { return a.cfg.Now().UnixMilli() }
+	a.pipeline.Handlers = pipeline.SharedHandlers()
 	a.SetKeys(cfg.Keys)
 	var err error
 	if a.metrics, err = newMetrics(cfg.Registerer); err != nil {
@@ -228,9 +233,6 @@ func handle[I, O any](a *API, route access.Route, op huma.Operation, f func(cont
 					return out, err
 				}
 			}
-		}
-		if err := a.checkReader(ctx); err != nil {
-			return out, err
 		}
 		return f(ctx, in)
 	})

@@ -19,33 +19,17 @@ import (
 // checkBotStanding returns a bot's standing. It also returns an error if the bot is banned or muted in the whole app.
 func (a *API) checkBotStanding(ctx context.Context, bot string) (*link.Standing, error) {
 	standing, err := a.readStanding(ctx, bot, false)
-	switch now := a.cfg.Now().UnixMilli(); {
-	case standing.GetBannedUntil() > now:
-		err = Fail(wire.CodeBanned, 0, "the bot is banned")
-	case standing.GetMutedUntil() > now:
-		err = Fail(wire.CodePermissionDenied, 0, "the bot is muted")
+	if restriction := a.pipeline.BotRestriction(standing); restriction != nil {
+		err = errorOf(restriction)
 	}
 	return standing, err
 }
 
-// enforceBotStanding precedes each command. For a write under a bot's lease, it sets from.Standing.
-func (a *API) enforceBotStanding(ctx context.Context, from *request.Caller, c *wire.Command) (err error) {
-	if term := cmp.Or(c.GetBotRenew().GetTerm(), c.GetBotDone().GetTerm()); term != 0 {
-		room, _, _ := request.Target(*from, c)
-		return a.denyIfRestricted(ctx, room, term)
-	}
-	if wire.TermOf(c) == 0 || !a.isBot(ctx, from.User) {
-		return nil
-	}
-	if from.Standing, err = a.checkBotStanding(ctx, from.User); err != nil && from.Standing != nil {
-		room, _, _ := request.Target(*from, c)
-		_ = a.denyLease(ctx, room, from.User, wire.TermOf(c)) // if this fails, the next renewal does it
-	}
-	return err
-}
-
-// denyIfRestricted ends a lease if its bot is restricted. Only the room knows whose it is, so all its bots are checked.
-func (a *API) denyIfRestricted(ctx context.Context, room string, term uint64) error {
+// endLeaseIfRestricted ends a lease in the command's room if its bot is restricted. Only the room knows whose it is, so
+// all its bots are checked.
+func (x *httpCommand) endLeaseIfRestricted(term uint64) error {
+	a, ctx := x.api, x.ctx
+	room, _, _ := request.Target(x.From.Caller, x.Command)
 	get := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: room}}}
 	r, err := a.sendOwnCommand(ctx, "", get)
 	if failure, ok := errors.AsType[*Error](err); ok && !failure.Retryable {
@@ -54,7 +38,7 @@ func (a *API) denyIfRestricted(ctx context.Context, room string, term uint64) er
 	for _, bot := range r.GetRoomGet().GetWorking() {
 		standing, failure := a.checkBotStanding(ctx, bot)
 		if failure != nil && standing != nil {
-			failure = a.denyLease(ctx, room, bot, term)
+			failure = x.denyLease(bot, term)
 		}
 		err = cmp.Or(err, failure)
 	}
@@ -100,18 +84,18 @@ func (a *API) withoutBannedAskers(ctx context.Context, lease *wire.BotLease) (*w
 }
 
 // denyLease ends a lease with the reason denied, if it belongs to a bot. A bot.done with a user means that.
-func (a *API) denyLease(ctx context.Context, room, bot string, term uint64) error {
+func (x *httpCommand) denyLease(bot string, term uint64) error {
+	room, _, _ := request.Target(x.From.Caller, x.Command)
 	done := &wire.Command{Method: &wire.Command_BotDone{BotDone: &wire.BotDone{Room: room, Term: term}}}
-	_, err := a.sendOwnCommand(ctx, bot, done)
+	_, err := x.api.sendOwnCommand(x.ctx, bot, done)
 	return err
 }
 
 // sendOwnCommand runs a command that the request has not asked for, with the backend's rights.
 func (a *API) sendOwnCommand(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
-	x, from := &httpCommand{api: a, ctx: ctx}, request.Caller{User: user}
-	x.Transport, x.Command = x, c
-	if x.err = a.checkCommand(ctx, &from, c); x.err == nil {
-		x.Start(from, nil)
+	x := a.newCommand(ctx, request.Caller{User: user}, c)
+	if x.err == nil {
+		a.pipeline.Execute(&x.Execution)
 	}
 	return x.reply, x.err
 }

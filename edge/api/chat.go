@@ -1,17 +1,11 @@
 package api
 
 import (
-	"cmp"
 	"context"
-	"maps"
-	"slices"
-	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/request"
 )
 
 // This file has the operations on persistent rooms that do more than send their command. routes.go has the others.
@@ -91,38 +85,14 @@ type conversationsRequest struct {
 	Hidden string `query:"hidden" enum:"true,false" doc:"Return only hidden (archived) conversations, or only others."`
 }
 
-// conversations reads the user's conversation list, and then the state of each room from the room's shard.
 func (a *API) conversations(
 	ctx context.Context, in *conversationsRequest,
 ) (out reply[wire.ConversationsReply, *wire.ConversationsReply], err error) {
-	app := appOf(ctx)
-	down, err := a.call(ctx, request.ListOf(app, in.ID))
-	if err == nil {
-		err = refusalOf(down)
-	}
-	if err != nil {
-		return out, err
-	}
-	all, rooms := map[string]*wire.Conversation{}, map[uint32][]string{}
-	for _, c := range request.Listed(down) {
-		n := link.ShardOf(app, link.KindRoom, c.Room)
-		all[c.Room], rooms[n] = c, append(rooms[n], c.Room)
-	}
-	var mu sync.Mutex
-	eachShard(slices.Collect(maps.Keys(rooms)), func(n uint32) {
-		down, failed := a.call(ctx, &link.Up{
-			Shard: n, Body: &link.Up_Follow{Follow: &link.Follow{App: app, User: in.ID, Rooms: rooms[n], Once: true}},
-		})
-		mu.Lock()
-		defer mu.Unlock()
-		f := down.GetFollowing()
-		request.Stand(all, request.Followed(f))
-		err = cmp.Or(err, failed, coreError(f.GetCode(), f.GetMessage()))
-	})
-	page := &wire.Conversations{Before: in.Before, Limit: in.Limit}
+	m := &wire.Conversations{Before: in.Before, Limit: in.Limit}
 	if in.Hidden != "" {
-		page.Hidden = new(in.Hidden == "true")
+		m.Hidden = new(in.Hidden == "true")
 	}
-	out.of = request.Page(page, all)
+	r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Conversations{Conversations: m}})
+	out.of = r.GetConversations()
 	return out, err
 }

@@ -4,16 +4,12 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/access"
-	"muster/edge/feature/lobby"
-	"muster/edge/request"
 )
 
 type explainLobbyRequest struct {
@@ -72,28 +68,14 @@ func (unwatched) Schema(huma.Registry) *huma.Schema {
 func (a *API) listLobbies(
 	ctx context.Context, in *lobbyListRequest,
 ) (out reply[wire.LobbyPage, *wire.LobbyPage], _ error) {
-	from, m := request.Caller{}, in.Body.of
-	if err := a.checkCommand(ctx, &from, &wire.Command{Method: &wire.Command_LobbyList{LobbyList: m}}); err != nil {
-		return out, err
-	}
-	d := a.directory(ctx).List(from.App, m)
-	out.of = lobby.Page(d, "")
-	return out, refusalOf(d)
+	r, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_LobbyList{LobbyList: in.Body.of}})
+	out.of = r.GetLobbyList()
+	return out, err
 }
 
-func (a *API) directory(ctx context.Context) lobby.Directory {
-	return func(up *link.Up) (*link.Down, error) { return a.call(ctx, up) }
-}
-
-// joinToken gets the claims of a join token from the lobby, and signs them.
 func (a *API) joinToken(ctx context.Context, in *RoomPath) (out reply[wire.JoinToken, *wire.JoinToken], err error) {
 	m := &wire.LobbyToken{Room: in.Room}
 	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyToken{LobbyToken: m}})
-	if err != nil {
-		return out, err
-	}
-	if out.of = proto.CloneOf(r.GetLobbyToken()); a.passes.Sign(ctx, appOf(ctx), out.of) != nil {
-		return out, Fail(wire.CodeNotReady, time.Second, "the signing key for join tokens is not available yet")
-	}
-	return out, nil
+	out.of = r.GetLobbyToken()
+	return out, err
 }

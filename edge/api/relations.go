@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"muster/clients/wire"
-	"muster/edge/request"
 )
 
 // Rule is a privacy rule: who may see a field.
@@ -71,8 +70,7 @@ func (a *API) setAudience(ctx context.Context, in *audienceRequest) (empty, erro
 	for _, g := range b.Grant {
 		m.Grant = append(m.Grant, &wire.Grant{To: g.To, Fields: g.Fields, TtlMs: new(uint64(g.TTLMs))})
 	}
-	_, err := a.runForResponse(ctx, request.Caller{User: in.ID},
-		&wire.Command{Method: &wire.Command_Audience{Audience: m}})
+	_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Audience{Audience: m}})
 	return empty{}, err
 }
 

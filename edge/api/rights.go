@@ -16,6 +16,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/pipeline"
 	"muster/edge/request"
 )
 
@@ -24,13 +25,13 @@ import (
 // client therefore binds it too, and no rule is repeated here.
 
 // Relay runs a command as if a client of the user had sent it, with a token that allows every command.
-type Relay func(app, user, device string, c *wire.Command) (*wire.Reply, *wire.Error)
+type Relay func(from pipeline.Caller, c *wire.Command) (*wire.Reply, *wire.Error)
 
 type userRightsKey struct{} // context key: whether the request has rights=user
 
 func hasUserRights(ctx context.Context) bool { return ctx.Value(userRightsKey{}) != nil }
 
-type readerKey struct{} // context key: the user for whom a request reads
+type readerKey struct{} // context key: whether the request reads for its user, if it has one
 
 // clientOperations maps the ID of each operation that sends a command which clients can send too to that command.
 var clientOperations = sync.OnceValue(func() map[string]*request.Command {
@@ -46,19 +47,6 @@ var clientOperations = sync.OnceValue(func() map[string]*request.Command {
 	}
 	return commands
 })
-
-// checkReader rejects a read for a user who is banned from the app, as their own would be.
-func (a *API) checkReader(ctx context.Context) error {
-	user, _ := ctx.Value(readerKey{}).(string)
-	if request.User(user) != nil { // there is none, or the operation reports the invalid ID
-		return nil
-	}
-	standing, err := a.readStanding(ctx, user, false)
-	if standing.GetBannedUntil() > a.cfg.Now().UnixMilli() {
-		return Fail(wire.CodeBanned, 0, "the user is banned")
-	}
-	return err
-}
 
 // misspellsUser reports whether a query has the parameter user or rights in another case.
 func misspellsUser(query url.Values) bool {
@@ -114,34 +102,31 @@ func (a *API) addRights(op *huma.Operation, input reflect.Type) {
 			_ = huma.WriteErr(a.huma, ctx, http.StatusBadRequest, "query: "+why)
 			return
 		}
-		if forUser && command.IsRead() && userInQuery {
-			ctx = huma.WithValue(ctx, readerKey{}, query.Get("user"))
-		} else if forUser && rights != nil && (command.IsRead() || op.Method == http.MethodGet) {
-			ctx = huma.WithValue(ctx, readerKey{}, ctx.Param("id"))
+		if forUser && command.IsRead() && (userInQuery || rights != nil) {
+			ctx = huma.WithValue(ctx, readerKey{}, true)
 		}
 		next(ctx)
 	})
 }
 
-// relay runs the command with its user's own rights.
-func (x *httpCommand) relay(from request.Caller) {
-	if serverOf(x.ctx) != nil {
-		x.err = Fail(wire.CodePermissionDenied, 0, "a game server cannot act as a user")
+// relay runs the command with its user's own rights, unless it has already failed.
+func (x *httpCommand) relay() {
+	if x.err != nil {
 		return
 	}
-	reply, err := x.api.cfg.Relay(appOf(x.ctx), from.User, from.Device, proto.CloneOf(x.Command))
+	x.From.Rights = pipeline.Relayed
+	reply, err := x.api.cfg.Relay(x.From, proto.CloneOf(x.Command))
 	if len(err.GetUsers()) > 0 { // the command has succeeded for all other users
 		limit := strings.TrimPrefix(err.Message, "exceeds the limit on ")
-		x.last = &link.Down{Body: &link.Down_Result{Result: &link.Result{Refused: err.Users, Message: limit}}}
+		x.Response = &link.Down{Body: &link.Down_Result{Result: &link.Result{Refused: err.Users, Message: limit}}}
 	}
 	x.Finish(reply, err)
 }
 
 // readAsClient relays a read that the API otherwise answers with queries of its own.
 func (a *API) readAsClient(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
-	x := &httpCommand{api: a, ctx: ctx}
-	x.Command = c
-	x.relay(request.Caller{User: user})
+	x := a.newCommand(ctx, request.Caller{User: user}, c)
+	x.relay()
 	return x.reply, x.err
 }
 

@@ -12,6 +12,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/auth"
 	"muster/edge/pass"
+	"muster/edge/pipeline"
 	"muster/edge/request"
 )
 
@@ -55,14 +56,14 @@ func serverOf(ctx context.Context) *auth.Claims {
 
 // restrictToServer makes a game server's command run under the server's own user ID. It rejects a command that acts as
 // another user, schedules a message or addresses a room other than the server's lobby.
-func restrictToServer(ctx context.Context, from *request.Caller, c *wire.Command) error {
+func restrictToServer(ctx context.Context, from *pipeline.Caller, c *wire.Command) error {
 	server := serverOf(ctx)
 	if server == nil {
 		return nil
 	}
 	named := from.User
-	from.User = server.User
-	if named != "" || c.GetSend().GetDue() != 0 || request.Only(server.Only).Check(*from, c) != nil {
+	from.User, from.Rights = server.User, pipeline.Server
+	if named != "" || c.GetSend().GetDue() != 0 || request.Only(server.Only).Check(from.Caller, c) != nil {
 		return Fail(wire.CodePermissionDenied, 0,
 			"a game server cannot act as a user, schedule messages or access other rooms")
 	}

@@ -9,7 +9,6 @@ import (
 
 	"muster/actors/presence"
 	"muster/clients/wire"
-	"muster/edge/request"
 )
 
 type statusRequest struct {
@@ -71,21 +70,18 @@ func removeEnums(s *huma.Schema) {
 }
 
 func (a *API) setStatus(ctx context.Context, in *statusRequest) (empty, error) {
-	_, err := a.runForResponse(ctx, request.Caller{User: in.ID},
-		&wire.Command{Method: &wire.Command_Status{Status: statusIn(&in.Body)}})
+	_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Status{Status: statusIn(&in.Body)}})
 	return empty{}, err
 }
 
 func (a *API) setClaim(ctx context.Context, in *claimRequest) (empty, error) {
-	_, err := a.runForResponse(ctx, request.Caller{User: in.ID},
-		&wire.Command{Method: &wire.Command_Claim{Claim: claimIn(&in.Body)}})
+	_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Claim{Claim: claimIn(&in.Body)}})
 	return empty{}, err
 }
 
 func (a *API) endClaim(ctx context.Context, in *claimPath) (empty, error) {
 	end := &wire.ClaimEnd{Id: in.Claim, ClientId: in.ClientID}
-	_, err := a.runForResponse(ctx, request.Caller{User: in.ID},
-		&wire.Command{Method: &wire.Command_ClaimEnd{ClaimEnd: end}})
+	_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_ClaimEnd{ClaimEnd: end}})
 	return empty{}, err
 }
 

@@ -70,10 +70,9 @@ func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeRep
 
 func (a *API) notifyWhen(ctx context.Context, in *notifyWhenRequest) (empty, error) {
 	b := &in.Body
-	_, err := a.runForResponse(ctx, request.Caller{User: in.ID},
-		&wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: &wire.NotifyWhen{
-			User: b.User, State: b.State, TtlMs: b.TTLMs, End: b.End, ClientId: b.ClientID,
-		}}})
+	_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: &wire.NotifyWhen{
+		User: b.User, State: b.State, TtlMs: b.TTLMs, End: b.End, ClientId: b.ClientID,
+	}}})
 	return empty{}, err
 }
 

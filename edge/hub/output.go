@@ -80,9 +80,11 @@ func (o *Output) Post(s *conn.Socket, frame []byte) {
 	o.markDirty(s.Index, p)
 }
 
-// PostReply posts the reply to a command, unless the command asked for none.
+// PostReply posts the reply to a command. A command without an ID gets only errors.
 func (o *Output) PostReply(s *conn.Socket, r *wire.Reply) {
-	if r.Id != 0 {
+	if s.Is(conn.Sessionless) { // it gets no pushes to stay in order with
+		s.Send(r)
+	} else if r.Id != 0 || r.GetError() != nil {
 		frame := conn.ReplyFrame(r)
 		s.ChargeReply(len(frame))
 		o.Post(s, frame)

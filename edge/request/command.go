@@ -126,7 +126,7 @@ func (l *Command) IsRead() bool {
 }
 
 // Here reports whether the edge node handles the command itself, instead of forwarding it.
-func (l *Command) Here() bool { return len(l.asks) == 0 }
+func (l *Command) Here() bool { return l.Spec.Owner == wire.CommandSpec_EDGE }
 
 // Messages returns the link messages for a valid request, in the order in which they must be sent.
 func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
@@ -139,7 +139,7 @@ func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 		case room != "":
 			up.Shard = link.ShardOf(from.App, link.KindRoom, room)
 		case l.Spec.Owner != wire.CommandSpec_CLUSTER:
-			up.Shard = link.ShardOf(from.App, link.KindUser, from.User)
+			up.Shard = link.ShardOf(from.App, link.KindUser, cmp.Or(up.GetAct().GetUser(), from.User))
 		}
 		if act := up.GetAct(); act != nil {
 			act.IdempotentId, act.Cancel = encodeID(l.idempotentID(c)), c.Cancel

@@ -66,3 +66,14 @@ func ClientID(s string) (id [16]byte, ok bool) {
 	}
 	return id, false
 }
+
+func askPublish(from Caller, c *wire.Command) *link.Up {
+	m := c.GetPublish()
+	act := &link.Act{App: from.App, User: m.User, What: &link.Act_Publish{Publish: Entry(from, m)}}
+	return &link.Up{Body: &link.Up_Act{Act: act}}
+}
+
+func publishReply(c *wire.Command, d *link.Down) *wire.Reply {
+	r := &wire.PublishReply{ClientId: c.GetPublish().ClientId, At: uint64(d.GetResult().GetPublished().GetAt())}
+	return &wire.Reply{Body: &wire.Reply_Publish{Publish: r}}
+}

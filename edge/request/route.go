@@ -9,7 +9,7 @@ import (
 
 // exchange is how a command gets to a core node, and how the response becomes its reply.
 type exchange struct {
-	asks   []ask                                       // sent in order; none: the edge handles the command
+	asks   []ask                                       // sent in order
 	answer func(*wire.Command, *link.Down) *wire.Reply // nil: the reply is empty
 }
 
@@ -29,6 +29,8 @@ var translations = map[string]exchange{
 	"device":        {asks: acts((*wire.Command).GetDevice, setDevice)},
 	"contact":       {acts((*wire.Command).GetContact, contact), contactReply},
 	"contacts":      {[]ask{askContacts}, contactsReply},
+	"ack":           {asks: acts((*wire.Command).GetAck, deviceAck)},
+	"publish":       {[]ask{askPublish}, publishReply},
 	"webpush.key":   {[]ask{askWebpushKey}, webpushKeyReply},
 }
 
@@ -116,7 +118,7 @@ func (l *Command) idempotentID(c *wire.Command) string {
 			return m.ClientId
 		}
 	}
-	if !l.Spec.GetIgnoresClientId() || c.GetScheduled() != nil {
+	if !l.Spec.GetIgnoresClientId() || l.Here() || c.GetScheduled() != nil {
 		return ""
 	}
 	return l.message(c).(interface{ GetClientId() string }).GetClientId()

@@ -18,12 +18,8 @@ func WithoutSession(from Caller, c *wire.Command) *Fault {
 	return nil
 }
 
-// DeviceAck returns the message for an outbox ack from a client without a session.
-func DeviceAck(from Caller, m *wire.Ack) *link.Up {
+// deviceAck translates an outbox ack from a client without a session.
+func deviceAck(from Caller, m *wire.Ack) *link.Act {
 	epoch, _ := wire.ParseEpoch(m.Epoch)
-	ack := &link.DeviceAck{Device: from.Device, Epoch: epoch, Offset: m.Outbox}
-	return &link.Up{
-		Shard: link.ShardOf(from.App, link.KindUser, from.User),
-		Body:  &link.Up_Act{Act: &link.Act{App: from.App, User: from.User, What: &link.Act_Ack{Ack: ack}}},
-	}
+	return &link.Act{What: &link.Act_Ack{Ack: &link.DeviceAck{Device: from.Device, Epoch: epoch, Offset: m.Outbox}}}
 }

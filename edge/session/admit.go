@@ -19,7 +19,7 @@ func (sv *Service) shedCommand(s *conn.Socket, c *wire.Command, arrived int64) b
 	if c.Id != 0 || rule != wire.CommandSpec_DROPPED {
 		sv.hub.Conns.Count.Refused.Add(1)
 		busy := &wire.Reply_Error{Error: wire.CodeBusy.Error(admission.Overloaded, admission.RetryAfter())}
-		sv.hub.Out.Post(s, conn.ReplyFrame(&wire.Reply{Id: c.Id, Body: busy})) // rejections share a write
+		sv.hub.Out.PostReply(s, &wire.Reply{Id: c.Id, Body: busy}) // rejections share a write
 	}
 	return true
 }
@@ -45,35 +45,36 @@ func (sv *Service) reserveTurn(s *conn.Socket, c *wire.Command) time.Duration {
 
 // delayIfLarge reports whether a command has to wait. If so, the socket's later commands wait behind it. A command that
 // the user has no budget for does not wait to be rejected.
-func (sv *Service) delayIfLarge(s *conn.Socket, c *wire.Command) bool {
+func (x *socketCommand) delayIfLarge() bool {
+	s, sv := x.s, x.home
 	if s.WorkWait() > 0 || s.Closing() {
 		return false
 	}
-	wait := sv.reserveTurn(s, c)
+	wait := sv.reserveTurn(s, x.Command)
 	if wait == 0 {
 		return false
 	}
-	holdBehind(s, c)
+	x.holdBehind()
 	stateOf(s).extra.delayed = true
 	sv.hub.After(wait, func() {
 		if !s.Closing() { // otherwise, see runDelayed
-			sv.releaseHeld(s, 0)
+			releaseHeld(s, 0)
 		}
 	})
 	return true
 }
 
 // runDelayed runs the delayed commands of a client that has left. Without the delay, they would have run by now.
-func (sv *Service) runDelayed(s *conn.Socket) {
-	x := stateOf(s).extra
-	if x == nil || !x.delayed {
+func runDelayed(s *conn.Socket) {
+	queue := stateOf(s).extra
+	if queue == nil || !queue.delayed {
 		return
 	}
-	held := x.held
-	x.held, x.delayed = nil, false
-	for _, c := range held {
-		if sv.all.checkCaps(s, request.Of(c), c) {
-			sv.runCommand(s, c)
+	held := queue.held
+	queue.held, queue.delayed = nil, false
+	for _, x := range held {
+		if x.stillAllowed() {
+			x.startOrQueue()
 		}
 	}
 }

@@ -39,15 +39,30 @@ func (d *Dispatcher) AllowsAny(s *conn.Socket, commands ...string) bool {
 	return slices.ContainsFunc(commands, func(name string) bool { return claims.Allows(name, d.cfg.ClientRooms) })
 }
 
-// checkCaps rejects a command and returns false unless the token allows it, and all commands whose work it does.
-func (d *Dispatcher) checkCaps(s *conn.Socket, entry *request.Command, c *wire.Command) bool {
-	for _, name := range append([]string{entry.Name}, request.Implied(c)...) {
-		if !d.AllowsAny(s, name) {
-			s.Reject(c.Id, wire.CodePermissionDenied.Error("the token does not allow "+name, 0))
-			return false
+func (x *socketCommand) Authorize() *wire.Error {
+	if err := x.checkCaps(); err != nil || localCommands[x.Command.Name()] != nil {
+		return err
+	}
+	return x.checkBudget()
+}
+
+// checkCaps returns an error unless the token allows the command, and all commands whose work it does.
+func (x *socketCommand) checkCaps() *wire.Error {
+	for _, name := range append([]string{x.Command.Name()}, request.Implied(x.Command)...) {
+		if !x.home.all.AllowsAny(x.s, name) {
+			return wire.CodePermissionDenied.Error("the token does not allow "+name, 0)
 		}
 	}
-	return true
+	return nil
+}
+
+// stillAllowed rejects a command that has waited, and returns false, if a refresh has taken away its permission.
+func (x *socketCommand) stillAllowed() bool {
+	err := x.checkCaps()
+	if err != nil {
+		x.Finish(nil, err)
+	}
+	return err == nil
 }
 
 // enforceCaps ends everything that a session has but could not obtain with its current token. It calls then in the home

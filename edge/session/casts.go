@@ -1,8 +1,6 @@
 package session
 
 import (
-	"slices"
-
 	"muster/clients/wire"
 	"muster/edge/request"
 	"muster/edge/transport/conn"
@@ -15,52 +13,52 @@ import (
 func isCast(c *wire.Command) bool { return conn.CountsAsCast(c) }
 
 // enterCommand runs room.enter. An info that has waited among the casts must not undo an enter that has overtaken it.
-func (sv *Service) enterCommand(s *conn.Socket, c *wire.Command) *request.Fault {
-	if x := stateOf(s).extra; x != nil {
-		if slices.Contains(x.overtaken, c) {
-			return &request.Fault{Code: wire.CodeConflict, Message: "room.enter: a later one has replaced the info"}
-		}
-		for _, held := range x.heldCasts {
-			if !isCast(c) && held.GetRoomEnter().GetRoom() == c.GetRoomEnter().Room {
-				x.overtaken = append(x.overtaken, held)
+func (sv *Service) enterCommand(x *socketCommand) {
+	if x.overtaken {
+		x.Finish(nil, wire.CodeConflict.Error("room.enter: a later one has replaced the info", 0))
+		return
+	}
+	if queue := stateOf(x.s).extra; queue != nil && !isCast(x.Command) {
+		for _, held := range queue.heldCasts {
+			if held.Command.GetRoomEnter().GetRoom() == x.Command.GetRoomEnter().Room {
+				held.overtaken = true
 			}
 		}
 	}
-	return sv.rooms.EnterCommand(s, c)
+	onSocket(sv.rooms.EnterCommand)(x)
 }
 
-// countAlike returns how many of the waiting commands take the same share of the queue as c.
-func countAlike(waiting []*wire.Command, c *wire.Command) (n int) {
+// countAlike returns how many of the waiting commands take the same share of the queue as this one.
+func (x *socketCommand) countAlike(waiting []*socketCommand) (n int) {
 	for _, other := range waiting {
-		if isCast(other) == isCast(c) {
+		if isCast(other.Command) == isCast(x.Command) {
 			n++
 		}
 	}
 	return n
 }
 
-// queueIfCastHeld is queueIfHeld for a cast behind another cast.
-func queueIfCastHeld(s *conn.Socket, c *wire.Command) bool {
-	switch x := stateOf(s).extra; {
-	case x == nil || x.heldCasts == nil || !isCast(c):
+// queueIfCastHeld reports whether a cast has to wait for another. If so, it queues or rejects the cast.
+func (x *socketCommand) queueIfCastHeld() bool {
+	switch queue := stateOf(x.s).extra; {
+	case queue == nil || queue.heldCasts == nil || !isCast(x.Command):
 		return false
-	case len(x.heldCasts) > maxHeld:
-		s.Reject(c.Id, wire.CodeBusy.Error("too many casts are waiting for an earlier one", request.RetryDelay))
+	case len(queue.heldCasts) > maxHeld:
+		x.Finish(nil, wire.CodeBusy.Error("too many casts are waiting for an earlier one", request.RetryDelay))
 	default:
-		x.heldCasts = append(x.heldCasts, c)
+		queue.heldCasts = append(queue.heldCasts, x)
 	}
 	return true
 }
 
 // releaseCasts ends the hold of a cast, and runs those behind it.
-func (sv *Service) releaseCasts(s *conn.Socket) {
-	x := stateOf(s).extra
-	held := x.heldCasts[1:]
-	x.heldCasts = nil
-	x.overtaken = slices.DeleteFunc(x.overtaken, func(c *wire.Command) bool { return !slices.Contains(held, c) })
-	for _, c := range held {
-		if !s.Closing() && sv.all.checkCaps(s, request.Of(c), c) { // a refresh may have taken the permission away
-			sv.runReleased(s, c)
+func releaseCasts(s *conn.Socket) {
+	queue := stateOf(s).extra
+	held := queue.heldCasts[1:]
+	queue.heldCasts = nil
+	for _, x := range held {
+		if !s.Closing() && x.stillAllowed() {
+			x.start()
 		}
 	}
 }

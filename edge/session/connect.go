@@ -33,9 +33,9 @@ type opener struct {
 	command *wire.Command
 	expires uint64 // of the token, in Unix ms
 	span    *tracing.Span
-	profile *wire.Profile   // in the token, or nil
-	vetoes  []*wire.Error   // the moderation hook's answer for each of the command's rooms, or nil
-	waiting []*wire.Command // those that the client has sent meanwhile
+	profile *wire.Profile    // in the token, or nil
+	vetoes  []*wire.Error    // the moderation hook's answer for each of the command's rooms, or nil
+	waiting []*socketCommand // those that the client has sent meanwhile
 
 	admission admission.Connect
 	queued    bool // it waits at the gate
@@ -70,7 +70,7 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, unknown []wire.Unk
 	m := c.GetConnect()
 	user := conn.UserKey{App: claims.App, ID: claims.User}
 	if wait := d.conns.WorkWait(user); wait > 0 { // first, so that this costs little and uses up no admission
-		s.RejectWork(c.Id, wait)
+		s.Reject(c.Id, s.Overdrawn(wait))
 		s.Close(conn.CloseReason{Code: wire.CloseRateLimited, Retry: wait})
 		return
 	}
@@ -269,7 +269,9 @@ func (sv *Service) enterRooms(o *opener, rooms []*wire.RoomEnter) {
 		case o.vetoes != nil && o.vetoes[i] != nil:
 			o.addRoom(sv.hub, &wire.RoomEnterReply{Room: r.Room, Error: o.vetoes[i]})
 		case AllowedRooms(s).Has(r.Room):
-			sv.hideInfoIfMuted(s, r)
+			if sv.isMuted(s) {
+				r.Info = ""
+			}
 			sv.rooms.Enter(s, r, o.addRoom)
 		default:
 			denied := wire.CodePermissionDenied.Error("the token is restricted to other rooms", 0)
@@ -317,8 +319,8 @@ func (sv *Service) finishConnect(o *opener) {
 	sv.all.Count.Opened.Add(1)
 	s.CheckTimers()
 	sv.enforceCaps(s, func() {}) // the session may be resumed with claims, or its token refreshed already
-	for _, c := range o.waiting {
-		sv.resumeCommand(s, c)
+	for _, x := range o.waiting {
+		x.resume()
 	}
 }
 

@@ -12,8 +12,8 @@
 //	caps.go                   applying a token's caps to commands, and to what the session already has
 //	server.go                 ending a game server's credential with its launch
 //	connect.go                the command connect
-//	commands.go               checking a command and finding its handler
-//	mute.go                   what a user who is muted in the whole app cannot do
+//	commands.go, queue.go     passing a command to package pipeline; keeping a socket's commands in order
+//	moderation.go             mutes and the moderation hook outside of commands
 //	work.go                   charging expensive commands to their user
 //	casts.go                  keeping casts out of the way of commands
 //	admit.go                  passing connects and commands through the hub's admission gate

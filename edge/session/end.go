@@ -18,15 +18,16 @@ func (d *Dispatcher) Ended(s *conn.Socket, cause link.Cause) {
 func (sv *Service) endSession(s *conn.Socket, cause link.Cause) {
 	if s.Is(conn.Sessionless) {
 		cause = link.Cause_CAUSE_UNSPECIFIED
+		stateOf(s).Answer(&wire.Reply{Body: &wire.Reply_Error{Error: unanswered()}})
 	}
 	if o := sv.openers[s.ID]; o != nil {
 		sv.removeOpener(o, hub.SocketEnded)
 	}
 	if cause == link.Cause_BYE || cause == link.Cause_GONE {
-		sv.runDelayed(s)
+		runDelayed(s)
 	}
 	if cause == link.Cause_BYE {
-		sv.runHeldDeviceCommands(s)
+		runHeldDeviceCommands(s)
 	}
 	if attached(s) {
 		s.Set(conn.Attached, false)

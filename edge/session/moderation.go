@@ -4,35 +4,28 @@ import (
 	"sync"
 
 	"muster/clients/wire"
-	"muster/edge/request"
 	"muster/edge/transport/conn"
 )
 
-// startIfApproved starts a command, after the moderation hook has approved its content if that is necessary.
-func (sv *Service) startIfApproved(s *conn.Socket, c *wire.Command, handler commandHandler) *request.Fault {
-	check := sv.cfg.Check().ContentCheck(s.User.Key.App, s.User.Key.ID, c)
-	switch {
-	case check == nil && handler == nil:
-		sv.newSocketCommand(s, c).forward()
-	case check == nil:
-		return handler(s, c)
-	default:
-		x := sv.newSocketCommand(s, c)
-		x.Approve(sv.caller(s), check, func() {
-			switch {
-			case s.Closing() && !s.Is(saidBye): // nothing would end what the command starts
-			case handler == nil:
-				x.forward()
-			default:
-				x.handOver(func() {
-					if bad := handler(s, c); bad != nil {
-						s.Reject(c.Id, bad.Wire())
-					}
-				})
-			}
-		})
+// This file applies mutes and the moderation hook to what is not a command: a connect's rooms, and Pusher's events.
+
+func (sv *Service) isMuted(s *conn.Socket) bool {
+	return sv.pipeline.Mute(userOf(s.User).standing, "user") != nil
+}
+
+// UnlessMuted calls run, in order with the socket's earlier calls, unless the socket belongs to a muted user. Call it
+// in the socket's reading goroutine.
+func (d *Dispatcher) UnlessMuted(s *conn.Socket, run func()) {
+	if s.User == nil {
+		run()
+		return
 	}
-	return nil
+	sv := d.home(s)
+	sv.hub.Send(func() {
+		if !sv.isMuted(s) {
+			run()
+		}
+	})
 }
 
 // approveRooms asks the moderation hook about the info with which a connect enters rooms, and blocks. It returns the

@@ -132,20 +132,16 @@ func (sv *Service) postOutbox(s *conn.Socket, b *link.OutboxBatch) {
 	}
 }
 
-// ackCommand runs the command ack, which is about rooms or about the outbox.
-func (sv *Service) ackCommand(s *conn.Socket, c *wire.Command) *request.Fault {
-	switch m := c.GetAck(); {
-	case len(m.Rooms) > 0:
-		sv.ackRooms(s, c)
-	case s.Is(conn.Sessionless):
-		x, from := sv.newSocketCommand(s, c), sv.all.caller(s)
-		x.Route(from, c)
-		x.Messages, x.span = []*link.Up{request.DeviceAck(from, m)}, sv.takeSpan(s, c)
+func (sv *Service) ackCommand(x *socketCommand) {
+	switch {
+	case len(x.Command.GetAck().Rooms) > 0:
+		sv.ackRooms(x)
+	case x.From.Sessionless:
+		x.Route(x.From.Caller, x.Command)
 		x.Submit(nil)
 	default:
-		return sv.ackOutbox(s, c)
+		onSocket(sv.ackOutbox)(x)
 	}
-	return nil
 }
 
 // ackOutbox tells the user's shard how far the device has processed the outbox, if that is further than before.

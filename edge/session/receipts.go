@@ -84,15 +84,16 @@ func (x *socketCommand) gatherViewers(query *link.Up, then func([]*link.Down)) {
 }
 
 // ackRooms runs an ack with rooms.
-func (sv *Service) ackRooms(s *conn.Socket, c *wire.Command) {
+func (sv *Service) ackRooms(x *socketCommand) {
+	s, c := x.s, x.Command
 	known := sv.knownViewers(s)
 	if known == nil {
-		sv.newSocketCommand(s, c).AckRooms(sv.caller(s), sv.hub.NotifyAny)
+		x.AckRooms(x.From.Caller, sv.hub.NotifyAny)
 		return
 	}
-	from, earlier := sv.caller(s), len(sv.pendingAcks)
+	earlier := len(sv.pendingAcks)
 	for _, at := range c.GetAck().Rooms {
-		sv.pendingAcks = append(sv.pendingAcks, request.RoomAck(from, at, known.GetAnswer().Viewers))
+		sv.pendingAcks = append(sv.pendingAcks, request.RoomAck(x.From.Caller, at, known.GetAnswer().Viewers))
 	}
 	userOf(s.User).ackBatch = sv.ackBatches + 1
 	switch now := time.Now(); {

@@ -4,7 +4,6 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/request"
-	"muster/edge/transport/conn"
 )
 
 // maxSearches is the number of a user's searches that can run at once. Their cost is known only afterwards.
@@ -16,26 +15,18 @@ const longSearchStep = 1000 // see link.WorkPerCommand
 
 // searchCommand starts a search. Searches can use only the spare half of the user's budget of work, so that searching
 // while typing does not get the user's messages rejected.
-func (sv *Service) searchCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+func (sv *Service) searchCommand(x *socketCommand) {
+	s := x.s
 	switch wait := s.SpareWorkWait(); {
 	case wait > 0:
-		s.RejectWork(c.Id, wait)
+		x.Finish(nil, s.Overdrawn(wait))
 	case userOf(s.User).searches >= maxSearches:
-		s.Reject(c.Id, wire.CodeBusy.Error("the user's earlier searches have not finished", request.RetryDelay))
+		x.Finish(nil, wire.CodeBusy.Error("the user's earlier searches have not finished", request.RetryDelay))
 	default:
 		userOf(s.User).searches++
-		x := &socketSearch{socketCommand: sv.newSocketCommand(s, c)}
-		x.Transport = x
-		x.Search(sv.caller(s), AllowedRooms(s), func() bool { return !s.Closing() && s.HasSpareWork() })
+		x.Transport = &socketSearch{socketCommand: x}
+		x.Search(x.From.Caller, x.From.Only, func() bool { return !s.Closing() && s.HasSpareWork() })
 	}
-	return nil
-}
-
-// unreadThreadsCommand runs the command threads.unread.
-func (sv *Service) unreadThreadsCommand(s *conn.Socket, c *wire.Command) *request.Fault {
-	x := sv.newSocketCommand(s, c)
-	x.ListUnreadThreads(sv.caller(s), AllowedRooms(s), s.ChargeWork)
-	return nil
 }
 
 // socketSearch is the transport of a search. It runs in the home hub whenever it is not gathering.

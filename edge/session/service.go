@@ -19,6 +19,7 @@ import (
 	"muster/edge/feature/watch"
 	"muster/edge/hub"
 	"muster/edge/pass"
+	"muster/edge/pipeline"
 	"muster/edge/request"
 	"muster/edge/request/runner"
 	"muster/edge/transport/conn"
@@ -95,9 +96,8 @@ type Service struct {
 	profiles *profiles.Service
 	joins    lobby.Gate // for the rooms of this hub's shards
 
-	commands map[string]commandHandler
+	pipeline pipeline.Pipeline
 	openers  map[uint64]*opener // by socket ID
-	span     *tracing.Span      // of the command of this turn, until a handler takes it
 
 	pendingAcks   []*link.Up // see ackEvery
 	acksDue       time.Time
@@ -118,7 +118,7 @@ func New(cfg Config, g *hub.Group, f Features) *Dispatcher {
 			openers:  map[uint64]*opener{},
 			profiles: f.Profiles[h.Index],
 		}
-		sv.commands = sv.commandTable()
+		sv.pipeline = pipeline.Pipeline{Now: func() int64 { return int64(d.serverTime()) }, Handlers: sv.commandTable()}
 		sv.watch.OnSettled(sv.retryWatch)
 		return sv
 	})
@@ -188,26 +188,6 @@ func (sv *Service) attachMessage(s *conn.Socket, resume bool) *link.Attach {
 // home returns the service of a socket's home hub.
 func (d *Dispatcher) home(s *conn.Socket) *Service { return d.Services.Of(s.User.Shard) }
 
-// caller describes a socket's client with what may be read outside its home hub.
-func (d *Dispatcher) caller(s *conn.Socket) request.Caller {
-	return request.Caller{
-		App: s.User.Key.App, User: s.User.Key.ID, Device: s.Session.Device, Sessionless: s.Is(conn.Sessionless),
-		Level: d.cfg.Level, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription, Files: d.cfg.Files,
-		Ignored: d.cfg.Ignored, Members: d.cfg.Members,
-	}
-}
-
-// caller describes a socket's client in full.
-func (sv *Service) caller(s *conn.Socket) request.Caller {
-	from := sv.all.caller(s)
-	from.Session, from.Conn, from.Invisible = s.Session.ID, s.ID, Invisible(s.User)
-	from.Standing = userOf(s.User).standing
-	if x := stateOf(s).extra; x != nil {
-		from.Attributes = x.attributes
-	}
-	return from
-}
-
 // resendsRejected marks a socket whose client resends a rejected message under the same client_id on purpose.
 var resendsRejected = conn.NewFlag()
 
@@ -230,13 +210,4 @@ func (d *Dispatcher) startSpan(s *conn.Socket, c *wire.Command) *tracing.Span {
 		return nil
 	}
 	return d.cfg.Tracer.Command(request.Of(c).Name, s.User.Key.App, s.User.Key.ID)
-}
-
-// takeSpan returns the span of the running command. A command that was held back gets a new one.
-func (sv *Service) takeSpan(s *conn.Socket, c *wire.Command) (span *tracing.Span) {
-	span, sv.span = sv.span, nil
-	if span == nil {
-		span = sv.all.startSpan(s, c)
-	}
-	return span
 }

@@ -35,13 +35,13 @@ type state struct {
 // extra is the state that few sessions have.
 type extra struct {
 	claims     []ownClaim
-	outbox     *outboxReader   // nil if the device does not read its user's outbox
-	guest      time.Duration   // from the token
-	attributes string          // from the token
-	held       []*wire.Command // a command that holds back later ones, followed by those
-	heldCasts  []*wire.Command // likewise for a cast; see casts.go
-	overtaken  []*wire.Command // those of heldCasts that a later room.enter has outdated
-	delayed    bool            // the first of held has not started; see delayIfLarge
+	outbox     *outboxReader    // nil if the device does not read its user's outbox
+	guest      time.Duration    // from the token
+	attributes string           // from the token
+	held       []*socketCommand // a command that holds back later ones, followed by those
+	heldCasts  []*socketCommand // likewise for a cast; see casts.go
+	replies    chan *wire.Reply // of a sessionless socket
+	delayed    bool             // the first of held has not started; see delayIfLarge
 }
 
 // NewSocket is the allocator for conn.Config.

@@ -1,29 +1,24 @@
 package session
 
 import (
-	"context"
-
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
-	"muster/edge/feature/lobby"
 	"muster/edge/feature/rooms"
 	"muster/edge/hub"
+	"muster/edge/pipeline"
 	"muster/edge/request"
-	"muster/edge/request/runner"
 	"muster/edge/transport/conn"
 )
 
-// socketCommand is one command of a socket while it runs. It implements runner.Transport and lobby.Session.
+// socketCommand is one command of a socket. It implements pipeline.Client, runner.Transport and lobby.Session.
 //
-// It belongs to one hub at a time. It starts in the session's home hub, and returns there after Gather, Offload and
+// After Admit it belongs to one hub at a time. It starts in the home hub, and returns there after Gather, Offload and
 // Enter. Send moves it to the hub of the owner's shard, so that its reply is in order with that shard's pushes.
 // Commands of one socket reach a shard in the order in which they were sent, because a command that cannot be sent
 // at once holds back the later ones.
 type socketCommand struct {
-	runner.Run
+	pipeline.Execution
 	s       *conn.Socket
 	home    *Service
 	at      *Service // of the hub that it belongs to now
@@ -32,57 +27,21 @@ type socketCommand struct {
 	holding bool // later commands of the session wait for this one
 	large   bool // they wait until it is answered; see hasLargeReply
 	// switching has the same effect, or a join of the old lobby could overtake the switch.
-	switching bool
-	reserved  string       // the room for which it holds one of the session's places
-	offer     *rooms.Offer // until the response to a join arrives
-	entered   bool         // the leader has accepted the offer
-}
-
-func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketCommand {
-	x := &socketCommand{s: s, home: sv, at: sv, heavy: isCast(c) || userOf(s.User).account.Heavy()}
-	x.Transport, x.Command = x, c
-	return x
-}
-
-// forward runs a command that a core node owns.
-func (x *socketCommand) forward() {
-	s, sv, c := x.s, x.home, x.Command
-	if x.large = hasLargeReply(c); x.large {
-		userOf(s.User).largeReplies++
-	}
-	x.switching = c.GetRoomJoin().GetSwitch() || c.GetRoomCreate().GetSwitch() || c.GetQueueJoin().GetSwitch()
-	if x.large || x.switching {
-		x.Hold()
-	}
-	x.span = sv.takeSpan(s, x.Command)
-	if !lobby.Handles(x.Command) {
-		from := sv.caller(s)
-		from.Resender = resenderOf(s, c)
-		x.Start(from, sv.cfg.Check())
-		return
-	}
-	directory := chargedDirectory(s, sv.all.features.Directory)
-	join := &lobby.Join{Run: &x.Run, From: sv.caller(s), Only: AllowedRooms(s), Directory: directory}
-	if !s.Is(conn.Sessionless) {
-		join.Session = x
-	}
-	join.Start()
-}
-
-// rejectThroughOwner rejects a valid command for good, unless its owner has already applied another copy.
-func (sv *Service) rejectThroughOwner(s *conn.Socket, c *wire.Command, err *wire.Error) {
-	from := sv.caller(s)
-	from.Resender = resenderOf(s, c)
-	sv.newSocketCommand(s, c).RejectThroughOwner(from, err)
+	switching     bool
+	overtaken     bool         // a later room.enter has outdated this one
+	awaitsWatches bool         // see watchCommand
+	reserved      string       // the room for which it holds one of the session's places
+	offer         *rooms.Offer // until the response to a join arrives
+	entered       bool         // the leader has accepted the offer
 }
 
 func (x *socketCommand) Hold() {
 	switch {
 	case x.holding: // a second hold would drop the commands that already wait
 	case isCast(x.Command):
-		stateOf(x.s).ensureExtra().heldCasts = []*wire.Command{x.Command}
+		stateOf(x.s).ensureExtra().heldCasts = []*socketCommand{x}
 	default:
-		holdBehind(x.s, x.Command)
+		x.holdBehind()
 	}
 	x.holding = true
 }
@@ -94,13 +53,17 @@ func (x *socketCommand) handOver(step func()) {
 	x.holding = untilAnswered
 	step()
 	if holding && isCast(x.Command) {
-		from.hub.Pass(x.s.User.Shard, func() { x.home.releaseCasts(x.s) })
+		from.hub.Pass(x.s.User.Shard, func() { releaseCasts(x.s) })
 	} else if holding {
-		from.hub.Pass(x.s.User.Shard, func() { x.home.releaseHeld(x.s, 1) })
+		from.hub.Pass(x.s.User.Shard, func() { releaseHeld(x.s, 1) })
 	}
 }
 
 func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
+	if len(queries) == 0 {
+		then(nil)
+		return
+	}
 	if len(queries) == 1 && queries[0].GetAsk().GetViewers() != "" && x.at == x.home {
 		x.gatherViewers(queries[0], then)
 		return
@@ -128,6 +91,12 @@ func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
 		})
 		return link.WorkPerLookup * len(up.GetAsk().GetConsent().GetUsers())
 	})
+}
+
+func (x *socketCommand) Call(up *link.Up) (*link.Down, error) {
+	d, err := x.home.all.features.Directory(up)
+	x.s.ChargeWork(d.Work())
+	return d, err
 }
 
 func (x *socketCommand) Offload(work, then func()) {
@@ -186,9 +155,9 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 			x.sendVeto(sv, up.Vetoed(link.Code_FULL, cached.GetResult().Message), cached)
 		case cached != nil:
 			sv.hub.CallCached(up.Shard, up, span, cached, receive)
-		case act.GetCommand() != nil && act.GetCommand().GetCast() == nil: // a move ends sooner than a client's backoff
+		case act.GetCommand() != nil && act.GetCommand().GetCast() == nil, act.GetPublish() != nil:
 			x.offer.AddTo(act)
-			sv.hub.Call(up.Shard, up, span, receive)
+			sv.hub.Call(up.Shard, up, span, receive) // a move ends sooner than a client's backoff
 		default:
 			sv.hub.CallNow(up.Shard, up, span, receive)
 		}
@@ -248,25 +217,13 @@ func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
 			x.s.Reject(x.Command.Id, err)
 		case large:
 			x.s.Reply(r) // at once, so that the next command finds out whether the client is reading
-		case r.GetLobbyToken() != nil:
-			go x.home.all.replySigned(x.s, r)
 		default:
-			AllowedRooms(x.s).Narrow(r)
+			x.From.Only.Narrow(r)
 			if !x.s.RepeatSmaller(x.Command, r) {
 				x.at.hub.Out.PostReply(x.s, r)
 			}
 		}
 	})
-}
-
-// replySigned signs the join token in a lobby's reply and sends it. It may block while the key is fetched.
-func (d *Dispatcher) replySigned(s *conn.Socket, r *wire.Reply) {
-	r = proto.CloneOf(r) // its body belongs to the link message
-	if err := d.cfg.Passes.Sign(context.Background(), s.User.Key.App, r.GetLobbyToken()); err != nil {
-		s.Reject(r.Id, wire.CodeNotReady.Error(err.Error(), request.RetryDelay))
-		return
-	}
-	s.Reply(r)
 }
 
 func (x *socketCommand) Reserve(room string) bool {

@@ -5,7 +5,6 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/feature/lobby"
 	"muster/edge/request"
 	"muster/edge/transport/conn"
 )
@@ -20,15 +19,19 @@ func hasLargeReply(c *wire.Command) bool {
 	return m != nil && m.Limit == 0 && m.After == ""
 }
 
+func (x *socketCommand) Charge() *wire.Error { return x.s.ChargeCommand(x.Command) }
+
 // admitWork is the gate for the cost of commands. It charges what a command is expected to cost, or rejects the command
 // and returns false. Call it in the socket's home hub.
-func admitWork(s *conn.Socket, c *wire.Command) bool {
-	switch {
+func (x *socketCommand) admitWork() bool {
+	s, c := x.s, x.Command
+	switch overdrawn := x.checkBudget(); {
 	case isCast(c): // see conn.Socket.ChargeFanout
 		return true
-	case rejectIfOverdrawn(s, c):
+	case overdrawn != nil:
+		x.Finish(nil, overdrawn)
 	case hasLargeReply(c) && (s.Congested() || userOf(s.User).largeReplies >= maxLargeReplies):
-		s.Reject(c.Id, wire.CodeBusy.Error("earlier large replies have not been read yet", request.RetryDelay))
+		x.Finish(nil, wire.CodeBusy.Error("earlier large replies have not been read yet", request.RetryDelay))
 	default:
 		s.ChargeWork(request.Work(c) + link.WorkPerInputKiB*proto.Size(c)>>10)
 		return true
@@ -36,15 +39,14 @@ func admitWork(s *conn.Socket, c *wire.Command) bool {
 	return false
 }
 
-// rejectIfOverdrawn rejects a command, and returns true, if its user has no budget left.
-func rejectIfOverdrawn(s *conn.Socket, c *wire.Command) bool {
+// checkBudget returns an error if the command's user has no budget left.
+func (x *socketCommand) checkBudget() *wire.Error {
+	c, wait := x.Command, x.s.WorkWait()
 	outboxAck := c.GetAck() != nil && len(c.GetAck().Rooms) == 0 // dropping it would cause redeliveries
-	wait := s.WorkWait()
 	if wait == 0 || outboxAck || isCast(c) {
-		return false
+		return nil
 	}
-	s.RejectWork(c.Id, wait)
-	return true
+	return x.s.Overdrawn(wait)
 }
 
 // chargeResponse charges the work that a shard reports, as far as admitWork has not foreseen it.
@@ -53,14 +55,5 @@ func chargeResponse(s *conn.Socket, c *wire.Command, d *link.Down) {
 		s.ChargeFanout(c.GetCast(), work)
 	} else if work > link.WorkPerCommand {
 		s.ChargeWork(work - request.Work(c))
-	}
-}
-
-// chargedDirectory returns a directory that charges its queries to a socket's user.
-func chargedDirectory(s *conn.Socket, directory lobby.Directory) lobby.Directory {
-	return func(up *link.Up) (*link.Down, error) {
-		d, err := directory(up)
-		s.ChargeWork(d.Work())
-		return d, err
 	}
 }

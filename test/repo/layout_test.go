@@ -242,7 +242,9 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},
 	"edge/request/runner": {
-		module:     []string{"actors/chat/search/query", "actors/link", "clients/wire", "edge/hooks", "edge/request"},
+		module: []string{
+			"actors/chat/search/query", "actors/link", "clients/wire", "edge/hooks", "edge/pass", "edge/request",
+		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"edge/demo/assistant": {module: []string{"clients/go/backend"}},
@@ -275,10 +277,11 @@ var rules = map[string]rule{
 	"edge/feature/catalog":  edgeFeature(),
 	"edge/feature/archive":  edgeFeature("actors/chat/archive"),
 	"edge/feature/profiles": edgeFeature("edge/feature/rooms"),
+	"edge/pipeline":         edgeFeature("edge/feature/catalog", "edge/feature/lobby"),
 	"edge/session": edgeFeature(
 		"edge/feature/watch", "edge/feature/rooms", "edge/feature/chat", "edge/feature/lobby", "edge/auth",
 		"edge/pass", "actors/tracing",
-		"edge/feature/catalog", "edge/feature/profiles", "edge/admission",
+		"edge/pipeline", "edge/feature/profiles", "edge/admission",
 	),
 	"edge": {
 		module: []string{

@@ -81,6 +81,10 @@ func (snap *Snapshot) Frames(part ReplyPart) (frames [][]byte) {
 }
 
 func (snap *Snapshot) write(part ReplyPart) {
+	if snap.Socket.Is(conn.Sessionless) {
+		snap.Socket.Send(part(0, snap.presences(), snap.pending, true))
+		return
+	}
 	for _, frame := range snap.Frames(part) {
 		snap.Socket.Write(frame)
 	}

@@ -24,7 +24,6 @@ func NewGroup(newSocket func() *conn.Socket) *hub.Group {
 
 // NewSocket adds a socket that nobody reads from.
 func NewSocket(g *hub.Group) *conn.Socket {
-	s, _ := g.Conns.NewSocket("")
-	s.OpenPipe()
+	s, _ := g.Conns.NewSessionless()
 	return s
 }

@@ -35,7 +35,7 @@ type contentItem struct {
 // ContentCheck returns what the hook must approve before a client's command runs, or nil. Messages and their files are
 // checked later, by [Run.Start].
 func (m *Moderation) ContentCheck(app, user string, c *wire.Command) *ContentCheck {
-	if len(m.Content) == 0 {
+	if m == nil || len(m.Content) == 0 {
 		return nil
 	}
 	check := &ContentCheck{App: app, User: user, Command: c.Name(), hook: m, failOpen: true}

@@ -6,7 +6,7 @@
 //
 //	run.go          the steps of a command: route, consult other shards, submit
 //	moderation.go   the moderation hook, which runs before a message is submitted
-//	files.go        verifying a message's files, and signing URLs
+//	files.go        verifying a message's files; sign.go signs URLs and join tokens
 //	forward.go      copying the files of a forwarded message
 //	reports.go      collecting what a report keeps
 //	fanout.go       commands that address several rooms

@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"cmp"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/request"
@@ -10,11 +12,7 @@ import (
 // shard without expecting a response. A lost ack needs no retry, because the room's next leader reports its position.
 func (r *Run) AckRooms(from request.Caller, send func(*link.Up)) {
 	c := r.Command
-	r.Transport.Gather(request.Prerequisites(from, c), func(responses []*link.Down) {
-		if err := r.Transport.Refusal(responses[0]); err != nil {
-			r.Transport.Finish(nil, err)
-			return
-		}
+	r.gatherAll(request.Prerequisites(from, c), func(responses []*link.Down) {
 		for _, at := range c.GetAck().Rooms {
 			send(request.RoomAck(from, at, responses[0].GetAnswer().Viewers))
 		}
@@ -48,15 +46,52 @@ func (r *Run) ReadHistories(from request.Caller) {
 // ReadProfiles runs the command profiles for the backend.
 func (r *Run) ReadProfiles(from request.Caller) {
 	queries := request.ProfileQueries(from.App, from.User, r.Command.GetProfiles().Users)
-	r.Transport.Gather(queries, func(responses []*link.Down) {
+	r.gatherAll(queries, func(responses []*link.Down) {
 		var found []*wire.Profile
 		for _, d := range responses {
-			if err := r.Transport.Refusal(d); err != nil {
-				r.Transport.Finish(nil, err)
-				return
-			}
 			found = append(found, d.GetAnswer().GetProfiles()...)
 		}
 		r.Transport.Finish(request.ProfilesReply(r.Command, found), nil)
+	})
+}
+
+// ListConversations runs the command conversations for the backend.
+func (r *Run) ListConversations(from request.Caller) {
+	r.gatherAll([]*link.Up{request.ListOf(from.App, from.User)}, func(responses []*link.Down) {
+		listed, byRoom := request.Listed(responses[0]), map[string]*wire.Conversation{}
+		for _, c := range listed {
+			byRoom[c.Room] = c
+		}
+		r.gatherSummaries(from, listed, func(summaries []*wire.Conversation) {
+			request.Stand(byRoom, summaries)
+			page := request.Page(r.Command.GetConversations(), byRoom)
+			r.Transport.Finish(&wire.Reply{Body: &wire.Reply_Conversations{Conversations: page}}, nil)
+		})
+	})
+}
+
+// gatherSummaries reads the state of a user's conversations from their rooms' shards, which activates no room.
+func (r *Run) gatherSummaries(from request.Caller, listed []*wire.Conversation, then func([]*wire.Conversation)) {
+	var byShard [link.Shards]*link.Follow
+	var queries []*link.Up
+	for _, c := range listed {
+		n := link.ShardOf(from.App, link.KindRoom, c.Room)
+		if byShard[n] == nil {
+			byShard[n] = &link.Follow{App: from.App, User: from.User, Once: true}
+			queries = append(queries, &link.Up{Shard: n, Body: &link.Up_Follow{Follow: byShard[n]}})
+		}
+		byShard[n].Rooms = append(byShard[n].Rooms, c.Room)
+	}
+	r.Transport.Gather(queries, func(responses []*link.Down) {
+		var summaries []*wire.Conversation
+		for _, d := range responses {
+			f := d.GetFollowing()
+			if f.GetPush() == nil {
+				r.Transport.Finish(nil, request.SocketError(cmp.Or(f.GetCode(), link.Code_MOVING), f.GetMessage()))
+				return
+			}
+			summaries = append(summaries, request.Followed(f)...)
+		}
+		then(summaries)
 	})
 }

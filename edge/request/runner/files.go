@@ -62,37 +62,6 @@ func downloadLinks(from request.Caller, room string, files []*wire.Attachment) (
 	return from.Files.SignDownload(from.App, room, reply)
 }
 
-// submitAndSign submits upload or download, and adds the URLs to the reply.
-func (r *Run) submitAndSign(store request.FileStore) {
-	app, room := r.Messages[0].GetAct().App, r.Messages[0].GetAct().Room
-	r.Submit(func(reply *wire.Reply, err *wire.Error) {
-		if reply.GetUpload().GetFile() == nil && reply.GetDownload() == nil {
-			r.Transport.Finish(reply, err)
-			return
-		}
-		r.Transport.Offload(func() { err = signReply(store, app, room, reply) }, func() {
-			r.Transport.Finish(reply, err)
-		})
-	})
-}
-
-func signReply(store request.FileStore, app, room string, reply *wire.Reply) *wire.Error {
-	if m := reply.GetUpload(); m != nil {
-		signed, err := store.SignUpload(app, room, m)
-		if err != nil {
-			return storeUnavailable("upload")
-		}
-		reply.Body = &wire.Reply_Upload{Upload: signed}
-		return nil
-	}
-	signed, err := store.SignDownload(app, room, reply.GetDownload())
-	if err != nil {
-		return storeUnavailable("download")
-	}
-	reply.Body = &wire.Reply_Download{Download: signed}
-	return nil
-}
-
 func storeUnavailable(what string) *wire.Error {
 	return wire.CodeNotReady.Error(what+": the file store is not available", request.RetryDelay)
 }

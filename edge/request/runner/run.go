@@ -5,6 +5,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/pass"
 	"muster/edge/request"
 )
 
@@ -18,6 +19,8 @@ type Transport interface {
 	Hold()
 	// Gather sends queries and passes their responses to then, in the same order. A missing response is nil.
 	Gather(queries []*link.Up, then func(responses []*link.Down))
+	// Call sends a query and waits for its response. Use it only where blocking is allowed.
+	Call(query *link.Up) (*link.Down, error)
 	// Offload runs work, which may block, and then calls then.
 	Offload(work, then func())
 	// Send sends the run's Messages in order, and passes each response to its Receive method. The transport resends
@@ -34,8 +37,10 @@ type Transport interface {
 // Only one step of a Run is active at a time, so it needs no lock. Messages may be modified only before Submit.
 type Run struct {
 	Transport Transport
+	Passes    *pass.Issuer
 	Command   *wire.Command
 	Messages  []*link.Up // for the command's owner; all go to the same shard
+	Response  *link.Down // to the last of Messages that was answered
 
 	entry   *request.Command
 	ignored request.IgnoredLog
@@ -47,25 +52,23 @@ type Run struct {
 
 // Start runs the command to its end. hook is nil if the caller's messages are not moderated.
 func (r *Run) Start(from request.Caller, hook *Moderation) {
-	r.Route(from, r.Command)
-	if queries := request.Prerequisites(from, r.Command); queries != nil {
+	c := r.Command
+	r.Route(from, c)
+	switch queries := request.Prerequisites(from, c); {
+	case queries != nil:
 		r.Transport.Hold() // or a message could overtake the command that admits its sender
 		r.Consult(queries, func() { r.Submit(nil) })
-	} else if len(r.Command.GetSend().GetFiles()) > 0 && !r.Command.Cancel {
+	case len(c.GetSend().GetFiles()) > 0 && !c.Cancel:
 		r.verifyFiles(from, hook)
-	} else if r.Command.GetSend().GetForward() != nil && !r.Command.Cancel {
+	case c.GetSend().GetForward() != nil && !c.Cancel:
 		r.forwardMessage(from, hook)
-	} else if r.Command.GetUpload() != nil || r.Command.GetDownload() != nil {
-		r.submitAndSign(from.Files)
-	} else if r.Command.GetReport() != nil {
+	case isSigned(c):
+		r.submitAndSign(from)
+	case c.GetReport() != nil:
 		r.submitReport(from)
-	} else if r.Command.GetReportFiles() != nil {
-		r.signReportFiles(from)
-	} else if r.Command.GetRoomMembers().GetQuery() != "" {
-		r.searchMembers(from)
-	} else if hook.checksFinishedText(r.Command) {
+	case hook.checksFinishedText(c):
 		hook.approveFinishedText(r, from, func() { r.submitModerated(hook) })
-	} else {
+	default:
 		r.submitModerated(hook)
 	}
 }
@@ -87,10 +90,6 @@ func (r *Run) Route(from request.Caller, c *wire.Command) {
 // Consult sends the queries of [request.Prerequisites], adds their answers to the command's message, and calls then.
 // If a query fails, it vetoes the command, or else finishes the run instead.
 func (r *Run) Consult(queries []*link.Up, then func()) {
-	if len(queries) == 0 {
-		then()
-		return
-	}
 	r.Transport.Gather(queries, func(responses []*link.Down) {
 		for _, d := range responses {
 			err := r.Transport.Refusal(d)
@@ -106,6 +105,26 @@ func (r *Run) Consult(queries []*link.Up, then func()) {
 		}
 		then()
 	})
+}
+
+// gatherAll is Transport.Gather for queries that must all succeed. Otherwise it finishes the run.
+func (r *Run) gatherAll(queries []*link.Up, then func([]*link.Down)) {
+	r.Transport.Gather(queries, func(responses []*link.Down) {
+		for _, d := range responses {
+			if err := r.Transport.Refusal(d); err != nil {
+				r.Transport.Finish(nil, err)
+				return
+			}
+		}
+		then(responses)
+	})
+}
+
+// FinishAfter finishes the run with a reply, once fill has set its body. fill may block.
+func (r *Run) FinishAfter(fill func(*wire.Reply) *wire.Error) {
+	var err *wire.Error
+	reply := &wire.Reply{Id: r.Command.Id}
+	r.Transport.Offload(func() { err = fill(reply) }, func() { r.Transport.Finish(reply, err) })
 }
 
 // veto makes Submit reject the command with an error that the edge node has found. Only the owner knows whether another
@@ -156,6 +175,7 @@ func (r *Run) Receive(response *link.Down) bool {
 	if r.pending == 0 {
 		return false
 	}
+	r.Response = response
 	if err := r.Transport.Refusal(response); err != nil {
 		r.pending = 0
 		if r.vetoed != nil && !err.Retryable && wire.Code(err.Code) != wire.CodeIDReused {

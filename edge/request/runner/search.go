@@ -72,11 +72,7 @@ func (r *Run) Search(from request.Caller, only request.Only, affordable func() b
 		s.begin([]string{s.room})
 		return
 	}
-	r.Transport.Gather([]*link.Up{request.ListOf(from.App, from.User)}, func(responses []*link.Down) {
-		if err := r.Transport.Refusal(responses[0]); err != nil {
-			r.Transport.Finish(nil, err)
-			return
-		}
+	r.gatherAll([]*link.Up{request.ListOf(from.App, from.User)}, func(responses []*link.Down) {
 		var rooms []string
 		for _, c := range request.Listed(responses[0]) {
 			if only.Has(c.Room) {

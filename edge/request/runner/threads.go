@@ -45,51 +45,24 @@ func (r *Run) ListUnreadThreads(from request.Caller, only request.Only, charge f
 		return
 	}
 	l := &threadList{Run: r, from: from, positions: positions}
-	r.Transport.Gather([]*link.Up{request.ListOf(from.App, from.User)}, func(responses []*link.Down) {
-		if err := r.Transport.Refusal(responses[0]); err != nil {
-			r.Transport.Finish(nil, err)
-			return
-		}
-		var byShard [link.Shards]*link.Follow
-		var queries []*link.Up
+	r.gatherAll([]*link.Up{request.ListOf(from.App, from.User)}, func(responses []*link.Down) {
 		listed := request.Listed(responses[0])
 		charge(min(link.WorkPerRoom*len(listed), request.MaxListWork))
-		for _, c := range listed {
-			if _, unfinished := positions[hashRoom(c.Room)]; !only.Has(c.Room) || positions != nil && !unfinished {
-				continue
-			}
-			n := link.ShardOf(from.App, link.KindRoom, c.Room)
-			if byShard[n] == nil {
-				byShard[n] = &link.Follow{App: from.App, User: from.User, Once: true}
-				queries = append(queries, &link.Up{Shard: n, Body: &link.Up_Follow{Follow: byShard[n]}})
-			}
-			byShard[n].Rooms = append(byShard[n].Rooms, c.Room)
-		}
-		l.gather(queries, l.askRooms)
+		listed = slices.DeleteFunc(listed, func(c *wire.Conversation) bool {
+			_, unfinished := positions[hashRoom(c.Room)]
+			return !only.Has(c.Room) || positions != nil && !unfinished
+		})
+		r.gatherSummaries(from, listed, l.askRooms)
 	})
 }
 
-func (l *threadList) gather(queries []*link.Up, then func([]*link.Down)) {
-	if len(queries) == 0 {
-		then(nil)
-	} else {
-		l.Transport.Gather(queries, then)
-	}
-}
-
 // askRooms asks the rooms whose summaries have unread replies for their threads.
-func (l *threadList) askRooms(summaries []*link.Down) {
+func (l *threadList) askRooms(summaries []*wire.Conversation) {
 	var rooms []*listedRoom
-	for _, d := range summaries {
-		if d.GetFollowing().GetPush() == nil {
-			l.Transport.Finish(nil, wire.CodeMoving.Error("", request.RetryDelay))
-			return
-		}
-		for _, c := range request.Followed(d.GetFollowing()) {
-			if c.UnreadReplies > 0 {
-				position := searchedRoom{id: c.Room, next: l.positions[hashRoom(c.Room)]}
-				rooms = append(rooms, &listedRoom{searchedRoom: position})
-			}
+	for _, c := range summaries {
+		if c.UnreadReplies > 0 {
+			position := searchedRoom{id: c.Room, next: l.positions[hashRoom(c.Room)]}
+			rooms = append(rooms, &listedRoom{searchedRoom: position})
 		}
 	}
 	queries := make([]*link.Up, len(rooms))
@@ -97,7 +70,7 @@ func (l *threadList) askRooms(summaries []*link.Down) {
 		m := &wire.Threads{Room: r.id, Before: r.next.Before, Unread: true}
 		queries[i] = request.ThreadsStep(l.from, m, len(rooms))
 	}
-	l.gather(queries, func(responses []*link.Down) {
+	l.Transport.Gather(queries, func(responses []*link.Down) {
 		for i, d := range responses {
 			page, code := d.GetResult().GetReply().GetThreads(), d.GetResult().GetCode()
 			if page == nil && code != link.Code_NOT_FOUND && code != link.Code_ENDED { // the user has just left

@@ -17,13 +17,9 @@ func (r *Run) ListTurns(from request.Caller, only request.Only) {
 	for n := range queries {
 		queries[n] = &link.Up{Shard: uint32(n), Body: &link.Up_Ask{Ask: &link.Ask{App: from.App, What: query}}}
 	}
-	r.Transport.Gather(queries, func(responses []*link.Down) {
+	r.gatherAll(queries, func(responses []*link.Down) {
 		var games []*wire.OwnGame
 		for _, d := range responses {
-			if err := r.Transport.Refusal(d); err != nil {
-				r.Transport.Finish(nil, err)
-				return
-			}
 			games = append(games, d.GetAnswer().GetGames()...)
 		}
 		games = slices.DeleteFunc(games, func(g *wire.OwnGame) bool { return !only.Has(g.Room) })

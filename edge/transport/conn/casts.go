@@ -20,7 +20,7 @@ func castTokens(m *wire.Cast) int {
 	return min(1+max(len(m.GetBody())-1, 0)/wire.MaxCast, castFactor)
 }
 
-// chargeCast is chargeCommand for a cast.
+// chargeCast is takeTokens for a cast.
 func (s *Socket) chargeCast(m *wire.Cast, now time.Duration) (wait time.Duration, ok, abusive bool) {
 	rate, burst := castFactor*s.server.cfg.ConnRate, castFactor*s.server.cfg.ConnBurst
 	if _, ok := s.limit.hardCasts.take(now, abuseFactor*rate, abuseFactor*burst); !ok {

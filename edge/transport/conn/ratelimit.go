@@ -96,9 +96,24 @@ func (srv *Server) RateLimits() *wire.SessionLimits {
 	}
 }
 
-// chargeCommand charges a command to its socket and its user. A client is abusive if it ignores RATE_LIMITED errors,
+// ChargeCommand returns an error if a command exceeds a rate limit. Only the reading goroutine may call it.
+func (s *Socket) ChargeCommand(c *wire.Command) *wire.Error {
+	s.server.Count.Commands.Add(1)
+	wait, ok, abusive := s.takeTokens(c)
+	switch {
+	case ok:
+		return nil
+	case abusive:
+		s.Close(rateLimited)
+	default:
+		s.server.Count.RateLimited.Add(1)
+	}
+	return wire.CodeRateLimited.Error("", wait)
+}
+
+// takeTokens charges a command to its socket and its user. A client is abusive if it ignores RATE_LIMITED errors,
 // or acks far more often than necessary.
-func (s *Socket) chargeCommand(c *wire.Command) (wait time.Duration, ok, abusive bool) {
+func (s *Socket) takeTokens(c *wire.Command) (wait time.Duration, ok, abusive bool) {
 	now, rate, burst := time.Since(s.server.start), s.server.cfg.ConnRate, s.server.cfg.ConnBurst
 	if CountsAsCast(c) {
 		return s.chargeCast(c.GetCast(), now)

@@ -1,6 +1,7 @@
 package conn
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -234,8 +235,10 @@ func (s *Socket) decodeCommands(frame []byte) error {
 			s.server.handler.Open(s, c, unknown, bad)
 		case wire.IsPing(line): // a client that collects its lines, as over SSE, sends a pong among commands
 			s.chargeFrame()
+		case bad != nil || c.Method == nil:
+			s.rejectMalformed(c, bad)
 		default:
-			s.HandleCommand(c, unknown, bad)
+			s.server.handler.Command(s, c, unknown)
 		}
 		if s.Closing() {
 			break
@@ -244,28 +247,13 @@ func (s *Socket) decodeCommands(frame []byte) error {
 	return nil
 }
 
-// HandleCommand applies the rate limits to a command of an authenticated socket, and passes it to the handler if it is
-// well-formed. Only the reading goroutine may call it.
-func (s *Socket) HandleCommand(c *wire.Command, unknown []wire.UnknownField, bad *wire.FieldError) {
-	s.server.Count.Commands.Add(1)
-	wait, ok, abusive := s.chargeCommand(c)
-	switch {
-	case abusive:
-		s.Close(rateLimited)
-	case !ok:
-		s.server.Count.RateLimited.Add(1)
-		id := c.Id
-		if bad != nil {
-			id = bad.ID
-		}
-		s.Reject(id, wire.CodeRateLimited.Error("", wait))
+func (s *Socket) rejectMalformed(c *wire.Command, bad *wire.FieldError) {
+	switch limited := s.ChargeCommand(c); {
 	case bad != nil:
-		s.Reject(bad.ID, wire.CodeBadRequest.Error(bad.Error(), 0))
-	case c.Method == nil && c.Id == 0:
+		s.Reject(bad.ID, cmp.Or(limited, wire.CodeBadRequest.Error(bad.Error(), 0)))
+	case c.Id == 0 && limited == nil:
 		s.Fail(wire.CloseUnknownCommand)
-	case c.Method == nil:
-		s.Reject(c.Id, wire.CodeMethodNotFound.Error("", 0))
 	default:
-		s.server.handler.Command(s, c, unknown)
+		s.Reject(c.Id, cmp.Or(limited, wire.CodeMethodNotFound.Error("", 0)))
 	}
 }

@@ -120,6 +120,21 @@ func (srv *Server) NewSocket(addr string) (*Socket, *wire.Error) {
 	return s, nil
 }
 
+// Requester is the State of a sessionless socket. It receives the reply, in any goroutine.
+type Requester interface{ Answer(*wire.Reply) }
+
+// NewSessionless returns a socket without a connection, which stands for one request in the hubs and in the node's
+// limits. It drops all frames. The caller acts as its reading goroutine.
+func (srv *Server) NewSessionless() (*Socket, *wire.Error) {
+	s, err := srv.NewSocket("")
+	if err == nil {
+		s.Set(Sessionless|disconnected, true)
+		s.out.abandon()
+		s.register()
+	}
+	return s, err
+}
+
 // register adds a socket that has its transport to the table. If the server has stopped, it closes the socket and
 // returns false.
 func (s *Socket) register() bool {

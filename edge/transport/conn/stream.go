@@ -64,14 +64,6 @@ func framesToEvents(frames []byte) (events []byte, last bool) {
 	return events, false
 }
 
-// OpenPipe gives a socket from NewSocket an in-memory transport, and returns the end from which its events are read.
-// The caller acts as the reading goroutine. ok is false if the server has stopped.
-func (s *Socket) OpenPipe() (events net.Conn, ok bool) {
-	near, far := net.Pipe()
-	s.nc.Conn = &stream{Conn: near}
-	return far, s.register()
-}
-
 // OpenStream answers a request with a stream of server-sent events. It hijacks the connection, so that a client that
 // does not read is detected as early as on a WebSocket.
 func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request) *wire.Error {
@@ -144,7 +136,7 @@ func (srv *Server) ReceivePost(m *link.Post) *link.Answer {
 		return ended
 	}
 	t, _ := s.nc.Conn.(*stream)
-	if t == nil || s.Is(Sessionless) || subtle.ConstantTimeCompare([]byte(t.secret), []byte(m.Secret)) == 0 {
+	if t == nil || subtle.ConstantTimeCompare([]byte(t.secret), []byte(m.Secret)) == 0 {
 		return ended
 	}
 	t.reading.Lock()

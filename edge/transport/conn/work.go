@@ -42,10 +42,10 @@ func (s *Socket) ChargeReply(bytes int) { s.ChargeWork(link.WorkPerReplyKiB * by
 // WorkWait returns how long the user must wait before their next command, or 0.
 func (s *Socket) WorkWait() time.Duration { return s.server.workWait(s.User.work.v.Load(), workBurst) }
 
-// RejectWork answers a command that the user must not send for another wait.
-func (s *Socket) RejectWork(id uint64, wait time.Duration) {
+// Overdrawn counts and returns the error for a command that the user must not send for another wait.
+func (s *Socket) Overdrawn(wait time.Duration) *wire.Error {
 	s.server.Count.RateLimited.Add(1)
-	s.Reject(id, wire.CodeRateLimited.Error("the user's recent commands were too expensive", wait))
+	return wire.CodeRateLimited.Error("the user's recent commands were too expensive", wait)
 }
 
 // CanPoll reports whether the user has three quarters of their budget left. What a watched list costs depends on other

@@ -11,6 +11,9 @@ func (s *Socket) Send(r *wire.Reply) {
 	*holder = r.AppendJSON(NewFrame((*holder)[:0]))
 	if r.Id != 0 {
 		s.ChargeReply(len(*holder))
+		if s.Is(Sessionless) {
+			s.State.(Requester).Answer(r)
+		}
 	}
 	s.Deliver(SealFrame(*holder), false)
 }
