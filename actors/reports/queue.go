@@ -118,14 +118,16 @@ func (s *step) handleList(m *wire.ReportList) kernel.Reply {
 			break
 		}
 		r.ExpiresAt = s.env.expiry(r)
-		page.Reports, bytes = append(page.Reports, r), bytes+proto.Size(r)
+		if r.ExpiresAt > uint64(s.now) {
+			page.Reports, bytes = append(page.Reports, r), bytes+proto.Size(r)
+		}
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_ReportList{ReportList: page}}}
 }
 
 func (s *step) handleGet(id uint64) kernel.Reply {
 	r := readReport(s.rows, id)
-	if r == nil {
+	if r == nil || s.env.expiry(r) <= uint64(s.now) {
 		return kernel.Reject(core.NotFound, "there is no open report %d", id)
 	}
 	r.ExpiresAt = s.env.expiry(r)

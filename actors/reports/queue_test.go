@@ -207,3 +207,13 @@ func TestErasureReachesEveryCopy(t *testing.T) {
 		f.expectEmpty()
 	}
 }
+
+func TestExpiredReportIsGoneBeforeItsTimer(t *testing.T) {
+	f := newFixture(t)
+	id := f.reportMessage("ann", "1", "")
+	f.now = f.now.Add(f.env.KeepReports)
+	got := f.step(actorstest.Command("", fmt.Sprintf(`"report.get":{"report":%d}`, id))).Reply
+	if listed := f.list(""); got.OK() || len(listed) > 0 {
+		t.Errorf("report.get succeeds: %v, and report.list has %d reports", got.OK(), len(listed))
+	}
+}
