@@ -57,7 +57,9 @@ func (s *Step) handleDeleteAll(me *schema.Member, m *wire.DeleteAll) kernel.Repl
 	s.Write(schema.MemberRow(m.Author), author)
 	deletion := &schema.Deletion{Author: s.memberNumber(m.Author), Next: author.LastEntry, Floor: floor}
 	h.Deletions = slices.Insert(h.Deletions, 0, deletion)
+	othersAt := h.DeletionAt
 	s.continueDeletion()
+	h.DeletionAt = core.Earlier(h.DeletionAt, othersAt)
 	return s.replyToDeleteAll(m)
 }
 

@@ -107,7 +107,7 @@ func (s *Step) updateAllLists() {
 	for at, m := range schema.ScanMembers(s.Rows, from) {
 		n++
 		if n > listsPerStep {
-			s.head.ListCursor, s.head.MaintenanceAt = at.ID, s.Now+1
+			s.head.ListCursor, s.head.MaintenanceAt = at.ID, core.Earlier(s.head.MaintenanceAt, s.Now+1)
 			return
 		}
 		if m.IsMember() {

@@ -3,7 +3,6 @@ package chat
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"muster/actors/chat/schema"
 	"muster/actors/core"
@@ -35,7 +34,7 @@ func (s *Step) maintain() {
 		return
 	}
 	s.head.MaintenanceAt = s.trimLog(trimsPerTimer)
-	s.Out.Unfinished = s.head.MaintenanceAt == s.Now+1
+	s.Out.Unfinished = s.Out.Unfinished || s.head.MaintenanceAt == s.Now+1
 	s.updateAllLists()
 	s.WriteHead()
 }
@@ -169,11 +168,7 @@ func (s *Step) countBytes() {
 
 // trimOnSend trims a few entries with each new message, so that a full log does not grow however busy the room is.
 func (s *Step) trimOnSend() {
-	overdue := s.head.MaintenanceAt <= s.Now
-	if !overdue && !s.isOverfull() {
-		return
-	}
-	if next := s.trimLog(trimsPerSend); overdue && s.head.ListCursor == "" {
-		s.head.MaintenanceAt = max(next, s.Now+time.Minute.Milliseconds())
+	if s.isOverfull() {
+		s.trimLog(trimsPerSend)
 	}
 }

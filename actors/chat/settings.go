@@ -111,7 +111,7 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 	}
 	s.Effects.RevokedAll = change.Enter != ""
 	if change.KeepMs != nil || change.KeepBytes != nil {
-		s.head.MaintenanceAt = s.Now + 1
+		s.head.MaintenanceAt = core.Earlier(s.head.MaintenanceAt, s.Now+1)
 	}
 	if wasClosed != s.room.settings.GetClosed() {
 		s.head.ListCursor, s.head.ReopenedByBackend = "\x00", wasClosed && s.In.Backend

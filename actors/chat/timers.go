@@ -18,13 +18,11 @@ type job struct {
 	// deadline is set for work that users wait for. The room stays in memory, and gets a punctual timer then.
 	deadline func(*Room) int64
 	unstored bool // it needs no stored timer, because losing it does no harm
-	alone    bool // Rows does not show what it has deleted, so the jobs after it wait for the next step
 }
 
-// jobs lists a room's timed work, in the order in which a timer runs it.
+// jobs lists a room's timed work, in the order in which a timer runs it. So that traffic starves no job, only a
+// job's own run may make it due later. Trimming runs last, because it does not pause while it has a backlog.
 var jobs = []job{
-	{due: func(r *Room) int64 { return r.head.MaintenanceAt }, run: (*Step).maintain, alone: true},
-	{due: (*Room).deletionDue, run: (*Step).continueDeletion, deadline: (*Room).deletionDue, alone: true},
 	{due: (*Room).receiptsDue, run: (*Step).flushReceipts, deadline: (*Room).receiptsDeadline, unstored: true},
 	{due: (*Room).reactionsDue, run: (*Step).flushReactions, deadline: (*Room).reactionsDue},
 	{due: (*Room).streamsDue, run: (*Step).expireStreams, deadline: (*Room).endingsDue},
@@ -33,6 +31,8 @@ var jobs = []job{
 	{due: (*Room).threadRoundDue, run: (*Step).runThreadRound, deadline: (*Room).threadRoundDue},
 	{due: dueWhile((*Room).buildsThreadIndex), run: (*Step).buildThreadIndex},
 	{due: dueWhile((*Room).AwaitsRecount), run: (*Step).recountThreads},
+	{due: (*Room).deletionDue, run: (*Step).continueDeletion, deadline: (*Room).deletionDue},
+	{due: func(r *Room) int64 { return r.head.MaintenanceAt }, run: (*Step).maintain},
 	{due: (*Room).botsDue, deadline: (*Room).botsDeadline},     // see settleBots
 	{due: (*Room).searchDue, deadline: (*Room).searchDeadline}, // see updateSearchIndex
 }
@@ -56,17 +56,22 @@ func dueWhile(pending func(*Room) bool) func(*Room) int64 {
 
 func isDue(at, now int64) bool { return at != 0 && at <= now }
 
+// fullStep is the number of writes and messages from which further jobs wait for the next step. The batches of all
+// jobs would not fit into one proposal.
+const fullStep = 100
+
 // handleTimer runs the jobs that are due.
 func (s *Step) handleTimer() {
 	if s.room.Exists() && !s.room.IsLobby() && s.head.Bots == nil { // players and workers wait for their timers
 		s.Out.Urgency = kernel.Lazy
 	}
 	for _, j := range jobs {
-		if j.run != nil && isDue(j.due(s.room), s.Now) {
+		switch {
+		case j.run == nil || !isDue(j.due(s.room), s.Now):
+		case len(s.Out.Writes)+len(s.Out.Messages) >= fullStep:
+			s.Out.Unfinished = true
+		default:
 			j.run(s)
-			if j.alone {
-				return
-			}
 		}
 	}
 }

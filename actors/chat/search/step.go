@@ -171,12 +171,14 @@ func (s *Step) handleTimer(wrote bool) {
 		return
 	}
 	h, index := s.Head, s.Head.Search
-	switch behind := isBehind(h); {
-	case behind && h.First > index.To+1: // the next segment would leave a gap
+	if isBehind(h) && h.First > index.To+1 { // the next segment would leave a gap
 		s.removeTrimmed()
+	}
+	switch {
+	case len(s.Out.Writes) > 0: // an empty index goes on at once, because a full room can trim before every timer
 	case index.CleanAt != 0 && index.CleanAt <= s.Now:
 		s.clean()
-	case behind && !s.LowDisk:
+	case isBehind(h) && !s.LowDisk:
 		s.indexBatch()
 	}
 	next := s.Now + 1
