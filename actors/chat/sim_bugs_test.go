@@ -16,6 +16,8 @@ import (
 // checkers name the failures. "density" means that a member misses an entry, "pages" that history is wrong, and
 // "refusals" that a rejected command changed the room.
 var checkers = simtest.Checkers{
+	{Name: "no starved job", Says: "starves a job"},
+	{Name: "no expired read", Says: "a message that expired"},
 	{Name: "rows restore", Says: "read back"},
 	{Name: "one offset per id", Says: "is acknowledged as"},
 	{Name: "density", Says: "are told of entry"},
@@ -41,6 +43,23 @@ func threadDefect(name, by string, lost func(core.Put) bool) simtest.Bug {
 		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
 			return simulateThreads(seed, bug{out: actorstest.LoseWrites(lost)})
 		})}
+}
+
+func trafficDefect(name, by string, b trafficBug) simtest.Bug {
+	return simtest.Bug{Name: name, In: "room", By: by, Within: trafficSeeds, Sample: trafficSeeds,
+		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+			return simulateTraffic(seed, b)
+		})}
+}
+
+// ignoringExpiry is the bug that a command reads all stored entries.
+func ignoringExpiry(command string) trafficBug {
+	return func(s *trafficSim, in *kernel.Input) {
+		s.room.retainedFrom, s.room.retainedAt = 0, 0
+		if describeCause(in) == command {
+			s.room.retainedAt = uint64(s.now)
+		}
+	}
 }
 
 // hiding shows a room its rows without those of a kind.
@@ -133,6 +152,23 @@ var defects = []simtest.Bug{
 	threadDefect("thread round skips its threads", "notifiers of threads", func(p core.Put) bool {
 		return p.Kind == schema.OfPending
 	}),
+	trafficDefect("messages postpone the sweep", "no starved job", func(s *trafficSim, in *kernel.Input) {
+		if h := &s.room.head; in.Command.GetSend() != nil && h.MaintenanceAt <= s.now {
+			h.MaintenanceAt = s.now + 60_000
+		}
+	}),
+	trafficDefect("messages postpone the push round", "no starved job", func(s *trafficSim, in *kernel.Input) {
+		if round := s.room.head.NextRound; in.Command.GetSend() != nil && round != nil {
+			round.At = s.now + 5000
+		}
+	}),
+	trafficDefect("messages keep silent streams open", "no starved job", func(s *trafficSim, in *kernel.Input) {
+		if streams := s.room.head.Streams; in.Command.GetSend() != nil && len(streams) > 0 {
+			streams[0].EndsAt = s.now + 60_000
+		}
+	}),
+	trafficDefect("history ignores expiry", "no expired read", ignoringExpiry("history")),
+	trafficDefect("search ignores expiry", "no expired read", ignoringExpiry("search")),
 }
 
 // TestBugs shows that each turns its checker red.
