@@ -119,7 +119,7 @@ func (w *Step) formTask(s *chat.Step, bot *schema.Bot, single bool) *schema.BotT
 // readQuestion returns a message as a bot sees it. It returns nil if the bot cannot read it any more, or its author
 // has been erased or banned.
 func readQuestion(s *chat.Step, bot *schema.Bot, offset uint64) *wire.RoomMessage {
-	reader := s.BotReader(bot.User)
+	reader := s.MemberReader(bot.User)
 	e := reader.Message(offset)
 	if e == nil || e.Message.Deleted || e.Message.FromErased || s.Member(e.Message.From).BannedUntil > s.Now {
 		return nil

@@ -22,7 +22,7 @@ func (w *Step) readContext(s *chat.Step, lease *wire.BotLease, n int) (context [
 		return nil
 	}
 	head := w.room.Head()
-	reader := s.BotReader(lease.Bot)
+	reader := s.MemberReader(lease.Bot)
 	floor := max(reader.Start(), s.FirstReadableByAll(lease.Messages))
 	scope := history.AllMessages
 	if lease.Thread != 0 {

@@ -220,6 +220,12 @@ func (s *Step) reader(me *schema.Member) history.Reader {
 	return s.readerFor(s.In.User, me, s.rank(me))
 }
 
+// MemberReader returns a user's view of the log.
+func (s *Step) MemberReader(user string) history.Reader {
+	m := s.Member(user)
+	return s.readerFor(user, m, m.Role)
+}
+
 func (s *Step) readerFor(user string, m *schema.Member, role schema.Role) history.Reader {
 	r := history.Reader{Rows: s.Rows, User: user, Role: role, Number: m.Number, Threads: s.room.settings.GetThreads()}
 	r.First = s.room.FirstRetained(s.Rows)

@@ -4,9 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
-	"muster/actors/chat/threads"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -87,12 +85,6 @@ func (s *Step) AddBot(user string) *schema.Bot {
 	return bot
 }
 
-// BotReader returns a bot's view of the log.
-func (s *Step) BotReader(user string) history.Reader {
-	m := s.Member(user)
-	return s.readerFor(user, m, m.Role)
-}
-
 // FirstReadableByAll returns the first offset that all members may read, and so may the authors of some messages.
 func (s *Step) FirstReadableByAll(messages []*wire.RoomMessage) (first uint64) {
 	if s.room.settings.History == "since_join" {
@@ -118,7 +110,7 @@ func (s *Step) MessageAt(offset uint64) *wire.RoomMessage {
 // RepliesTo reports whether a new reply is to a member's message, or in a thread that they follow.
 func (s *Step) RepliesTo(m *wire.RoomMessage, user string) bool {
 	member := s.Member(user)
-	if f := threads.ReadFollower(s.Rows, m.ReplyTo, member.Number); f.AppliesTo(member) {
+	if f := schema.ReadFollower(s.Rows, m.ReplyTo, member.Number); f.AppliesTo(member) {
 		return !f.Unfollowed
 	}
 	return s.MessageAt(m.ReplyTo).GetFrom() == user

@@ -165,9 +165,8 @@ func (s *Step) chargeReaction(key string) {
 	}
 	at, bytes := schema.ReactionChargeRow(s.head.Offset, s.memberNumber(user)), reactionBytes+len(key)
 	row := core.Read[schema.ReactionCharge](s.Rows, at)
-	row.Member, row.Bytes = s.memberNumber(user), row.Bytes+uint64(bytes)
+	row.Member, row.Bytes = s.indexReactor(user), row.Bytes+uint64(bytes)
 	s.writeIndex(at, row)
-	s.indexReactor(user)
 	s.charge(user, int64(bytes))
 }
 

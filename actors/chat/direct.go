@@ -145,7 +145,7 @@ func (s *Step) unlistDirectRoom(me *schema.Member) {
 	if me.Notified != 0 {
 		s.sendToNotifier(user, s.newScanner().Report(user, me, 0, nil))
 	}
-	s.retractReplies(user, me)
+	s.threads.Inbox(user, me).Retract()
 	s.Write(schema.MemberRow(user), me)
 	s.updateList(user, me)
 	s.publish(&wire.Push{Conversations: []*wire.Conversation{{Room: s.room.id, Gone: true}}}, user)

@@ -48,14 +48,8 @@
 //	locks/                      the settings that clients cannot choose
 //	read.go, unread/            read positions and unread counts
 //	summary.go                  the room as it appears in a member's conversation list
-//	thread.go, threads/         the commands for threads, and what a member sees of them
+//	thread.go, threads/         the commands for threads; their index, summaries and followers
 //	indexes.go                  the indexes of threads and deletions
-//	threadindex.go              replies, and the index that the setting threads adds
-//	threadsummary.go            what a thread shows after deletions, and once its parent has expired
-//	summarywalk.go              the summary of a long thread
-//	threadrecount.go            correcting the threads of release 0.4
-//	followers.go                who follows a thread, and their unread replies
-//	threadrounds.go             updating many followers, and reporting to their notifiers
 //	push.go                     push rounds
 //	receipts.go, receipts/      delivery and read receipts
 //	direct.go                   direct rooms and blocks

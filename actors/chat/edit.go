@@ -140,7 +140,7 @@ func (s *Step) replaceContent(e *schema.Entry, content *wire.RoomMessage) {
 	} else if shown := unread.PushPreview(e.Message); shown != "" && shown != unread.PushPreview(content) {
 		s.planEdit(e.Message)
 	}
-	s.announceParent(e)
+	s.threads.Changed(e)
 	s.head.Bytes -= e.Size()
 	schema.CopyContent(e.Message, content)
 	s.head.Bytes += e.Size()
@@ -152,7 +152,7 @@ func (s *Step) planEdit(m *wire.RoomMessage) {
 	switch {
 	case m.Only != nil:
 	case m.ThreadOnly && s.Env.Push:
-		s.queueThread(m.ReplyTo, m.Offset, false)
+		s.threads.Edited(m.ReplyTo, m.Offset)
 	case s.causesPush(m):
 		unread.PlanEdit(s.head, s.Now, m.Offset)
 	}
@@ -173,8 +173,7 @@ func (s *Step) removeMessage(e *schema.Entry, expired bool) {
 		s.unindexExpired(e)
 	} else {
 		s.indexDeletion(e)
-		s.uncountReply(e)
-		s.noteDeletedReply(e)
+		s.threads.Deleted(e)
 	}
 	if (!expired || s.mayAwaitPush(e)) && e.Counts() && s.causesPush(e.Message) {
 		unread.PlanDeletion(s.head, s.Now, e.Message.Offset)

@@ -119,7 +119,7 @@ func (s *Step) releaseMembers() {
 			s.reportToCreator(at.ID, ended)
 		}
 		s.updateNotifier(at.ID, m)
-		s.retractReplies(at.ID, m)
+		s.threads.Inbox(at.ID, m).Retract()
 		n++
 		if n == listsPerStep {
 			break

@@ -64,7 +64,7 @@ func (s *Step) eraseUser(user string, bodies bool) {
 	})
 	walkChain(s.Rows, &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
 		s.Invalidate(m.LastEntry)
-		budget -= s.removeParticipant(e.Message.ReplyTo, user)
+		budget -= s.threads.RemoveParticipant(e.Message.ReplyTo, user)
 		if bodies {
 			s.indexDeletion(e) // while it has its author
 		}
@@ -78,7 +78,7 @@ func (s *Step) eraseUser(user string, bodies bool) {
 			s.replaceContent(e, &wire.RoomMessage{Deleted: deleted, EditedAt: e.Message.EditedAt})
 		} else {
 			s.disownFiles(e)
-			s.announceParent(e)
+			s.threads.Changed(e)
 			s.Write(schema.EntryRow(m.LastEntry), e)
 		}
 		return e.Previous

@@ -93,10 +93,7 @@ func (s *Step) trimPrivateLog(p *schema.PrivateLog, n uint64) (more bool) {
 // removeView deletes what only one member sees of a shared entry, and takes its pin from them.
 func (s *Step) removeView(e *schema.Entry, member uint32) {
 	s.unpinFor(e.Message.Offset, member)
-	s.touchThread(e.Message.Offset, repliesRemoved)
-	if e.Message.ThreadOnly {
-		s.touchThread(e.Message.ReplyTo, repliesRemoved)
-	}
+	s.threads.ExpiredForOne(e.Message)
 	v := e.ViewOf(member)
 	if v == nil {
 		return
@@ -107,7 +104,7 @@ func (s *Step) removeView(e *schema.Entry, member uint32) {
 	e.Views = slices.DeleteFunc(e.Views, func(other *schema.View) bool { return other == v })
 	e.ExtraBytes = e.MeasureExtra()
 	s.head.Bytes += e.Size()
-	s.indexThread(e, lastReplies)
+	s.threads.Reindex(e, lastReplies)
 	s.Write(schema.EntryRow(e.Message.Offset), e)
 }
 
@@ -121,7 +118,7 @@ func (s *Step) replaceWithGap(e *schema.Entry, member uint32) *schema.Entry {
 	for _, cleanup := range messageCleanups {
 		cleanup(s, e)
 	}
-	s.unindexThreads(e)
+	s.threads.Expired(e)
 	gap, before := e.ToGap(member), &schema.Entry{}
 	switch exists := s.Rows.Get(schema.EntryRow(offset-1), before); {
 	case exists && before.Gap.GetMember() == member && before.Message.Reload == nil:

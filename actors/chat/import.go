@@ -87,7 +87,7 @@ func (t importTarget) Append(m *wire.RoomMessage, parent *schema.Entry) *schema.
 	t.Now, t.In = int64(m.At), &kernel.Input{Caller: kernel.Caller{User: m.From, Backend: true}}
 	if m.Offset = t.head.Offset + 1; t.head.LastMessage == m.Offset { // not the entry of the room's creation
 		m.InRoom = m.InRoom && parent != nil
-		m.ThreadOnly = parent != nil && !m.InRoom && t.room.hasThreads()
+		m.ThreadOnly = parent != nil && !m.InRoom && t.threads.Enabled()
 		t.head.SortLastMessage(t.Member(m.From), m.ThreadOnly)
 	}
 	e := t.appendEntry(m, t.Member(m.From))
@@ -95,8 +95,7 @@ func (t importTarget) Append(m *wire.RoomMessage, parent *schema.Entry) *schema.
 	t.keepLogTime(e)
 	t.Effects.Entries = t.Effects.Entries[:len(t.Effects.Entries)-1]
 	if e.IsMessage() {
-		t.linkMessage(e, parent)
-		t.followImported(e, parent)
+		t.threads.Imported(e, parent)
 	}
 	if m.Deleted {
 		t.indexDeletion(e)
@@ -115,13 +114,14 @@ func (t importTarget) Remember(user string) *schema.Member {
 }
 
 func (t importTarget) SetReactions(offset uint64, user string, keys []string) uint32 {
-	number := t.memberNumber(user)
-	if m := t.Member(user); !m.Reactor {
-		m.Reactor = true
-		t.writeIndex(schema.ReactorRow(number), &schema.Reactor{User: user})
-	}
+	number := t.indexReactor(user)
 	t.Write(schema.ReactionsRow(offset, number), &schema.ReactionKeys{Keys: keys})
 	return number
+}
+
+func (t importTarget) Follow(parent *schema.Entry, user string, following bool, read uint64) {
+	t.Remember(user)
+	t.threads.ImportFollower(parent, user, following, read)
 }
 
 func (t importTarget) Admit(user string, role schema.Role) kernel.Reply {

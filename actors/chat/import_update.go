@@ -70,6 +70,11 @@ func (t importTarget) DeleteFile(e *schema.Entry, id string) {
 	t.Invalidate(m.Offset)
 }
 
+func (t importTarget) ShowInRoom(e *schema.Entry) {
+	t.threads.ShowInRoom(e)
+	t.Invalidate(e.Message.Offset)
+}
+
 func (t importTarget) CountReaction(e *schema.Entry, key string, change int) {
 	add := func(counts []*wire.Reaction) []*wire.Reaction {
 		counts, key := history.MarkOwn(counts, nil), storedKey(key, nil, counts)

@@ -3,12 +3,10 @@ package chat
 import (
 	"cmp"
 	"math"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/schema"
-	"muster/actors/chat/threads"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/actors/files"
@@ -28,7 +26,7 @@ func (s *Step) buildIndexes() {
 	to := cmp.Or(h.IndexedFrom, h.Offset+1) - 1
 	from := to - min(to, entriesPerIndexStep) + 1
 	for _, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(to)) {
-		s.indexThread(e, nil)
+		s.threads.Reindex(e, nil)
 		if e.Message.Deleted && len(e.Message.Files) > 0 {
 			s.replaceContent(e, &wire.RoomMessage{Deleted: true, EditedAt: e.Message.EditedAt})
 		} else if e.Message.Deleted {
@@ -85,21 +83,6 @@ func (s *Step) writeIndex(at core.Row, value proto.Message) {
 	}
 }
 
-// indexThread updates the index of threads for a message, whose previous threads.LastReplies are given.
-func (s *Step) indexThread(parent *schema.Entry, before []uint64) {
-	after := threads.LastReplies(parent)
-	for _, offset := range before {
-		if !slices.Contains(after, offset) {
-			s.Write(schema.ThreadRow(offset), nil)
-		}
-	}
-	for _, offset := range after {
-		if !slices.Contains(before, offset) {
-			s.writeIndex(schema.ThreadRow(offset), &schema.ThreadRef{Parent: parent.Message.Offset})
-		}
-	}
-}
-
 // indexDeletion records a deleted message for unread.Visible.
 func (s *Step) indexDeletion(e *schema.Entry) {
 	if !e.Counts() {
@@ -124,27 +107,5 @@ func (s *Step) unindexExpired(e *schema.Entry) {
 	if schema.DeletedRow(from) != schema.DeletedRow(offset+1) || offset == s.head.LastDeleted {
 		s.Write(schema.DeletedRow(from), nil)
 	}
-	s.unindexThreads(e)
-}
-
-// unindexThreads deletes the rows of the threads that end with an entry.
-func (s *Step) unindexThreads(e *schema.Entry) {
-	s.unindexMessage(e)
-	if e.Message.ReplyTo != 0 { // its parent has expired before it
-		s.Write(schema.ThreadRow(e.Message.Offset), nil)
-		s.shortenRemnant(e)
-	}
-	if !s.keepRemnant(e) {
-		s.deleteThreadRows(e)
-	}
-}
-
-func (s *Step) deleteThreadRows(parent *schema.Entry) {
-	lastReplies := threads.LastReplies(parent)
-	for _, last := range lastReplies {
-		s.Write(schema.ThreadRow(last), nil)
-	}
-	if offset := parent.Message.Offset; len(lastReplies) > 0 {
-		s.Rows.DeleteRows(schema.PositionRow(offset, 0), schema.PositionRow(offset, math.MaxUint32))
-	}
+	s.threads.Expired(e)
 }

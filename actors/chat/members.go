@@ -154,7 +154,8 @@ func (s *Step) assignRole(user string, m *schema.Member, role schema.Role) {
 	case role == m.Role:
 	case role == schema.NoRole:
 		h.Members--
-		s.dropUnreadReplies(user, m)
+		s.threads.Inbox(user, m).Clear()
+		s.threads.Inbox(user, m).Retract()
 	case m.Role == schema.NoRole:
 		// A lobby checks when it gives the seat, which a group may grant in a later step.
 		if !s.extended() || !s.ext.HasSeated(user) {

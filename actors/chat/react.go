@@ -151,13 +151,12 @@ func (s *Step) storeReaction(
 
 // storeSharedReaction sets a message's shared counts and the caller's keys, and counts the reaction in the peer's view.
 func (s *Step) storeSharedReaction(target *schema.Entry, m *wire.React, counts []*wire.Reaction, keys []string) {
-	number := s.memberNumber(s.In.User)
+	number := s.indexReactor(s.In.User)
 	if at := schema.ReactionsRow(m.Offset, number); len(keys) > 0 {
 		s.Write(at, &schema.ReactionKeys{Keys: keys})
 	} else {
 		s.Write(at, nil)
 	}
-	s.indexReactor(s.In.User)
 	target.Message.Reactions = counts
 	for _, v := range target.Views {
 		if v.Member != number && v.Reactions != nil {
@@ -166,13 +165,15 @@ func (s *Step) storeSharedReaction(target *schema.Entry, m *wire.React, counts [
 	}
 }
 
-// indexReactor stores the row that leads from a member's number to their ID.
-func (s *Step) indexReactor(user string) {
-	if m := s.Member(user); !m.Reactor {
+// indexReactor stores the row that leads from a member's number to their ID, and returns the number.
+func (s *Step) indexReactor(user string) uint32 {
+	m := s.Member(user)
+	if !m.Reactor {
 		m.Reactor = true
 		s.Write(schema.MemberRow(user), m)
 		s.writeIndex(schema.ReactorRow(s.memberNumber(user)), &schema.Reactor{User: user})
 	}
+	return m.Number
 }
 
 // handleReactions returns a page of the users who reacted to a message.

@@ -31,7 +31,7 @@ func (s *Step) handleRead(me *schema.Member, m *wire.Read) kernel.Reply {
 	if !s.In.Backend && s.Now < s.head.At+readTogether {
 		s.Out.Urgency = kernel.Soon
 	}
-	s.readRepliesWithRoom(me, m.Offset)
+	s.threads.Inbox(s.In.User, me).ReadWithRoom(m.Offset)
 	unmarked := me.Mark != nil && m.Offset > me.Mark.Read
 	if unmarked {
 		me.Mark = nil
@@ -50,7 +50,7 @@ func (s *Step) handleRead(me *schema.Member, m *wire.Read) kernel.Reply {
 func (s *Step) handleClear(me *schema.Member, m *wire.RoomClear) kernel.Reply {
 	if to := min(cmp.Or(m.Offset, s.head.Offset), s.head.Offset); to > me.Cleared {
 		me.Cleared = to
-		s.recountReplies(s.In.User, me)
+		s.threads.Inbox(s.In.User, me).Recount()
 		unread.MarkRead(s.head, me, s.Rows, to)
 		if me.Mark != nil && me.Mark.Read < to {
 			me.Mark = unread.NewMark(s.head, me, s.Rows, to+1)
@@ -78,17 +78,25 @@ func (s *Step) recordMark(user string, from uint64) {
 		m.Mark = unread.NewMark(s.head, m, s.Rows, max(from, s.room.firstReadable(m)))
 	}
 	s.Write(schema.MemberRow(user), m)
-	if s.room.listedMember(user, s.Rows) != nil {
-		c := s.room.summarize(user, m, s.Rows)
-		s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, user)
+	s.publishIfListed(user)
+}
+
+// publishIfListed is publishConversation if the room belongs in the user's conversation list.
+func (s *Step) publishIfListed(user string) {
+	if m := s.room.listedMember(user, s.Rows); m != nil {
+		s.publishConversation(user, m)
 	}
+}
+
+// publishConversation sends a member's conversation to all of their devices.
+func (s *Step) publishConversation(user string, m *schema.Member) {
+	s.publish(&wire.Push{Conversations: []*wire.Conversation{s.room.summarize(user, m, s.Rows)}}, user)
 }
 
 // publishReadPosition sends the caller's new read position to their notifier and to all of their devices.
 func (s *Step) publishReadPosition(me *schema.Member) {
 	s.updateNotifier(s.In.User, me)
-	c := s.room.summarize(s.In.User, me, s.Rows)
-	s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, s.In.User)
+	s.publishConversation(s.In.User, me)
 }
 
 // recordMentions adds the last message to the mentions of the given members. See unread.Mentions. It returns the

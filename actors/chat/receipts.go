@@ -32,7 +32,7 @@ func (s *Step) handleReceipts(me *schema.Member, m *wire.Receipts) kernel.Reply 
 			limits.Receipts)
 	}
 	thread := uint64(0)
-	if target := s.reader(me).Message(m.Offset).GetMessage(); target.GetThreadOnly() && s.room.hasThreads() {
+	if target := s.reader(me).Message(m.Offset).GetMessage(); target.GetThreadOnly() && s.threads.Enabled() {
 		thread = target.ReplyTo
 	}
 	list := receipts.List(s.Rows, s.In.User, me, m.Offset, thread)

@@ -77,7 +77,7 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		s.Out.Wait = wait
 		return r
 	}
-	s.startThreads()
+	s.threads.Start()
 	h, onlyFor := s.head, ""
 	readMoved := m.Read != 0 && me.IsMember() && !h.Ephemeral && unread.MarkRead(h, me, s.Rows, m.Read)
 	me.SentAt = s.Now
@@ -86,7 +86,7 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		ClientId: m.ClientId, Body: m.Body, ReplyTo: m.ReplyTo, Mentions: mentions, Preview: m.Preview, Open: m.Open,
 		Files: files.Attachments(uploads), Only: only,
 	}
-	s.placeReply(me, message, m.InRoom)
+	s.threads.PlaceReply(s.In.User, message, m.InRoom)
 	switch {
 	case blocked:
 		onlyFor = s.In.User
@@ -161,15 +161,13 @@ func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 // appendFor for onlyFor.
 func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, onlyFor string) kernel.Reply {
 	e := s.appendFor(onlyFor, m, me)
-	if parent := s.parentOf(me, threadOf(m)); e.IsMessage() {
+	if e.IsMessage() {
 		e.Writer = hashWriter(s.In.Command.GetSend().GetWriter())
 		e.Scheduled = s.In.Command == nil
 		if s.Sponsor != "" {
-			s.indexReactor(s.Sponsor)
-			e.Payer = s.memberNumber(s.Sponsor)
+			e.Payer = s.indexReactor(s.Sponsor)
 		}
-		s.linkMessage(e, parent)
-		s.updateFollowers(e, parent)
+		s.threads.Posted(e, s.Env.BlockedBy)
 		s.measurePrivate(e) // before trimOnSend
 	}
 	if id := &s.In.ClientID; !id.IsZero() {

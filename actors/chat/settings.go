@@ -105,7 +105,7 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 	hadThreads := s.room.settings.GetThreads()
 	change = s.applySettings(change)
 	if hidHistory != s.room.hidesEarlierHistory() || hadThreads != s.room.settings.GetThreads() {
-		s.indexEarlierThreads()
+		s.threads.Backfill()
 		s.Invalidate(1)
 		s.Invalidate(s.head.Offset)
 	}
@@ -136,7 +136,7 @@ func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	wire.ChangeSettings(current, change)
 	s.room.retainedFrom, s.room.retainedAt = 0, 0
 	s.Write(schema.SettingsRow(), current)
-	s.startThreads()
+	s.threads.Start()
 	return change
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"muster/actors/chat/schema"
 	"muster/actors/chat/unread"
-	"muster/clients/wire"
 )
 
 // Outside direct rooms, a message stays readable for the members who have blocked its author, but notifies them in no
@@ -26,7 +25,6 @@ func (s *Step) silenceForBlockers(me *schema.Member, mentions []string, displace
 		unread.KeepMention(m, displaced)
 		unread.Silence(s.head, m, s.memberNumber(s.In.User), me.Sent, slices.Contains(mentions, schema.MentionAll))
 		s.Write(schema.MemberRow(user), m)
-		c := s.room.summarize(user, m, s.Rows)
-		s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, user)
+		s.publishConversation(user, m)
 	}
 }

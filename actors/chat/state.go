@@ -88,7 +88,7 @@ func (s *Step) handleHistory(me *schema.Member, m *wire.History) kernel.Reply {
 	}
 	switch before := min(cmp.Or(m.Before, h.Offset+1), h.Offset+1); {
 	case m.TopLevel || m.Thread != 0:
-		s.readFiltered(me, page, m, before, size)
+		s.threadReader(me).ReadHistory(page, m, before, size)
 	case m.ReplyTo != 0:
 		if !reader.ReadReplies(page, m.ReplyTo, m.Before, size) {
 			return rejectNoMessage("history.reply_to or before")

@@ -12,6 +12,7 @@ import (
 	"muster/actors/chat/receipts"
 	"muster/actors/chat/schema"
 	"muster/actors/chat/search/query"
+	"muster/actors/chat/threads"
 	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/kernel"
@@ -82,6 +83,7 @@ type Step struct {
 	head    *schema.Head // the room's
 	ext     Extension    // may be nil
 	tx      kernel.Tx    // what Rows points to
+	threads threads.Step
 	time    time.Time
 	command *registration // nil if the command is unknown
 
@@ -96,9 +98,6 @@ type Step struct {
 	pendingNotice *schema.Entry       // see notice
 	reload        *wire.Reload        // see Invalidate
 	stale         map[string][]string // see PublishStale
-	touched       []touchedThread     // see touchThread
-	thinned       []thinnedThread     // see thinThread
-	recounted     []string            // members whose unread replies have changed
 	firstPublish  [1]kernel.Publish   // saves an allocation in most steps
 }
 
@@ -109,6 +108,10 @@ func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows co
 	s.room, s.head, s.ext, s.time = r, &r.head, ext, now
 	s.lastOffset, r.positions = r.head.Offset, nil
 	r.now = s.Now
+	s.threads = threads.Step{
+		Room: threadsRoom{s}, Rows: s.Rows, Head: s.head, RoomID: r.id, Now: s.Now, Push: env.Push,
+		Direct: r.isDirect(),
+	}
 }
 
 // Run handles the input.
@@ -130,11 +133,13 @@ func (s *Step) Run() {
 	}
 	s.trimPrivate()
 	s.logNotice()
-	s.updateSummaries()
+	s.threads.UpdateSummaries()
 	if s.reload != nil && s.room.Exists() {
 		s.logReload()
 	}
-	s.settleThreads()
+	for _, user := range s.threads.Settle() {
+		s.publishIfListed(user)
+	}
 }
 
 // logNotice appends the step's notice, if it has one.

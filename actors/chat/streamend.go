@@ -154,7 +154,7 @@ func (s *Step) recordEnding(e *schema.Entry, content *wire.RoomMessage) {
 	switch {
 	case !unread.AwaitsEnd(m) || content.Deleted || e.HasAudience():
 	case m.ThreadOnly && s.Env.Push:
-		s.queueFinishedReply(m)
+		s.threads.Finished(m)
 	case s.causesPush(m):
 		unread.PlanFinished(s.head, s.Now, m.Offset)
 	}

@@ -1,11 +1,12 @@
 package chat
 
 import (
-	"muster/actors/chat/history"
+	"muster/actors/chat/document"
 	"muster/actors/chat/schema"
 	"muster/actors/chat/threads"
 	"muster/actors/core"
 	"muster/actors/kernel"
+	"muster/actors/notify"
 	"muster/clients/wire"
 )
 
@@ -16,10 +17,35 @@ func init() {
 	})
 	Register((*wire.Command).GetThreadFollow, Command[*wire.ThreadFollow]{
 		Access: Members, Rules: []Rule{NotEphemeral}, Handle: (*Step).handleThreadFollow,
-		Retry: func(s *Step, me *schema.Member, m *wire.ThreadFollow, _ *kernel.DedupeRecord) kernel.Reply {
-			return s.replyToFollow(me, m.ReplyTo)
+		Retry: func(s *Step, _ *schema.Member, m *wire.ThreadFollow, _ *kernel.DedupeRecord) kernel.Reply {
+			return s.replyToFollow(m.ReplyTo)
 		},
 	})
+}
+
+// threadsRoom implements threads.Room.
+type threadsRoom struct{ *Step }
+
+func (r threadsRoom) IndexMember(user string) uint32        { return r.indexReactor(user) }
+func (r threadsRoom) DirectMembers() []string               { return r.directMembers() }
+func (r threadsRoom) Publish(p *wire.Push, users ...string) { r.publish(p, users...) }
+func (r threadsRoom) HasThreadsSetting() bool               { return r.room.settings.GetThreads() }
+
+func (r threadsRoom) ReportReplies(user string, report *notify.Unread) {
+	report.Epoch = r.room.Epoch()
+	if report.Last != nil {
+		report.Title = document.Title(r.room.publicDocument(r.Rows))
+	}
+	r.sendInBackground(user, &notify.Message{What: &notify.Message_Replies{Replies: report}})
+}
+
+func (r *Room) threadsAreBehind() bool { return threads.IsBehind(&r.head) }
+
+func (s *Step) runThreadRound() { s.threads.RunRound() }
+
+func (s *Step) catchUpThreads() {
+	s.threads.CatchUp()
+	s.Out.Unfinished = s.Out.Unfinished || s.room.threadsAreBehind()
 }
 
 func (s *Step) threadReader(me *schema.Member) *threads.Reader {
@@ -53,8 +79,8 @@ func (s *Step) handleThreadRead(me *schema.Member, m *wire.ThreadRead) kernel.Re
 			position.Receipt = max(position.Receipt, min(m.Offset, t.Read))
 		}
 		s.writeIndex(schema.PositionRow(m.ReplyTo, s.memberNumber(s.In.User)), position)
-		if s.readFollowed(me, m.ReplyTo, t.Read) {
-			t = s.currentThread(s.In.User, me, m.ReplyTo)
+		if s.threads.MarkRead(s.In.User, m.ReplyTo, t.Read) {
+			t = s.threads.View(s.In.User, m.ReplyTo)
 		}
 		s.publish(&wire.Push{Threads: []*wire.RoomThread{t}}, s.In.User)
 	}
@@ -70,50 +96,13 @@ func (s *Step) handleThreadFollow(me *schema.Member, m *wire.ThreadFollow) kerne
 	case t == nil:
 		return rejectNoMessage("thread.follow.reply_to")
 	}
-	s.startThreads()
-	f := s.followerOf(s.In.User, m.ReplyTo)
-	if !t.Following && !m.End {
-		f.Read = max(f.Read, t.Last.GetOffset())
-	}
-	f.At, f.Unfollowed, f.Chosen, f.Imported = max(s.head.Offset, me.Since), m.End, true, false
-	s.storeFollower(m.ReplyTo, f)
-	s.refreshFollower(s.In.User, f, s.loadThread(m.ReplyTo), nil)
-	r := s.replyToFollow(me, m.ReplyTo)
+	s.threads.Follow(s.In.User, t, !m.End)
+	r := s.replyToFollow(m.ReplyTo)
 	s.publish(&wire.Push{Threads: []*wire.RoomThread{r.Body.GetThreadFollow()}}, s.In.User)
 	return r
 }
 
-func (s *Step) replyToFollow(me *schema.Member, parent uint64) kernel.Reply {
-	t := s.currentThread(s.In.User, me, parent)
+func (s *Step) replyToFollow(parent uint64) kernel.Reply {
+	t := s.threads.View(s.In.User, parent)
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_ThreadFollow{ThreadFollow: t}}}
-}
-
-// currentThread returns a member's view of a thread. If they know no such thread,
-// the result has only its room and offset.
-func (s *Step) currentThread(user string, m *schema.Member, parent uint64) *wire.RoomThread {
-	reader := &threads.Reader{Reader: s.readerFor(user, m, m.Role), Head: s.head, Member: m}
-	if t := reader.ThreadOrMessage(parent); t != nil {
-		return t
-	}
-	return &wire.RoomThread{Room: s.room.id, Offset: parent}
-}
-
-// readFiltered fills a page of history with the top-level messages, or with those of a thread.
-func (s *Step) readFiltered(
-	me *schema.Member, page *wire.HistoryReply, m *wire.History, before uint64, size history.PageSize,
-) {
-	reader, filter := s.threadReader(me), history.AllMessages
-	if m.Thread != 0 {
-		filter, page.Thread = reader.Reader.Thread(m.Thread), reader.ThreadOrMessage(m.Thread)
-	} else if reader.Threads {
-		filter = reader.TopLevel(s.head.Threads)
-	}
-	switch {
-	case m.At != 0:
-		reader.ReadFilteredAfter(page, filter, reader.LastBefore(page, m.At), size)
-	case m.After != nil:
-		reader.ReadFilteredAfter(page, filter, *m.After, size)
-	default:
-		reader.ReadFilteredBefore(page, filter, before, size)
-	}
 }

@@ -29,8 +29,7 @@ var jobs = []job{
 	{due: dueWhile((*Room).LacksIndexes), run: (*Step).buildIndexes, unstored: true},
 	{due: (*Room).roundDue, run: (*Step).runPushRound, deadline: (*Room).roundDeadline},
 	{due: (*Room).threadRoundDue, run: (*Step).runThreadRound, deadline: (*Room).threadRoundDue},
-	{due: dueWhile((*Room).buildsThreadIndex), run: (*Step).buildThreadIndex},
-	{due: dueWhile((*Room).AwaitsRecount), run: (*Step).recountThreads},
+	{due: dueWhile((*Room).threadsAreBehind), run: (*Step).catchUpThreads},
 	{due: (*Room).deletionDue, run: (*Step).continueDeletion, deadline: (*Room).deletionDue},
 	{due: func(r *Room) int64 { return r.head.MaintenanceAt }, run: (*Step).maintain},
 	{due: (*Room).botsDue, deadline: (*Room).botsDeadline},     // see settleBots

@@ -97,7 +97,7 @@ func (im *importer) importThread(r *Thread) {
 }
 
 func (im *importer) followThread(r *Thread, m *schema.Member, parent *schema.Entry) {
-	f, read := threads.ReadFollower(im.rows, parent.Message.Offset, m.Number), im.head.Offset
+	f, read := schema.ReadFollower(im.rows, parent.Message.Offset, m.Number), im.head.Offset
 	if r.Read != nil && !im.used {
 		read = im.offsetAtOrBefore(*r.Read)
 	}

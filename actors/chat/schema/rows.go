@@ -164,6 +164,14 @@ func ReadTail(rows core.Rows, offset uint64) *StreamTail {
 	return core.Read[StreamTail](rows, TailRow(offset))
 }
 
+// ReadFollower returns a thread's row for the member with a number, or nil.
+func ReadFollower(rows core.Rows, parent uint64, member uint32) *Follower {
+	if member == 0 {
+		return nil
+	}
+	return core.Find[Follower](rows, FollowerRow(parent, member))
+}
+
 // ScanMembers yields the stored Member rows in order, starting at a user ID. The ID of each row is its user's.
 func ScanMembers(rows core.Rows, from string) iter.Seq2[core.Row, *Member] {
 	return core.Scan[Member](rows, MemberRow(from), MemberRow("\xff"))

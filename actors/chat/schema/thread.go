@@ -83,11 +83,6 @@ type Summary struct {
 	Participants *[]string
 }
 
-// NewSummary returns an empty summary that belongs to no message.
-func NewSummary() Summary {
-	return Summary{LastAt: new(uint64), Deleted: new(uint64), Participants: new([]string)}
-}
-
 // Summaries returns the summaries of those who see a reply, or all if that is nil.
 func (e *Entry) Summaries(reply *Entry) (all []Summary) {
 	shared := !reply.HasAudience()
@@ -109,13 +104,15 @@ func (s Summary) AddLast(reply *wire.RoomMessage) {
 		return
 	}
 	*s.LastAt = reply.At
-	s.AddParticipant(reply.From)
+	s.AddParticipants(reply.From)
 }
 
-// AddParticipant appends a user if there is room.
-func (s Summary) AddParticipant(user string) {
-	if users := *s.Participants; user != "" && len(users) < MaxParticipants && !slices.Contains(users, user) {
-		*s.Participants = append(users, user)
+// AddParticipants appends users while there is room.
+func (s Summary) AddParticipants(users ...string) {
+	for _, user := range users {
+		if listed := *s.Participants; user != "" && len(listed) < MaxParticipants && !slices.Contains(listed, user) {
+			*s.Participants = append(listed, user)
+		}
 	}
 }
 

@@ -1,113 +1,170 @@
 package threads
 
 import (
-	"iter"
+	"cmp"
 	"math"
 	"slices"
 
-	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
+	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/clients/wire"
 )
 
-// ReadUpTo returns the offset up to which no reply is unread for a member, whichever thread it is in. An imported
-// member's Since is their first message.
-func ReadUpTo(m *schema.Member) uint64 { return max(max(m.Since, 1)-1, m.Cleared, m.RepliesRead) }
+// followers keeps the Follower rows: who follows a thread, and how far they have read it.
+//
+// A row counts only for the membership in which it was written; see Follower.AppliesTo. A void one is deleted when its
+// thread next changes. Only a member's own reply or a mention of them overrides their choice to unfollow.
+type followers struct{ *Step }
 
-// Unread returns the offsets of a member's unread replies in a thread, ascending. f may be nil.
-func Unread(h *schema.Head, recent *schema.RecentReplies, f *schema.Follower, m *schema.Member) (offsets []uint64) {
-	if !f.Follows(m) {
+// Follow stores a member's choice for a thread, of which t is their view.
+func (s *Step) Follow(user string, t *wire.RoomThread, following bool) {
+	s.Start()
+	f := followers{s}.rowOf(user, t.Offset)
+	if following && !t.Following {
+		f.Read = max(f.Read, t.Last.GetOffset())
+	}
+	f.At, f.Unfollowed, f.Chosen, f.Imported = max(s.Head.Offset, s.Room.Member(user).Since), !following, true, false
+	followers{s}.storeAndCount(user, t.Offset, f)
+}
+
+// MarkRead advances a member's position in a thread, and reports whether they have a row for it.
+func (s *Step) MarkRead(user string, parent, to uint64) bool {
+	if !s.tracksFollowers() {
+		return false
+	}
+	m := s.Room.Member(user)
+	f := schema.ReadFollower(s.Rows, parent, m.Number)
+	if !f.AppliesTo(m) {
+		return false
+	}
+	f.Read = max(f.Read, to)
+	followers{s}.storeAndCount(user, parent, f)
+	return true
+}
+
+// mentionedByName returns the users whom a message makes follow its thread.
+func mentionedByName(e *schema.Entry) []string {
+	if e.HasAudience() {
 		return nil
 	}
-	expired := max(h.First, h.PrivateLogOf(m.Number).GetFirst(), 1) - 1
-	read := max(f.Read, ReadUpTo(m), expired)
-	if !f.Imported {
-		read = max(read, recent.Imported)
-	}
-	for _, kept := range f.Kept {
-		if kept.Offset > read && kept.Offset <= recent.Dropped {
-			offsets = append(offsets, kept.Offset)
-		}
-	}
-	for _, at := range recent.Offsets {
-		if at > read && !slices.Contains(f.Silenced, at) {
-			offsets = append(offsets, at)
-		}
-	}
-	return offsets
+	return slices.DeleteFunc(slices.Clone(e.Message.Mentions), func(user string) bool {
+		return user == schema.MentionAll || user == e.Message.From
+	})
 }
 
-// ReadFollower returns the row of the member with a number, or nil.
-func ReadFollower(rows core.Rows, parent uint64, member uint32) *schema.Follower {
-	if f := new(schema.Follower); member != 0 && rows.Get(schema.FollowerRow(parent, member), f) {
+// rowOf returns a user's row for a thread. If they have none from their current membership, it returns a new one.
+func (s followers) rowOf(user string, parent uint64) *schema.Follower {
+	number := s.Room.IndexMember(user)
+	if f := schema.ReadFollower(s.Rows, parent, number); f.AppliesTo(s.Room.Member(user)) {
 		return f
 	}
-	return nil
+	return &schema.Follower{Member: number, Unfollowed: true}
 }
 
-// ScanFollowers yields a thread's rows from a member's number on.
-func ScanFollowers(rows core.Rows, parent uint64, from uint32) iter.Seq2[core.Row, *schema.Follower] {
+// list returns up to n of a thread's rows from a member's number on.
+func (s followers) list(parent uint64, from uint32, n int) []*schema.Follower {
 	first, last := schema.FollowerRow(parent, from), schema.FollowerRow(parent, math.MaxUint32)
-	return core.Scan[schema.Follower](rows, first, last)
+	return core.ReadRange[schema.Follower](s.Rows, first, last, n)
 }
 
-// ScanUnread yields a member's unread threads by their last reply, from an offset down.
-func ScanUnread(rows core.Rows, m *schema.Member, from uint64) iter.Seq2[core.Row, *schema.UnreadThread] {
-	if m.UnreadReplies == 0 {
-		return func(func(core.Row, *schema.UnreadThread) bool) {}
+func (s followers) store(parent uint64, f *schema.Follower) {
+	s.Rows.Write(schema.FollowerRow(parent, f.Member), f)
+}
+
+// storeAndCount stores a user's row, and updates their unread replies at once.
+func (s followers) storeAndCount(user string, parent uint64, f *schema.Follower) {
+	s.store(parent, f)
+	s.Inbox(user, s.Room.Member(user)).refresh(f, s.load(parent), nil)
+}
+
+// add makes a member follow a thread because of the last entry. If they did not, the replies before it are read.
+func (s followers) add(user string, parent uint64) *schema.Follower {
+	f := s.rowOf(user, parent)
+	if f.Unfollowed {
+		f = &schema.Follower{Member: f.Member, At: s.Head.Offset, Read: s.Head.Offset - 1}
 	}
-	return core.Scan[schema.UnreadThread](rows, schema.UnreadRow(m.Number, from), schema.UnreadRow(m.Number, 0))
+	s.store(parent, f)
+	return f
 }
 
-// countFollowed completes a member's view of a thread in a room with the setting threads. t.Read must be set.
-func (r *Reader) countFollowed(t *wire.RoomThread, parent *schema.Entry) {
-	f := ReadFollower(r.Rows, t.Offset, r.Number)
-	if f == nil { // the author gets a row with the first reply
-		t.Following = parent.Message.From == r.User && t.Offset >= r.Member.Since
+// addEarlier makes a user follow a thread because of the entry at an offset, unless they have a row that is chosen or
+// newer. It returns the row if it has stored it. The user need not be a member yet.
+func (s followers) addEarlier(user string, parent, at, read uint64) *schema.Follower {
+	if user == "" || !s.tracksFollowers() {
+		return nil
+	}
+	number := s.Room.IndexMember(user)
+	f := core.Read[schema.Follower](s.Rows, schema.FollowerRow(parent, number))
+	if f.Chosen || f.At >= at {
+		return nil
+	}
+	f.Member, f.At, f.Read = number, at, max(f.Read, read)
+	s.store(parent, f)
+	return f
+}
+
+// addMessage applies a new message to the followers of its thread. parent is nil unless it is a reply.
+func (s followers) addMessage(e, parent *schema.Entry, blockedBy []string) {
+	m, offset := e.Message, cmp.Or(parent, e).Message.Offset
+	var first []string // whose counts cannot wait for a round
+	if parent != nil {
+		if author := s.Room.Member(parent.Message.From); author.IsMember() && offset >= author.Since {
+			s.addEarlier(parent.Message.From, offset, offset, 0)
+		}
+		if s.Direct && !e.HasAudience() {
+			s.addPeers(offset)
+		}
+		if s.Room.Member(m.From).IsMember() {
+			if f := s.add(m.From, offset); e.Scheduled {
+				f.Silenced = unread.AppendRecent(f.Silenced, m.Offset)
+			} else {
+				f.Read = m.Offset
+			}
+			first = append(first, m.From)
+		}
+	}
+	for _, user := range slices.DeleteFunc(mentionedByName(e), in(blockedBy)) {
+		f := s.add(user, offset)
+		if member := s.Room.Member(user); m.ThreadOnly {
+			member.ReplyMentions = unread.AppendRecent(member.ReplyMentions, m.Offset)
+			keep(f, &schema.KeptReply{Offset: m.Offset, Author: s.Room.Member(m.From).Number, Mention: true})
+		}
+		first = append(first, user)
+	}
+	if parent == nil {
 		return
 	}
-	if f.AppliesTo(r.Member) {
-		t.Following, t.Read = f.Follows(r.Member), min(max(t.Read, f.Read), parent.LastReply)
+	hidden := e.OnlyFor != ""
+	if m.ThreadOnly && !hidden {
+		s.countReply(m, blockedBy)
 	}
-	recent := core.Read[schema.RecentReplies](r.Rows, schema.RecentRow(t.Offset))
-	DropDeleted(r.Rows, recent, f)
-	for _, at := range Unread(r.Head, recent, f, r.Member) {
-		if r.Expired(at) {
-			continue
-		}
-		t.Unread++
-		if Mentions(f, at) || slices.Contains(r.Member.ReplyMentions, at) {
-			t.Mentions = min(t.Mentions+1, MaxRecent)
+	s.touched = append(s.touched, touchedThread{parent: offset, change: repliesAdded, first: first, onlyFirst: hidden})
+}
+
+// addPeers makes the members of a direct room follow the thread of a new reply, unless they have chosen otherwise.
+// There is nobody else whom it could be for.
+func (s followers) addPeers(parent uint64) {
+	for _, user := range s.Room.DirectMembers() {
+		if f := s.rowOf(user, parent); f.Unfollowed && !f.Chosen {
+			s.add(user, parent)
 		}
 	}
 }
 
-// ListUnread is List for the threads that the caller follows and in which they have unread replies.
-func (r *Reader) ListUnread(before uint64, maxBytes int) *wire.ThreadsReply {
-	page, bytes, examined, left := &wire.ThreadsReply{}, 0, 0, r.Member.UnreadReplies
-	for _, u := range ScanUnread(r.Rows, r.Member, before-1) {
-		examined++
-		if len(page.Threads) == perPage || bytes >= maxBytes && bytes > 0 || examined > entriesPerPage {
-			page.Next = u.LastReply + 1
-			break
-		}
-		// Until a round has updated the row, the thread can have ended, or have moved to an earlier page.
-		if t := r.Thread(u.Parent, 0); t.GetUnread() > 0 && t.Last.GetOffset() <= before-1 {
-			page.Threads, bytes = append(page.Threads, t), bytes+weigh(t)
-		}
-		if left -= min(left, uint64(len(u.Offsets))); left == 0 { // only replaced rows follow
-			break
+// countReply makes a new thread-only reply unread for the followers who have not blocked its author.
+func (s followers) countReply(m *wire.RoomMessage, blockedBy []string) {
+	recent := readRecent(s.Rows, m.ReplyTo)
+	dropped := addRecent(recent, m.Offset)
+	s.Rows.Write(schema.RecentRow(m.ReplyTo), recent)
+	for _, user := range blockedBy {
+		blocker := core.Read[schema.Member](s.Rows, schema.MemberRow(user)) // most are strangers, and not worth caching
+		if f := schema.ReadFollower(s.Rows, m.ReplyTo, blocker.Number); f.Follows(blocker) {
+			if dropped > f.Read && !slices.Contains(f.Silenced, dropped) {
+				keep(f, &schema.KeptReply{Offset: dropped})
+			}
+			f.Silenced = unread.AppendRecent(f.Silenced, m.Offset)
+			s.store(m.ReplyTo, f)
 		}
 	}
-	slices.SortFunc(page.Threads, func(a, b *wire.RoomThread) int { return int(b.Last.Offset - a.Last.Offset) })
-	return page
-}
-
-func weigh(t *wire.RoomThread) int {
-	bytes := history.Weight(t.Last)
-	if t.Message != nil {
-		bytes += history.Weight(t.Message)
-	}
-	return bytes
 }

@@ -11,16 +11,16 @@ import (
 // Only the latest replies of a thread are counted. So that others cannot make a reply look read by flooding the thread,
 // deleted replies make room for earlier ones again, and each follower keeps those that a flood must not displace.
 
-// MaxRecent is the most offsets that schema.RecentReplies has, and likewise schema.Follower.Kept.
-const MaxRecent = repliesPerThread
+// maxRecent is the most offsets that schema.RecentReplies has, and likewise schema.Follower.Kept.
+const maxRecent = repliesPerThread
 
 // refillReads bounds the search for an earlier reply. The next deletion continues it.
 const refillReads = 50
 
-// AddRecent adds a new thread-only reply. It returns the one that it has dropped to make room, or 0.
-func AddRecent(recent *schema.RecentReplies, offset uint64) (dropped uint64) {
+// addRecent adds a new thread-only reply. It returns the one that it has dropped to make room, or 0.
+func addRecent(recent *schema.RecentReplies, offset uint64) (dropped uint64) {
 	recent.Offsets = append(recent.Offsets, offset)
-	if len(recent.Offsets) <= MaxRecent {
+	if len(recent.Offsets) <= maxRecent {
 		return 0
 	}
 	recent.Dropped = recent.Offsets[0]
@@ -28,11 +28,11 @@ func AddRecent(recent *schema.RecentReplies, offset uint64) (dropped uint64) {
 	return recent.Dropped
 }
 
-// RemoveRecent removes a reply that is being deleted.
-func RemoveRecent(rows core.Rows, recent *schema.RecentReplies, offset uint64) {
+// removeRecent removes a reply that is being deleted.
+func removeRecent(rows core.Rows, recent *schema.RecentReplies, offset uint64) {
 	recent.Removals++
 	recent.Offsets = slices.DeleteFunc(recent.Offsets, func(at uint64) bool { return at == offset })
-	for n := 0; n < refillReads && recent.Dropped != 0 && len(recent.Offsets) < MaxRecent; n++ {
+	for n := 0; n < refillReads && recent.Dropped != 0 && len(recent.Offsets) < maxRecent; n++ {
 		e := schema.ReadEntry(rows, recent.Dropped)
 		if m := e.GetMessage(); m.GetThreadOnly() && !m.Deleted && m.Offset != offset {
 			recent.Offsets = slices.Insert(recent.Offsets, 0, m.Offset)
@@ -41,13 +41,13 @@ func RemoveRecent(rows core.Rows, recent *schema.RecentReplies, offset uint64) {
 	}
 }
 
-// Keep adds a reply to a follower's Kept. If that is full, the author who has the most there loses their oldest.
-func Keep(f *schema.Follower, reply *schema.KeptReply) {
+// keep adds a reply to a follower's Kept. If that is full, the author who has the most there loses their oldest.
+func keep(f *schema.Follower, reply *schema.KeptReply) {
 	f.Kept = slices.DeleteFunc(f.Kept, func(k *schema.KeptReply) bool { return k.Offset <= f.Read })
 	if i, found := findKept(f, reply.Offset); !found {
 		f.Kept = slices.Insert(f.Kept, i, reply)
 	}
-	if len(f.Kept) <= MaxRecent {
+	if len(f.Kept) <= maxRecent {
 		return
 	}
 	counts := map[uint32]int{}
@@ -58,8 +58,8 @@ func Keep(f *schema.Follower, reply *schema.KeptReply) {
 	f.Kept = slices.DeleteFunc(f.Kept, func(k *schema.KeptReply) bool { return k == oldest })
 }
 
-// DropDeleted removes the deleted replies from a follower's Kept, and reports whether it had to read them.
-func DropDeleted(rows core.Rows, recent *schema.RecentReplies, f *schema.Follower) bool {
+// dropDeleted removes the deleted replies from a follower's Kept, and reports whether it had to read them.
+func dropDeleted(rows core.Rows, recent *schema.RecentReplies, f *schema.Follower) bool {
 	if len(f.Kept) == 0 || f.Removals == recent.Removals {
 		return false
 	}
@@ -70,8 +70,8 @@ func DropDeleted(rows core.Rows, recent *schema.RecentReplies, f *schema.Followe
 	return true
 }
 
-// Mentions reports whether a follower's Kept has a reply as a mention.
-func Mentions(f *schema.Follower, offset uint64) bool {
+// isMention reports whether a follower's Kept has a reply as a mention.
+func isMention(f *schema.Follower, offset uint64) bool {
 	i, found := findKept(f, offset)
 	return found && f.Kept[i].Mention
 }

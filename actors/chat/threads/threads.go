@@ -1,4 +1,4 @@
-// Package threads lists the threads of a room and works out what a member has not read in each. It never writes.
+// Package threads keeps the threads of a room. Step changes them, and Reader shows them to one caller.
 //
 // A thread is a chain of replies that starts at its parent's Entry.LastReply. The index has one row for the last reply
 // of each thread, so a scan returns the threads by activity. In a direct room, a member who has replied while blocked
@@ -119,6 +119,24 @@ func (r *Reader) parent(offset uint64) *schema.Entry {
 	return nil
 }
 
+// ReadHistory fills a page of history with the top-level messages, or with those of a thread.
+func (r *Reader) ReadHistory(page *wire.HistoryReply, m *wire.History, before uint64, size history.PageSize) {
+	filter := history.AllMessages
+	if m.Thread != 0 {
+		filter, page.Thread = r.Reader.Thread(m.Thread), r.ThreadOrMessage(m.Thread)
+	} else if r.Threads {
+		filter = r.TopLevel(r.Head.Threads)
+	}
+	switch {
+	case m.At != 0:
+		r.ReadFilteredAfter(page, filter, r.LastBefore(page, m.At), size)
+	case m.After != nil:
+		r.ReadFilteredAfter(page, filter, *m.After, size)
+	default:
+		r.ReadFilteredBefore(page, filter, before, size)
+	}
+}
+
 // Position returns the caller's stored read position in a thread.
 func (r *Reader) Position(parent uint64) uint64 {
 	if r.Number == 0 {
@@ -166,7 +184,7 @@ func (r *Reader) describe(parent *schema.Entry, read uint64) *wire.RoomThread {
 		return t
 	}
 	read = max(read, r.Position(offset), r.Member.Cleared)
-	if r.Member.ImportedRead == 0 || !r.Threads || !ReadFollower(r.Rows, offset, r.Number).GetImported() {
+	if r.Member.ImportedRead == 0 || !r.Threads || !schema.ReadFollower(r.Rows, offset, r.Number).GetImported() {
 		read = max(read, r.Member.Since, r.Member.ImportedRead) // otherwise their row has the archive's position
 	}
 	t.Read = min(read, parent.LastReply)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"muster/actors/chat/schema"
-	"muster/actors/chat/threads"
 	"muster/actors/notify"
 )
 
@@ -22,7 +21,7 @@ func (s *Scanner) NoteFollowedReply(round *schema.Round, user string, m *schema.
 		if at <= max(m.Read, m.FollowedReply) || !reply.GetInRoom() {
 			continue
 		}
-		f := threads.ReadFollower(s.Rows, reply.ReplyTo, m.Number)
+		f := schema.ReadFollower(s.Rows, reply.ReplyTo, m.Number)
 		if f.Follows(m) && at > f.Read && s.teaser(user, m, at) != nil {
 			m.FollowedReply = at
 			return true

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/actors/chat/threads"
 	"muster/actors/core"
 	"muster/actors/internal/roomhost"
 	"muster/actors/link"
@@ -37,7 +38,7 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 			room := h.rooms.Peek(k)
 			c := room.Conversation(f.User, h.rooms.Rows(k))
 			states = append(states, c)
-			if c.Unread+c.UnreadVisible > 0 && room.LacksIndexes() || room.AwaitsRecount() {
+			if c.Unread+c.UnreadVisible > 0 && room.LacksIndexes() || threads.AwaitsRecount(room.Head()) {
 				defer h.buildIndexes(k)
 			}
 			uncommitted = uncommitted || h.shard.Storage.Queue(h.rooms.Actor(k)) != nil
