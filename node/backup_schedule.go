@@ -11,11 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"muster/actors"
 	"muster/actors/ledger"
 	"muster/internal/bucket"
+	"muster/internal/sleep"
 	"muster/node/attachments"
 	"muster/node/backups"
 	"muster/persistence"
@@ -155,13 +154,8 @@ func (n *Node) startBackups(ctx context.Context) {
 	n.serveAsOwner(ctx, func() { b.scheduler.Run(ctx) })
 	n.serveAsOwner(ctx, func() { b.recorder.Run(ctx, n.core, b.record, n.log) })
 	n.serving.Go(func() {
-		for {
-			select {
-			case <-time.After(min(backupStatusPoll, n.cfg.BackupInterval)):
-				b.refresh(ctx)
-			case <-ctx.Done():
-				return
-			}
+		for sleep.For(ctx, min(backupStatusPoll, n.cfg.BackupInterval)) {
+			b.refresh(ctx)
 		}
 	})
 }
@@ -346,26 +340,20 @@ func (n *Node) backupDoc(ctx context.Context) *BackupDoc {
 }
 
 func (b *scheduledBackups) registerMetrics() {
-	gauge := func(name, help string, value func() float64) prometheus.Collector {
-		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
-	}
-	b.n.registry.MustRegister(
-		gauge("muster_backup_last_success_timestamp_seconds",
-			"The time of the cluster's last good scheduled backup, or 0 if this core node knows of none.",
-			func() float64 { return float64(b.doc().LastAt) / 1000 }),
-		gauge("muster_backup_max_age_seconds",
-			"The age at which the last backup is overdue: twice backup-interval, plus 30 minutes.",
-			func() float64 { return b.maxAge().Seconds() }),
-		gauge("muster_backup_ledger_delay_seconds",
-			"How long an erasure or revocation on this node has waited to be recorded at the backup location.",
-			func() float64 { return b.recorder.Delay(b.n.clock.Now()).Seconds() }),
-		gauge("muster_backup_files_waiting", "Attachments that a scheduled backup names, but has not copied yet.",
-			func() float64 { return float64(b.doc().FilesWaiting) }),
-		gauge("muster_backup_retention_problem", "1 if expired backups are not really deleted.",
-			func() float64 { return oneIf(b.doc().RetentionError != "") }),
-		prometheus.NewCounterFunc(prometheus.CounterOpts{
-			Name: "muster_backup_failures_total",
-			Help: "Failed attempts of this node to write, check or delete scheduled backups.",
-		}, func() float64 { return float64(b.scheduler.Failures.Load()) }),
-	)
+	r := b.n.registry
+	registerGauge(r, "muster_backup_last_success_timestamp_seconds",
+		"The time of the cluster's last good scheduled backup, or 0 if this core node knows of none.",
+		func() float64 { return float64(b.doc().LastAt) / 1000 })
+	registerGauge(r, "muster_backup_max_age_seconds",
+		"The age at which the last backup is overdue: twice backup-interval, plus 30 minutes.", b.maxAge().Seconds)
+	registerGauge(r, "muster_backup_ledger_delay_seconds",
+		"How long an erasure or revocation on this node has waited to be recorded at the backup location.",
+		func() float64 { return b.recorder.Delay(b.n.clock.Now()).Seconds() })
+	registerGauge(r, "muster_backup_files_waiting",
+		"Attachments that a scheduled backup names, but has not copied yet.",
+		func() float64 { return float64(b.doc().FilesWaiting) })
+	registerFlag(r, "muster_backup_retention_problem", "1 if expired backups are not really deleted.",
+		func() bool { return b.doc().RetentionError != "" })
+	registerCounter(r, "muster_backup_failures_total",
+		"Failed attempts of this node to write, check or delete scheduled backups.", b.scheduler.Failures.Load)
 }

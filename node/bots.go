@@ -29,10 +29,8 @@ func registerBots(r prometheus.Registerer, stats *actors.Stats) {
 			ConstLabels: prometheus.Labels{"reason": reason},
 		}, func() float64 { return float64(stats.BotLeases[i].Load()) }))
 	}
-	r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
-		Name: "muster_bot_gave_up_total", Help: "Work of bots that was given up after five failed attempts.",
-	}, func() float64 { return float64(stats.BotsGaveUp.Load()) }))
-	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "muster_bot_waiting", Help: "Work that no worker has claimed, for each room and bot.",
-	}, func() float64 { return float64(stats.BotsWaiting.Load()) }))
+	registerCounter(r, "muster_bot_gave_up_total", "Work of bots that was given up after five failed attempts.",
+		stats.BotsGaveUp.Load)
+	registerGauge(r, "muster_bot_waiting", "Work that no worker has claimed, for each room and bot.",
+		func() float64 { return float64(stats.BotsWaiting.Load()) })
 }

@@ -3,14 +3,15 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
 	"muster/edge/api"
 	"muster/internal/release"
-	"slices"
-	"strings"
 )
 
 // ClusterPath is where the HTTP API lists the cluster's nodes and shards.
@@ -105,7 +106,7 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 		n.explainUpgrade(&doc, view.Nodes)
 		doc.Differences = n.compareSettings(ctx)
 	}
-	doc.Copy = n.gate.Standing().Isolated()
+	doc.Copy = n.gate.Isolated()
 	doc.Backup = n.backupDoc(ctx)
 	if in.given.Has("counters") {
 		n.addCounters(ctx, &doc)

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"muster/internal/bucket"
+	"muster/internal/sleep"
 	"muster/node/backups"
 	"muster/node/members"
 	"muster/persistence"
@@ -75,7 +76,7 @@ func (n *Node) awaitEmptyStart(ctx context.Context) error {
 		if err == nil || (!joins && !errors.Is(err, backups.ErrLocation)) {
 			return nil
 		}
-		if !sleep(waiting, emptyRetry) {
+		if !sleep.For(waiting, emptyRetry) {
 			return Fault(ctx.Err())
 		}
 		warnings.Do(func() { n.log.Error("this empty node stays out of service", "why", explainEmpty(err)) })
@@ -84,7 +85,7 @@ func (n *Node) awaitEmptyStart(ctx context.Context) error {
 
 func cancelWhen(ctx context.Context, cancel func(), condition func() bool) {
 	defer cancel()
-	for !condition() && sleep(ctx, clusterPoll) {
+	for !condition() && sleep.For(ctx, clusterPoll) {
 	}
 }
 

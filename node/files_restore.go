@@ -15,6 +15,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/access"
 	"muster/edge/api"
+	"muster/internal/sleep"
 	"muster/node/attachments"
 	"muster/node/backups"
 	"muster/node/owner"
@@ -87,7 +88,7 @@ func (n *Node) keepRefilling(ctx context.Context) {
 	if n.gate.Standing() != owner.Refilling {
 		return
 	}
-	for pause := time.Second; sleep(ctx, pause); pause = min(2*pause, time.Minute) {
+	for pause := time.Second; sleep.For(ctx, pause); pause = min(2*pause, time.Minute) {
 		if n.refillBucket(ctx) {
 			_ = n.durable.Store.SetStanding(string(owner.Owner)) // otherwise the next start looks again
 			return

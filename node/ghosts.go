@@ -12,6 +12,7 @@ import (
 	"muster/edge"
 	"muster/edge/access"
 	"muster/edge/api"
+	"muster/internal/sleep"
 )
 
 // GhostsPath is where the HTTP API runs the ghost audit.
@@ -35,12 +36,7 @@ func (n *Node) startGhostAudit(ctx context.Context) {
 	ghosts, unshown := findings.WithLabelValues(edge.Ghost), findings.WithLabelValues(edge.Unshown)
 	n.registry.MustRegister(findings, checked)
 	n.serving.Go(func() {
-		for n.cfg.GhostAudit > 0 {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(n.cfg.GhostAudit):
-			}
+		for n.cfg.GhostAudit > 0 && sleep.For(ctx, n.cfg.GhostAudit) {
 			found := n.edge.Audit(ctx, n.core.Serves)
 			ghosts.Set(float64(found.Ghosts))
 			unshown.Set(float64(found.Unshown))

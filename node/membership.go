@@ -8,6 +8,7 @@ import (
 	"muster/actors/shard"
 	"muster/cluster"
 	"muster/internal/release"
+	"muster/internal/sleep"
 	"muster/node/members"
 	"muster/persistence"
 )
@@ -91,7 +92,7 @@ func (n *Node) startMembers(store *persistence.Store) (err error) {
 		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Lowest), Needs: needs,
 		Setting: setting, Fatal: n.failMembership, Backups: n.backupStore, Replay: n.replayLocal,
 		Settings: n.agreement.announcement, Quota: n.quotas.Cluster,
-		Isolated: func() bool { return n.gate.Standing().Isolated() },
+		Isolated: n.gate.Isolated,
 	})
 	return Fault(err)
 }
@@ -138,12 +139,7 @@ func (n *Node) transferLeadership(ctx context.Context) {
 	defer cancel()
 	go func() { // give up if all other nodes are stopping too, or they would pass the shards around
 		defer cancel()
-		for n.members.HasSuccessor() {
-			select {
-			case <-time.After(successorPoll):
-			case <-ctx.Done():
-				return
-			}
+		for n.members.HasSuccessor() && sleep.For(ctx, successorPoll) {
 		}
 	}()
 	if err := n.engine().HandOver(ctx); err != nil && !errors.Is(err, context.Canceled) {

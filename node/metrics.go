@@ -10,10 +10,28 @@ import (
 
 	"muster/actors"
 	"muster/edge/transport/listen"
-	"muster/internal/release"
 	"muster/node/durable"
 	"muster/node/members"
 )
+
+func registerGauge(r prometheus.Registerer, name, help string, value func() float64) {
+	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value))
+}
+
+func registerCounter(r prometheus.Registerer, name, help string, value func() uint64) {
+	opts := prometheus.CounterOpts{Name: name, Help: help}
+	r.MustRegister(prometheus.NewCounterFunc(opts, func() float64 { return float64(value()) }))
+}
+
+// registerFlag exports a gauge that is 1 while a condition holds.
+func registerFlag(r prometheus.Registerer, name, help string, holds func() bool) {
+	registerGauge(r, name, help, func() float64 {
+		if holds() {
+			return 1
+		}
+		return 0
+	})
+}
 
 func registerProcess(r prometheus.Registerer, quotas listen.Quotas) {
 	// The live heap shows a leak that the resident size hides behind uncollected garbage.
@@ -29,21 +47,6 @@ func registerProcess(r prometheus.Registerer, quotas listen.Quotas) {
 	}
 }
 
-func registerReady(r prometheus.Registerer, notReady func() []string) {
-	opts := prometheus.GaugeOpts{Name: "muster_ready", Help: "1 while /readyz returns 200."}
-	r.MustRegister(prometheus.NewGaugeFunc(opts, func() float64 {
-		if len(notReady()) > 0 {
-			return 0
-		}
-		return 1
-	}))
-}
-
-func registerLevel(r prometheus.Registerer, level func() release.Level) {
-	opts := prometheus.GaugeOpts{Name: "muster_cluster_level", Help: "The cluster level's minor number: 4 for 0.4."}
-	r.MustRegister(prometheus.NewGaugeFunc(opts, func() float64 { return float64(level()) }))
-}
-
 // registerCommits registers the histogram of commit latency, and returns the function that records a commit in it.
 func registerCommits(r prometheus.Registerer) func(time.Duration) {
 	h := prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -57,13 +60,9 @@ func registerCommits(r prometheus.Registerer) func(time.Duration) {
 
 // registerCore exports the counters of the core.
 func registerCore(r prometheus.Registerer, stats *actors.Stats) {
-	counter := func(name, help string, n *atomic.Uint64) {
-		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "muster_core_" + name, Help: help},
-			func() float64 { return float64(n.Load()) }))
-	}
+	counter := func(name, help string, n *atomic.Uint64) { registerCounter(r, "muster_core_"+name, help, n.Load) }
 	gauge := func(name, help string, n *atomic.Int64) {
-		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "muster_core_" + name, Help: help},
-			func() float64 { return float64(n.Load()) }))
+		registerGauge(r, "muster_core_"+name, help, func() float64 { return float64(n.Load()) })
 	}
 	counter("messages_in_total", "Messages received from edge nodes.", &stats.Up)
 	counter("messages_out_total", "Messages sent to edge nodes.", &stats.Down)
@@ -114,9 +113,7 @@ func registerStorage(r prometheus.Registerer, d *durable.Node) {
 	counter := func(name, help string, value func() float64) {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "muster_" + name, Help: help}, value))
 	}
-	gauge := func(name, help string, value func() float64) {
-		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "muster_" + name, Help: help}, value))
-	}
+	gauge := func(name, help string, value func() float64) { registerGauge(r, "muster_"+name, help, value) }
 	counter("store_wal_bytes_total", "Bytes written to the write-ahead log.",
 		func() float64 { return float64(m.LogBytes.Load()) })
 	counter("store_written_bytes_total", "Bytes written to all files of the data directory.",
@@ -131,24 +128,17 @@ func registerStorage(r prometheus.Registerer, d *durable.Node) {
 		_, took := d.Store.WriteStalls()
 		return took.Seconds()
 	})
-	gauge("store_behind", "1 while the disk cannot keep up and durable changes are rejected with BUSY.",
-		func() float64 {
-			if d.Behind() {
-				return 1
-			}
-			return 0
-		})
+	registerFlag(r, "muster_store_behind",
+		"1 while the disk cannot keep up and durable changes are rejected with BUSY.", d.Behind)
 	gauge("store_free_bytes", "Free space on the data directory's disk.", func() float64 {
 		free, _ := d.Store.FreeSpace()
 		return float64(free)
 	})
 	gauge("store_heap_bytes", "The part of the Go heap that holds the store's block cache and memtables.",
 		func() float64 { return float64(d.Store.HeapBytes()) })
-	gauge("store_low", "1 while the disk is too full and durable changes are rejected.", func() float64 {
-		if _, low := d.Store.FreeSpace(); low {
-			return 1
-		}
-		return 0
+	registerFlag(r, "muster_store_low", "1 while the disk is too full and durable changes are rejected.", func() bool {
+		_, low := d.Store.FreeSpace()
+		return low
 	})
 	counter("store_reclaims_total", "Compactions that were started to free the space of deleted data.",
 		func() float64 { return float64(d.Store.Reclaims()) })
@@ -207,32 +197,26 @@ func registerMembers(r prometheus.Registerer, m *members.Node) {
 			return float64([]uint64{gossip, actor, raft}[i])
 		}))
 	}
-	r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
-		Name: "muster_cluster_skipped_total", Help: "Messages and message fields that were not understood between " +
-			"nodes of different versions.",
-	}, func() float64 { return float64(m.Skipped()) }))
-	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "muster_cluster_cores_missing", Help: "Core nodes of the cluster that this core node cannot reach.",
-	}, func() float64 { return float64(len(m.Missing())) }))
+	registerCounter(r, "muster_cluster_skipped_total",
+		"Messages and message fields that were not understood between nodes of different versions.", m.Skipped)
+	registerGauge(r, "muster_cluster_cores_missing", "Core nodes of the cluster that this core node cannot reach.",
+		func() float64 { return float64(len(m.Missing())) })
 	if m.Meta() != nil {
-		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "muster_cluster_shards_under_replicated",
-			Help: "Shards in the cluster with fewer than three live voters, including the meta group.",
-		}, func() float64 { return float64(m.Replication().UnderReplicated) }))
-		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "muster_cluster_shards_without_leader",
-			Help: "Shards in the cluster that have no leader, including the meta group.",
-		}, func() float64 { return float64(m.Replication().Leaderless) }))
+		registerGauge(r, "muster_cluster_shards_under_replicated",
+			"Shards in the cluster with fewer than three live voters, including the meta group.",
+			func() float64 { return float64(m.Replication().UnderReplicated) })
+		registerGauge(r, "muster_cluster_shards_without_leader",
+			"Shards in the cluster that have no leader, including the meta group.",
+			func() float64 { return float64(m.Replication().Leaderless) })
 	}
 	for i, g := range []struct{ name, help string }{
 		{"members", "Other nodes visible through gossip."},
 		{"actor_streams", "Other nodes connected on the actor port."},
 		{"raft_streams", "Other core nodes connected on the Raft port."},
 	} {
-		opts := prometheus.GaugeOpts{Name: "muster_cluster_" + g.name, Help: g.help}
-		r.MustRegister(prometheus.NewGaugeFunc(opts, func() float64 {
+		registerGauge(r, "muster_cluster_"+g.name, g.help, func() float64 {
 			seen, actor, raft := m.Connected()
 			return float64([]int{seen, actor, raft}[i])
-		}))
+		})
 	}
 }

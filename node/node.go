@@ -407,8 +407,10 @@ func (n *Node) unreadableShards() (closed int, one uint32) {
 
 func (n *Node) registerMetrics() {
 	registerProcess(n.registry, n.quotas)
-	registerReady(n.registry, n.notReady)
-	registerLevel(n.registry, n.level)
+	registerFlag(n.registry, "muster_ready", "1 while /readyz returns 200.",
+		func() bool { return len(n.notReady()) == 0 })
+	registerGauge(n.registry, "muster_cluster_level", "The cluster level's minor number: 4 for 0.4.",
+		func() float64 { return float64(n.level()) })
 	if n.core != nil {
 		registerCore(n.registry, n.core.Stats())
 		registerStorage(n.registry, n.durable)

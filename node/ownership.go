@@ -7,11 +7,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
 	"muster/actors/ledger"
 	"muster/internal/bucket"
+	"muster/internal/sleep"
 	"muster/node/backups"
 	"muster/node/owner"
 )
@@ -79,7 +79,7 @@ func (n *Node) openOwnership() {
 		n.members.HandleCoreCall(seriesMethod, o.serveSeries)
 		n.members.HandleCoreCall(restoreFilesMethod, n.serveFileRestore)
 	}
-	n.feedGate.holding = n.gate.Standing().Isolated()
+	n.feedGate.holding = n.gate.Isolated()
 	n.ownership = o
 }
 
@@ -141,7 +141,7 @@ func (n *Node) startOwnership(ctx context.Context) {
 		n.log.Warn("this cluster is a copy, and changes nothing outside itself until it takes over from a silent " +
 			"original or you run `muster promote`")
 	}
-	if n.gate.Standing().Isolated() {
+	if n.gate.Isolated() {
 		n.serving.Go(func() { n.followStanding(ctx) })
 	}
 	n.serveAsOwner(ctx, func() {
@@ -149,21 +149,17 @@ func (n *Node) startOwnership(ctx context.Context) {
 		if n.files != nil {
 			n.files.StartProbes()
 		}
-		for n.members != nil && n.members.AnnounceIsolation() != nil && sleep(ctx, standingPoll) {
+		for n.members != nil && n.members.AnnounceIsolation() != nil && sleep.For(ctx, standingPoll) {
 		}
 	})
 	o := n.ownership
 	if o == nil {
 		return
 	}
-	n.registry.MustRegister(
-		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "muster_copy", Help: "1 while the cluster is a restored copy that changes nothing outside itself.",
-		}, func() float64 { return oneIf(n.gate.Standing().Isolated()) }),
-		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "muster_ownership_contested", Help: "1 if a cluster with the same history uses the same buckets.",
-		}, func() float64 { return oneIf(o.contested.Load()) }),
-	)
+	registerFlag(n.registry, "muster_copy",
+		"1 while the cluster is a restored copy that changes nothing outside itself.", n.gate.Isolated)
+	registerFlag(n.registry, "muster_ownership_contested",
+		"1 if a cluster with the same history uses the same buckets.", o.contested.Load)
 	if len(o.places) > 0 {
 		n.serveAsOwner(ctx, func() { n.keepRefilling(ctx) })
 		n.serveAsOwner(ctx, func() { o.keepBeating(ctx) })
@@ -193,8 +189,8 @@ func (n *Node) adoptStanding() {
 }
 
 func (n *Node) followStanding(ctx context.Context) {
-	for n.gate.Standing().Isolated() {
-		if !sleep(ctx, standingPoll) {
+	for n.gate.Isolated() {
+		if !sleep.For(ctx, standingPoll) {
 			return
 		}
 		n.adoptStanding()
@@ -220,7 +216,7 @@ func (o *ownership) heartbeat(ctx context.Context) (owner.Heartbeat, error) {
 // keepBeating writes heartbeats while the node leads the shard of the series.
 func (o *ownership) keepBeating(ctx context.Context) {
 	warnings := rate.Sometimes{Interval: 10 * time.Minute}
-	for pause := time.Duration(0); sleep(ctx, pause); {
+	for pause := time.Duration(0); sleep.For(ctx, pause); {
 		pause = standingPoll
 		if !o.leads() {
 			continue
@@ -246,7 +242,7 @@ func (o *ownership) beat(ctx context.Context) error {
 }
 
 func (o *ownership) watchRivals(ctx context.Context) {
-	for sleep(ctx, rivalPeriods*o.period()) {
+	for sleep.For(ctx, rivalPeriods*o.period()) {
 		rival := ""
 		if o.leads() {
 			rival, _ = o.findRival(ctx) // keepBeating reports a failing bucket
@@ -259,7 +255,7 @@ func (o *ownership) watchRivals(ctx context.Context) {
 
 // release deletes the heartbeat when a standalone node stops. A node of a cluster cannot know that all others have.
 func (o *ownership) release() {
-	if o == nil || o.n.members != nil || o.n.gate.Standing().Isolated() {
+	if o == nil || o.n.members != nil || o.n.gate.Isolated() {
 		return
 	}
 	o.beating.Lock()
@@ -307,21 +303,4 @@ func (o *ownership) seriesKey(ctx context.Context) (key []byte, err error) {
 		o.key.Store(&key)
 	}
 	return key, err
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
-}
-
-func oneIf(condition bool) float64 {
-	if condition {
-		return 1
-	}
-	return 0
 }

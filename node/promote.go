@@ -39,7 +39,7 @@ func (n *Node) promote(ctx context.Context, in *promoteRequest) (func(huma.Conte
 	}
 	if in.Force {
 		api.ActionOf(ctx).Detail = "force"
-	} else if n.gate.Standing().Isolated() {
+	} else if n.gate.Isolated() {
 		objection, err := n.objectToPromotion(ctx)
 		if err != nil {
 			return nil, api.Fail(wire.CodeNotReady, 0, "cannot check the original cluster: %v", err)

@@ -14,6 +14,7 @@ import (
 	"muster/edge/access"
 	"muster/edge/api"
 	"muster/edge/auth"
+	"muster/internal/sleep"
 )
 
 // PurgePath is where the HTTP API removes erased and deleted data from all disks.
@@ -99,9 +100,7 @@ func settleShards(ctx context.Context, n *Node, m *link.Settle) error {
 		if left == 0 {
 			return nil
 		}
-		select {
-		case <-time.After(settlePoll):
-		case <-ctx.Done():
+		if !sleep.For(ctx, settlePoll) {
 			return fmt.Errorf("%d shards are still erasing", left)
 		}
 	}

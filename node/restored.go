@@ -13,6 +13,7 @@ import (
 	"muster/actors/ledger"
 	"muster/actors/link"
 	"muster/edge/api"
+	"muster/internal/sleep"
 	"muster/node/backups"
 )
 
@@ -182,9 +183,7 @@ func (n *Node) replayEntry(ctx context.Context, e *ledger.Entry) (err error) {
 		if err == nil || time.Now().After(deadline) {
 			return err
 		}
-		select {
-		case <-time.After(replayRetry):
-		case <-ctx.Done():
+		if !sleep.For(ctx, replayRetry) {
 			return fmt.Errorf("%w: %w", ctx.Err(), err)
 		}
 	}

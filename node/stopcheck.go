@@ -14,6 +14,7 @@ import (
 	"muster/cluster/gossip"
 	"muster/edge/access"
 	"muster/edge/api"
+	"muster/internal/sleep"
 )
 
 // stopCheckPoll is the pause between checks while a request waits.
@@ -61,9 +62,7 @@ func retryWhileUnsafe(ctx context.Context, wait time.Duration, check func() erro
 		if !transient || !time.Now().Before(deadline) {
 			return err
 		}
-		select {
-		case <-time.After(stopCheckPoll):
-		case <-ctx.Done():
+		if !sleep.For(ctx, stopCheckPoll) {
 			return err
 		}
 	}

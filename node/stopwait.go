@@ -7,6 +7,7 @@ import (
 
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
+	"muster/internal/sleep"
 )
 
 const (
@@ -30,9 +31,7 @@ func (n *Node) AwaitSafeStop(ctx context.Context) {
 	answered := began
 	var logged []string
 	for pause := stopNotice; n.members.HasSuccessor(); pause = stopCheckPoll {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return
 		}
 		view, err := n.fetchView(ctx)

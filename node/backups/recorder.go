@@ -12,6 +12,7 @@ import (
 
 	"muster/actors/ledger"
 	"muster/actors/link"
+	"muster/internal/sleep"
 )
 
 const (
@@ -81,7 +82,7 @@ func (r *Recorder) idle() bool {
 
 // Flush waits until Run has stored all entries, or ctx ends.
 func (r *Recorder) Flush(ctx context.Context) {
-	for !r.idle() && sleep(ctx, flushPoll) {
+	for !r.idle() && sleep.For(ctx, flushPoll) {
 	}
 }
 
@@ -104,7 +105,7 @@ func (r *Recorder) Run(ctx context.Context, shards Shards, record func(context.C
 					log.Warn("erasures and revocations wait to be recorded at the backup location", "error", err)
 				})
 			}
-			sleep(ctx, retry)
+			sleep.For(ctx, retry)
 			retry = min(2*retry, maxRecordWait)
 			continue
 		}

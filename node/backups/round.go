@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/sleep"
 	"muster/persistence"
 )
 
@@ -122,7 +123,7 @@ func (r *round) writeFull(ctx context.Context) (*Backup, error) {
 // continueChain writes increments on schedule until ctx ends, because a full backup can take hours.
 func (r *round) continueChain(ctx context.Context, last *Backup, manifest *persistence.Manifest) {
 	pause := min(quickFull, r.cfg.Interval)
-	for len(last.chain()) < maxOpenFiles && sleep(ctx, max(pause, r.dueIn(last))) {
+	for len(last.chain()) < maxOpenFiles && sleep.For(ctx, max(pause, r.dueIn(last))) {
 		b, next, err := r.write(ctx, last, manifest)
 		switch {
 		case err == nil:

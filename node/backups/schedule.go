@@ -13,6 +13,7 @@ import (
 
 	"muster/actors/ledger"
 	"muster/internal/bucket"
+	"muster/internal/sleep"
 	"muster/persistence"
 )
 
@@ -124,19 +125,9 @@ func (s *Scheduler) Run(ctx context.Context) {
 }
 
 func (s *Scheduler) awaitLeads(ctx context.Context, want bool) bool {
-	for s.cfg.Cluster.Leads() != want && sleep(ctx, leaderPoll) {
+	for s.cfg.Cluster.Leads() != want && sleep.For(ctx, leaderPoll) {
 	}
 	return ctx.Err() == nil
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // newTerm plans the first audit for a fixed time, so that restarts neither cause audits nor prevent them.
@@ -160,7 +151,7 @@ func (s *Scheduler) lead(ctx context.Context) {
 			s.cfg.Log.Error("scheduled backup failed", "location", s.cfg.Location, "retry_in", wait, "error", err)
 		}
 		s.update(func() { s.status.Error = text })
-		if !sleep(ctx, wait) {
+		if !sleep.For(ctx, wait) {
 			return
 		}
 	}

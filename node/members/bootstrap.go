@@ -12,6 +12,7 @@ import (
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
 	"muster/internal/release"
+	"muster/internal/sleep"
 	"muster/persistence"
 )
 
@@ -115,9 +116,7 @@ func (n *Node) retryJoin(ctx context.Context, once func(context.Context) (meta.J
 			said = time.Now()
 			n.log.Warn("not admitted to the cluster yet", "error", err)
 		}
-		select {
-		case <-time.After(joinInterval):
-		case <-ctx.Done():
+		if !sleep.For(ctx, joinInterval) {
 			return joined, fmt.Errorf("joining: %w", ctx.Err())
 		}
 	}
@@ -183,9 +182,7 @@ func (n *Node) FindCluster(ctx context.Context) (string, error) {
 			said = time.Now()
 			n.log.Warn("no core node of an existing cluster is reachable yet", "join", n.cfg.Join)
 		}
-		select {
-		case <-time.After(joinInterval / 5):
-		case <-ctx.Done():
+		if !sleep.For(ctx, joinInterval/5) {
 			return "", fmt.Errorf("joining: %w", ctx.Err())
 		}
 	}

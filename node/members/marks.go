@@ -8,6 +8,7 @@ import (
 
 	"muster/cluster/meta"
 	"muster/cluster/stream"
+	"muster/internal/sleep"
 	"muster/persistence"
 )
 
@@ -69,9 +70,7 @@ func (n *Node) askForMark(ctx context.Context, addr string, retry bool) (copied 
 		default:
 			return nil
 		}
-		select {
-		case <-time.After(markRetryDelay):
-		case <-ctx.Done():
+		if !sleep.For(ctx, markRetryDelay) {
 			return copied
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"muster/cluster/gossip"
 	"muster/cluster/health"
 	"muster/cluster/stream"
+	"muster/internal/sleep"
 )
 
 const (
@@ -163,10 +164,7 @@ func (n *Node) keepProbing(ctx context.Context, to gossip.Member, path health.Pa
 			n.withMonitor(func(m *health.Monitor, now time.Duration) { m.End(now, to.Name, path) })
 		}
 		clock := time.Duration(time.Now().UnixNano()) + n.checker.roundOffset
-		select {
-		case <-time.After(health.Pause(clock, path, send)):
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, health.Pause(clock, path, send))
 	}
 }
 

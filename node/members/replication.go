@@ -9,6 +9,7 @@ import (
 	"muster/actors/link"
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
+	"muster/internal/sleep"
 )
 
 const (
@@ -69,9 +70,7 @@ func (h *shares) follow(ctx context.Context, self uint64, fetch func(context.Con
 		if h.shortfall() != "" {
 			pause = startingPoll
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return
 		}
 	}

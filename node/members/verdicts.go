@@ -12,6 +12,7 @@ import (
 	"muster/cluster/stream"
 	"muster/internal/aligned"
 	"muster/internal/platform"
+	"muster/internal/sleep"
 )
 
 // checker holds this node's health monitor.
@@ -47,12 +48,7 @@ func (n *Node) Verdicts() uint64 { return n.checker.verdicts.Load() }
 func (n *Node) watchHealth() {
 	cpu := cpuMeter{at: time.Now(), used: platform.CPUTime()}
 	var before health.Standing
-	for {
-		select {
-		case <-time.After(aligned.Wait(health.TickEvery)):
-		case <-n.ctx.Done():
-			return
-		}
+	for sleep.For(n.ctx, aligned.Wait(health.TickEvery)) {
 		if n.cfg.Core {
 			n.updateTargets()
 		}

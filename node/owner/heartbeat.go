@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"muster/internal/bucket"
+	"muster/internal/sleep"
 )
 
 const (
@@ -105,9 +106,7 @@ func (places Places) Watch(ctx context.Context, self Heartbeat) (rival string, e
 			}
 			first[s] = at
 		}
-		select {
-		case <-time.After(watchEvery):
-		case <-ctx.Done():
+		if !sleep.For(ctx, watchEvery) {
 			return "", ctx.Err()
 		}
 	}

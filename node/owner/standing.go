@@ -61,9 +61,12 @@ func NewGate() *Gate {
 // Standing returns the current standing.
 func (g *Gate) Standing() Standing { return g.standing.Load().(Standing) }
 
+// Isolated reports whether the gate is closed.
+func (g *Gate) Isolated() bool { return g.Standing().Isolated() }
+
 // Check returns ErrCopy while the gate is closed.
 func (g *Gate) Check() error {
-	if g.Standing().Isolated() {
+	if g.Isolated() {
 		return ErrCopy
 	}
 	return nil
@@ -76,7 +79,7 @@ func (g *Gate) Opened() <-chan struct{} { return g.opened }
 func (g *Gate) Set(to Standing, store *persistence.Store) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !g.Standing().Isolated() {
+	if !g.Isolated() {
 		return nil
 	}
 	if store != nil {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"muster/internal/sleep"
 )
 
 const (
@@ -87,9 +89,7 @@ func (c *Collector) Run(ctx context.Context, log *slog.Logger) {
 			log.Warn("cannot measure disk usage for the metrics", "error", err)
 		}
 		worked := time.Since(start) - paced.paused
-		select {
-		case <-time.After(max(minPause, pauseFactor*worked-paced.paused)):
-		case <-ctx.Done():
+		if !sleep.For(ctx, max(minPause, pauseFactor*worked-paced.paused)) {
 			return
 		}
 	}

@@ -3,6 +3,8 @@ package usage
 import (
 	"context"
 	"time"
+
+	"muster/internal/sleep"
 )
 
 const (
@@ -27,9 +29,7 @@ func (p *pace) countRow() bool {
 }
 
 func (p *pace) pause(ctx context.Context) {
-	select {
-	case <-time.After(scanPause):
+	if sleep.For(ctx, scanPause) {
 		p.paused += scanPause
-	case <-ctx.Done():
 	}
 }

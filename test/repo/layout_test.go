@@ -23,7 +23,7 @@ type rule struct {
 }
 
 // universal are the packages that import nothing of this module, and that every package may import.
-var universal = []string{"internal/release", "internal/platform"}
+var universal = []string{"internal/release", "internal/platform", "internal/sleep"}
 
 var rules = map[string]rule{
 	"internal/bucket": {
@@ -36,6 +36,7 @@ var rules = map[string]rule{
 	"internal/apidocs":     {},
 	"internal/displaytext": {},
 	"internal/release":     {},
+	"internal/sleep":       {},
 	"internal/platform":    {thirdParty: []string{"golang.org/x/sys/windows"}},
 	"actors/match": {
 		module:     []string{"actors/core", "actors/kernel", "actors/lobby/seating", "actors/match", "clients/wire"},
