@@ -4,11 +4,8 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"maps"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -16,6 +13,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/access"
 	"muster/edge/api"
+	"muster/node/recovery"
 	"muster/persistence"
 )
 
@@ -69,7 +67,7 @@ func (n *Node) sendBackup(ctx context.Context, in *skipFiles) (func(huma.Context
 	if err != nil {
 		return nil, err
 	}
-	return n.streamBackup(func(w io.Writer) error { return n.writeUncompressed(ctx, w, sources, in.NoFiles) }), nil
+	return n.streamBackup(func(w io.Writer) error { return sources.WriteUncompressed(ctx, w, in.NoFiles) }), nil
 }
 
 type compressedBackupRequest struct {
@@ -113,24 +111,7 @@ func (n *Node) sendCompressedBackup(ctx context.Context, in *compressedBackupReq
 		return nil, api.Fail(wire.CodeConflict, 0, "%s", err.Text)
 	}
 	plan := persistence.BackupPlan{Base: base, NoFiles: in.NoFiles}
-	return n.streamBackup(func(w io.Writer) error {
-		return n.writeCompressed(ctx, flushingWriter{w}, sources, plan)
-	}), nil
-}
-
-// writeCompressed writes a backup of the sources, with which it completes the plan.
-func (n *Node) writeCompressed(ctx context.Context, w io.Writer, sources backupSources,
-	plan persistence.BackupPlan) error {
-	plan.Groups = sources.local
-	for node, groups := range sources.remote {
-		part, err := n.members.FetchCompressedBackup(ctx, node, groups, plan.Base)
-		if err != nil {
-			return err
-		}
-		defer part.Close()
-		plan.Remote = append(plan.Remote, persistence.RemotePart{Groups: groups, Stream: part})
-	}
-	return n.durable.Store.WriteBackup(ctx, w, plan)
+	return n.streamBackup(func(w io.Writer) error { return sources.WriteCompressed(ctx, flushingWriter{w}, plan) }), nil
 }
 
 // streamBackup responds with what write produces. A failure aborts the connection, so that a partial backup is never
@@ -162,76 +143,14 @@ func (f flushingWriter) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// backupSources assigns each group to the node that a backup reads it from.
-type backupSources struct {
-	local  []uint32
-	remote map[uint64][]uint32
-}
-
-// chooseBackupSources prefers this node's replicas. It uses the leader of a group if this node does not vote in it,
-// or has not caught up with it, for example after a restart.
-func (n *Node) chooseBackupSources(ctx context.Context) (sources backupSources, err error) {
+// chooseBackupSources returns where to read a backup from, or an error for the HTTP API.
+func (n *Node) chooseBackupSources(ctx context.Context) (*recovery.Sources, error) {
 	if n.durable == nil {
-		return sources, api.Fail(wire.CodeNotAvailable, 0,
-			"this is an edge node, which stores no data; send the request to a core node")
+		return nil, noDataError()
 	}
-	if n.members == nil {
-		sources.local, err = n.durable.Store.Groups()
-		return sources, err
+	sources, err := recovery.ChooseSources(ctx, n.durable.Store, n.members)
+	if err != nil && n.members != nil { // the cluster has failed, not the disk
+		return nil, api.Fail(wire.CodeNotReady, 0, "%v", err)
 	}
-	view, err := n.fetchView(ctx)
-	if err != nil {
-		return sources, err
-	}
-	self := n.durable.Store.Identity().Node
-	leaders := map[uint32]uint64{} // of the groups that this node votes in
-	for _, shard := range view.Shards {
-		if slices.Contains(shard.Voters, self) {
-			leaders[uint32(shard.Shard+1)] = shard.Leader
-		}
-	}
-	current, err := n.members.AwaitCurrent(ctx, leaders)
-	if err != nil {
-		return sources, api.Fail(wire.CodeNotReady, 0, "%v", err)
-	}
-	sources.remote = map[uint64][]uint32{}
-	for _, shard := range view.Shards {
-		switch group := uint32(shard.Shard + 1); {
-		case current[group] || shard.Leader == self:
-			sources.local = append(sources.local, group)
-		case shard.Leader == 0:
-			return sources, n.noLeaderError(fmt.Sprintf("shard %d", shard.Shard))
-		default:
-			sources.remote[shard.Leader] = append(sources.remote[shard.Leader], group)
-		}
-	}
-	return sources, nil
+	return sources, err
 }
-
-// writeUncompressed joins the uncompressed backups of the sources.
-func (n *Node) writeUncompressed(ctx context.Context, w io.Writer, sources backupSources, noFiles bool) (err error) {
-	var parts []func() (io.ReadCloser, error)
-	if len(sources.local) > 0 {
-		parts = append(parts, func() (io.ReadCloser, error) {
-			r, to := io.Pipe()
-			go func() {
-				_, err := n.durable.Store.Backup(to, sources.local...)
-				to.CloseWithError(err)
-			}()
-			return r, nil
-		})
-	}
-	for node, groups := range sources.remote {
-		parts = append(parts, func() (io.ReadCloser, error) { return n.members.FetchBackup(ctx, node, groups) })
-	}
-	all := append(slices.Concat(slices.Collect(maps.Values(sources.remote))...), sources.local...)
-	if noFiles {
-		_, err = persistence.JoinBackups(w, all, parts...)
-	} else {
-		_, err = n.durable.Store.JoinBackupsWithFiles(ctx, w, all, parts...)
-	}
-	return err
-}
-
-// backupStore returns the store that serves other nodes' backups.
-func (n *Node) backupStore() *persistence.Store { return n.durable.Store }

@@ -97,9 +97,9 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 	case n.members == nil:
 		doc = n.standaloneDoc()
 	default:
-		view, err := n.fetchView(ctx)
+		view, err := n.members.FetchView(ctx)
 		if err != nil {
-			return doc, err
+			return doc, api.Fail(wire.CodeNotReady, 0, "%v", err)
 		}
 		doc = viewDoc(view, n.members.Members())
 		n.addVerdicts(&doc, view)
@@ -107,7 +107,7 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 		doc.Differences = n.compareSettings(ctx)
 	}
 	doc.Copy = n.gate.Isolated()
-	doc.Backup = n.backupDoc(ctx)
+	doc.Backup = backupDoc(ctx, n.backups, n.cfg.BackupInterval)
 	if in.given.Has("counters") {
 		n.addCounters(ctx, &doc)
 	}

@@ -19,9 +19,8 @@
 //	token.go, secrets.go, reload.go, agreement.go       keys and secrets; reloading and comparing settings
 //	operator.go, cluster.go, replicas.go, backup.go     the routes of the HTTP API for operators
 //	usage.go, usage                                     disk usage by node, shard, app and room
-//	restore_file.go                                     storing the files of a restored room
-//	restored.go, empty.go, files_restore.go             starting after a restore or without data; lost attachments
-//	ownership.go, promote.go, owner                     keeping a restored copy from acting for the original
+//	recovery.go, recovery, backups, owner               scheduled backups; starting after a restore or without data
+//	restore.go                                          the routes that restore attachments and promote a copy
 //	purge.go                                            removing erased and deleted data from all disks
 //	stopcheck.go                                        whether it is safe to stop a node
 //	metrics.go, lobby_metrics.go, counters.go           metrics

@@ -252,3 +252,31 @@ func (l coreAndFeeds) Closed(shard uint32, term uint64) {
 	})
 	l.Node.Closed(shard, term)
 }
+
+// feedGate keeps a restored node from sending webhooks and pushes with data that it is about to erase, or while it is
+// a copy.
+type feedGate struct {
+	mu      sync.Mutex
+	holding bool
+	held    []func()
+}
+
+// pass tells the feeds of a change in leadership, now or on release.
+func (g *feedGate) pass(change func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.holding {
+		g.held = append(g.held, change)
+	} else {
+		change()
+	}
+}
+
+func (g *feedGate) release() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, change := range g.held {
+		change()
+	}
+	g.holding, g.held = false, nil
+}

@@ -34,16 +34,17 @@ func (n *Node) bootstrapOrJoin(ctx context.Context) error {
 	if err := n.startMembers(nil); err != nil {
 		return err
 	}
-	if err := n.awaitEmptyStart(ctx); err != nil {
-		return err
+	founder := n.newFounder()
+	if err := founder.Await(ctx); err != nil {
+		return Fault(err)
 	}
 	id, err := n.members.BootstrapOrJoin(ctx)
 	if err != nil {
 		return Fault(err)
 	}
-	restored, err := n.restoreIfEmpty(ctx, id)
+	restored, err := founder.Restore(ctx, id)
 	if err != nil {
-		return err
+		return Fault(err)
 	}
 	if restored { // start over, as a node with data; the others wait, because they have pledged
 		n.members.Stop()
@@ -90,9 +91,9 @@ func (n *Node) startMembers(store *persistence.Store) (err error) {
 		Advertise: c.Advertise, GossipPort: c.GossipPort, ActorPort: c.ActorPort, RaftPort: c.RaftPort, Join: c.Join,
 		Expect: c.Expect, Secrets: c.Secrets, CA: c.readCA, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
 		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Lowest), Needs: needs,
-		Setting: setting, Fatal: n.failMembership, Backups: n.backupStore, Replay: n.replayLocal,
-		Settings: n.agreement.announcement, Quota: n.quotas.Cluster,
-		Isolated: n.gate.Isolated,
+		Setting: setting, Fatal: n.failMembership, Replay: n.replayLocal,
+		Settings: n.agreement.announcement, Quota: n.quotas.Cluster, Isolated: n.gate.Isolated,
+		Backups: func() *persistence.Store { return n.durable.Store },
 	})
 	return Fault(err)
 }

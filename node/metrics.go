@@ -12,6 +12,7 @@ import (
 	"muster/edge/transport/listen"
 	"muster/node/durable"
 	"muster/node/members"
+	"muster/node/recovery"
 )
 
 func registerGauge(r prometheus.Registerer, name, help string, value func() float64) {
@@ -219,4 +220,22 @@ func registerMembers(r prometheus.Registerer, m *members.Node) {
 			return float64([]int{seen, actor, raft}[i])
 		})
 	}
+}
+
+func registerBackups(r prometheus.Registerer, s *recovery.Schedule) {
+	registerGauge(r, "muster_backup_last_success_timestamp_seconds",
+		"The time of the cluster's last good scheduled backup, or 0 if this core node knows of none.",
+		func() float64 { return float64(s.Status().LastAt) / 1000 })
+	registerGauge(r, "muster_backup_max_age_seconds",
+		"The age at which the last backup is overdue: twice backup-interval, plus 30 minutes.", s.MaxAge().Seconds)
+	registerGauge(r, "muster_backup_ledger_delay_seconds",
+		"How long an erasure or revocation on this node has waited to be recorded at the backup location.",
+		func() float64 { return s.Recorder.Delay(s.Now()).Seconds() })
+	registerGauge(r, "muster_backup_files_waiting",
+		"Attachments that a scheduled backup names, but has not copied yet.",
+		func() float64 { return float64(s.Status().FilesWaiting) })
+	registerFlag(r, "muster_backup_retention_problem", "1 if expired backups are not really deleted.",
+		func() bool { return s.Status().RetentionError != "" })
+	registerCounter(r, "muster_backup_failures_total",
+		"Failed attempts of this node to write, check or delete scheduled backups.", s.Failures)
 }

@@ -35,6 +35,7 @@ import (
 	"muster/node/members"
 	"muster/node/owner"
 	"muster/node/push/queue"
+	"muster/node/recovery"
 	"muster/node/usage"
 	"muster/persistence"
 )
@@ -54,14 +55,14 @@ type Node struct {
 
 	members *members.Node // nil on a standalone node
 
-	durable   *durable.Node     // nil on an edge node, as is core
-	meter     *usage.Meter      // nil on an edge node
-	backups   *scheduledBackups // nil on an edge node, and without a location
-	temporary bool              // the data directory is deleted when the node stops
+	durable   *durable.Node      // nil on an edge node, as is core
+	meter     *usage.Meter       // nil on an edge node
+	backups   *recovery.Schedule // nil on an edge node, and without a location
+	temporary bool               // the data directory is deleted when the node stops
 
-	fileJobs  fileJobs
-	gate      *owner.Gate // closed while the node must not act outside its cluster
-	ownership *ownership  // nil on an edge node
+	fileJobs fileJobs
+	gate     *owner.Gate // closed while the node must not act outside its cluster
+	takeover *recovery.Takeover
 
 	reloading    sync.Mutex // held by Reload and Reread; guards the next two fields
 	stopped      bool
@@ -156,11 +157,7 @@ func (n *Node) open(start, ctx context.Context) error {
 	if err := n.openFiles(); err != nil {
 		return err
 	}
-	if err := n.openBackups(); err != nil {
-		return err
-	}
-	n.openOwnership()
-	replay, err := n.planReplay()
+	replay, err := n.openRecovery()
 	if err != nil {
 		return err
 	}
@@ -174,18 +171,16 @@ func (n *Node) open(start, ctx context.Context) error {
 	if err := n.startEdge(); err != nil {
 		return err
 	}
-	if err := n.applyReplay(start, replay); err != nil {
-		return err
-	}
-	if err := n.settleStanding(start); err != nil {
-		return err
+	if n.core != nil {
+		if err := n.takeover.Recover(start, n.core, n.settler(), replay); err != nil {
+			return Fault(err)
+		}
 	}
 	if err := n.serveMembers(start); err != nil {
 		return err
 	}
 	close(n.edgeStarted)
-	n.startBackups(ctx)
-	n.startOwnership(ctx)
+	n.startRecovery(ctx)
 	return n.startHTTP(ctx)
 }
 
@@ -291,7 +286,10 @@ func (n *Node) startCore() error {
 		},
 		RoomEvents: n.cfg.RoomEvents, Channels: n.cfg.Pusher, ChannelUserInfo: n.cfg.PusherMaxUserInfo,
 		Push: n.cfg.Push, PushBadgeOmitsSilenced: n.cfg.PushBadgeOmitsSilenced, SendTestPush: n.sendTestPush,
-		Ledger: n.ledger(), Bots: n.cfg.bots(), OccupancyEvents: n.cfg.OccupancyEvents,
+		Bots: n.cfg.bots(), OccupancyEvents: n.cfg.OccupancyEvents,
+	}
+	if n.backups != nil {
+		cfg.Ledger = n.backups.Recorder
 	}
 	if n.cfg.LargeEphemeralRooms {
 		cfg.MaxEphemeralOccupants = wire.MaxEphemeralOccupants
@@ -414,6 +412,10 @@ func (n *Node) registerMetrics() {
 	if n.core != nil {
 		registerCore(n.registry, n.core.Stats())
 		registerStorage(n.registry, n.durable)
+		registerFlag(n.registry, "muster_copy",
+			"1 while the cluster is a restored copy that changes nothing outside itself.", n.gate.Isolated)
+		registerFlag(n.registry, "muster_ownership_contested",
+			"1 if a cluster with the same history uses the same buckets.", n.takeover.Keeper.Contested)
 	}
 	if n.members != nil {
 		registerMembers(n.registry, n.members)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -43,46 +42,18 @@ func (n *Node) OperatorCalls(a *api.API) {
 	n.addGhostsRoute(a)
 	n.addUsageRoute(a)
 	addPurgeRoute(a, n)
-	n.addRestoreFileRoute(a)
+	addRestoreFileRoute(a, n.files)
 	n.addFileCheckRoute(a)
 	n.addFileRestoreRoute(a)
 	n.addPromoteRoute(a)
 }
 
-const (
-	commandTimeout = 10 * time.Second // for the meta group to commit a command
-	viewTimeout    = 5 * time.Second  // for the meta group to return its view
-)
+const commandTimeout = 10 * time.Second // for the meta group to commit a command
 
-// fetchView returns the meta group's view of the cluster, or an error for the HTTP API.
-func (n *Node) fetchView(ctx context.Context) (meta.View, error) {
-	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
-	defer cancel()
-	view, err := n.members.View(ctx)
-	if err != nil {
-		return view, n.metaError(err)
-	}
-	return view, nil
-}
-
-// metaError converts the error of a request to the meta group into an error for the HTTP API.
-func (n *Node) metaError(err error) error {
-	if errors.Is(err, meta.ErrNoLeader) || errors.Is(err, context.DeadlineExceeded) {
-		return n.noLeaderError("the meta group")
-	}
-	return api.Fail(wire.CodeNotReady, 0, "%v", err)
-}
-
-// noLeaderError returns the API error for a group without a leader. It lists the missing nodes, which are the usual
-// cause.
-func (n *Node) noLeaderError(group string) error {
-	missing := n.members.Missing()
-	if len(missing) == 0 {
-		return api.Fail(wire.CodeNotReady, 0, "%s has no leader yet; try again", group)
-	}
-	return api.Fail(wire.CodeNotReady, 0, "%s has no leader because nodes are missing: %s. Restart them. If a "+
-		"majority is permanently lost, stop this node and run muster unsafe-recover",
-		group, strings.Join(missing, ", "))
+// noDataError is an edge node's answer to a request that needs a store.
+func noDataError() error {
+	return api.Fail(wire.CodeNotAvailable, 0,
+		"this is an edge node, which stores no data; send the request to a core node")
 }
 
 type nodeRequest struct {
@@ -151,7 +122,7 @@ func (n *Node) handleNodeCommand(do nodeCommand) nodeHandler {
 		case errors.Is(err, meta.ErrAlive):
 			return nil, api.Fail(wire.CodeConflict, 0, "%v", err)
 		default:
-			return nil, n.metaError(err)
+			return nil, api.Fail(wire.CodeNotReady, 0, "%v", n.members.ExplainError(err))
 		}
 	}
 }

@@ -52,13 +52,12 @@ func addPurgeRoute(a *api.API, n *Node) {
 
 func purge(ctx context.Context, n *Node, noFiles bool) (doc PurgeDoc, err error) {
 	if n.durable == nil {
-		return doc, api.Fail(wire.CodeNotAvailable, 0,
-			"this is an edge node, which stores no data; send the request to a core node")
+		return doc, noDataError()
 	}
 	ctx, cancel := context.WithTimeout(ctx, purgeTimeout)
 	defer cancel()
-	for round := 0; round <= settleRounds && err == nil; round++ {
-		err = settleShards(ctx, n, &link.Settle{Id: rand.Uint64(), Sweep: round == settleRounds})
+	if err = n.settler().FinishErasures(ctx); err == nil {
+		err = n.settler().settleShards(ctx, &link.Settle{Id: rand.Uint64(), Sweep: true})
 	}
 	switch {
 	case err != nil:
@@ -76,8 +75,21 @@ func purge(ctx context.Context, n *Node, noFiles bool) (doc PurgeDoc, err error)
 	return doc, nil
 }
 
+// settler waits for all shards through the node's edge. It implements recovery.Edge.
+type settler struct{ api.Repeater }
+
+func (n *Node) settler() settler { return settler{api.Repeater{Caller: n.edge}} }
+
+// FinishErasures waits until earlier erasures have reached all rooms.
+func (s settler) FinishErasures(ctx context.Context) (err error) {
+	for round := 0; round < settleRounds && err == nil; round++ {
+		err = s.settleShards(ctx, &link.Settle{Id: rand.Uint64()})
+	}
+	return err
+}
+
 // settleShards repeats a request to each shard until it has nothing more to do.
-func settleShards(ctx context.Context, n *Node, m *link.Settle) error {
+func (s settler) settleShards(ctx context.Context, m *link.Settle) error {
 	var done [link.Shards]bool
 	var heard [link.Shards]time.Time
 	for left, began := link.Shards, time.Now(); ; {
@@ -86,7 +98,7 @@ func settleShards(ctx context.Context, n *Node, m *link.Settle) error {
 				continue
 			}
 			ask := &link.Ask{App: auth.DefaultApp, What: &link.Ask_Settle{Settle: m}}
-			down, err := n.edge.Call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
+			down, err := s.Caller.Call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
 			switch answer := down.GetAnswer(); {
 			case err == nil && answer != nil && answer.Code == link.Code_OK:
 				heard[shard], done[shard] = time.Now(), !answer.More
@@ -104,4 +116,25 @@ func settleShards(ctx context.Context, n *Node, m *link.Settle) error {
 			return fmt.Errorf("%d shards are still erasing", left)
 		}
 	}
+}
+
+// AwaitSettled waits until every shard has settled, which requires the announcement of this node's edge. Until then, a
+// shard cannot answer for users that it has no sessions of. Without the announcement, it settles after 3 s.
+func (s settler) AwaitSettled(ctx context.Context) error {
+	tick := time.NewTicker(10 * time.Millisecond)
+	defer tick.Stop()
+	for shard := uint32(0); shard < link.Shards; {
+		down, err := s.Caller.Call(ctx, &link.Up{Shard: shard,
+			Body: &link.Up_Ask{Ask: &link.Ask{App: auth.DefaultApp, What: &link.Ask_Counts{Counts: true}}}})
+		if err == nil && down.GetAnswer().GetCode() == link.Code_OK {
+			shard++
+			continue
+		}
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return fmt.Errorf("shard %d does not respond", shard)
+		}
+	}
+	return nil
 }

@@ -46,8 +46,7 @@ type replicasRequest struct {
 // request at a time.
 func (n *Node) listReplicas(ctx context.Context, in *replicasRequest) (doc ReplicasDoc, err error) {
 	if n.durable == nil {
-		return doc, api.Fail(wire.CodeNotAvailable, 0,
-			"this is an edge node, which stores no data; send the request to a core node")
+		return doc, noDataError()
 	}
 	groups, err := n.selectGroups(in.Shard)
 	if err != nil {

@@ -34,12 +34,14 @@ func (n *Node) Stop() {
 				return
 			}
 		default:
-			n.flushLedger()
+			n.backups.Flush(flushTimeout)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
 		defer cancel()
 		n.actions.Flush(ctx)
-		n.ownership.release()
+		if n.members == nil { // a node of a cluster cannot know that all others have stopped
+			n.takeover.Keeper.Release(flushTimeout)
+		}
 		n.shutDown()
 	})
 }
@@ -87,7 +89,9 @@ func (n *Node) shutDown() {
 		n.pusherWebhook.Close()
 	}
 	n.closeFiles()
-	n.ownership.close()
+	if n.takeover != nil {
+		n.takeover.Close()
+	}
 	n.flush()
 	if n.members != nil {
 		n.members.StopTasks()

@@ -80,9 +80,9 @@ func checkStop(ctx context.Context, n *Node, name string) error {
 		return api.Fail(wire.CodeNotAvailable, 0,
 			"it is never safe to stop %s: it is a standalone node, so no other node would serve its data", name)
 	}
-	view, err := n.fetchView(ctx)
+	view, err := n.members.FetchView(ctx)
 	if err != nil {
-		return err
+		return api.Fail(wire.CodeNotReady, 0, "%v", err)
 	}
 	if core, ok := view.Find(name); ok {
 		if reasons := view.StopBlockers(core.ID); len(reasons) > 0 {

@@ -34,7 +34,7 @@ func (n *Node) AwaitSafeStop(ctx context.Context) {
 		if !sleep.For(ctx, pause) {
 			return
 		}
-		view, err := n.fetchView(ctx)
+		view, err := n.members.FetchView(ctx)
 		if err != nil {
 			if time.Since(answered) > leaderlessLimit {
 				return

@@ -9,10 +9,9 @@ import (
 	"time"
 
 	"muster/actors/inventory"
-	"muster/actors/link"
-	"muster/edge/auth"
 	"muster/edge/transport/listen"
 	"muster/node/durable"
+	"muster/node/members"
 	"muster/persistence"
 )
 
@@ -56,8 +55,8 @@ func (n *Node) openStorage(create *persistence.Identity) error {
 	if err := n.loadLevel(); err != nil {
 		return err
 	}
-	if err := n.loadStanding(); err != nil {
-		return err
+	if err := n.gate.Load(n.durable.Store, n.cfg.Copy, n.log); err != nil {
+		return Fault(err)
 	}
 	return n.checkClock(n.clock.Now())
 }
@@ -85,6 +84,30 @@ func (n *Node) openDataDir(ctx context.Context) (err error) {
 		return n.openStandalone(ctx)
 	}
 	return n.openMember(ctx)
+}
+
+// isEmpty reports whether an error of openStorage is for a directory that the node may fill.
+func (n *Node) isEmpty(err error) bool {
+	code, _ := errors.AsType[persistence.Code](err)
+	resumes := n.cfg.BackupIfEmpty == emptyRestore && persistence.IsUnfinishedRestore(err)
+	return code == persistence.ErrNotInitialized || resumes
+}
+
+// openStandalone opens or creates the data directory of a node without a cluster.
+func (n *Node) openStandalone(ctx context.Context) error {
+	id := persistence.Identity{Node: members.NewID(), Name: n.cfg.NodeName}
+	if founder := n.newFounder(); founder.Looks {
+		if err := n.openStorage(nil); !n.isEmpty(err) {
+			return err
+		}
+		if err := founder.Await(ctx); err != nil {
+			return Fault(err)
+		}
+		if _, err := founder.Restore(ctx, id); err != nil {
+			return Fault(err)
+		}
+	}
+	return n.openStorage(&id)
 }
 
 // openDurable calls durable.Open in a goroutine. A disk failure can deadlock the store's goroutines, so openDurable
@@ -173,7 +196,7 @@ func (n *Node) Ready(ctx context.Context) error {
 		wait, cancel := context.WithTimeout(ctx, readyLogInterval)
 		err := n.awaitOpen(wait)
 		if err == nil {
-			err = n.awaitSettled(wait)
+			err = n.settler().AwaitSettled(wait)
 		}
 		cancel()
 		if err == nil || ctx.Err() != nil {
@@ -184,7 +207,7 @@ func (n *Node) Ready(ctx context.Context) error {
 }
 
 // awaitOpen waits until all shards of a standalone node are open. It returns at once in a cluster, where a node may not
-// know the leaders of shards that it does not hold. awaitSettled covers those.
+// know the leaders of shards that it does not hold. AwaitSettled covers those.
 func (n *Node) awaitOpen(ctx context.Context) error {
 	if n.members != nil {
 		return nil
@@ -204,25 +227,4 @@ func (n *Node) storageNotReady() (why []string) {
 		}
 	}
 	return why
-}
-
-// awaitSettled waits until every shard has settled, which requires the announcement of this node's edge. Until then, a
-// shard cannot answer for users that it has no sessions of. Without the announcement, it settles after 3 s.
-func (n *Node) awaitSettled(ctx context.Context) error {
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for shard := uint32(0); shard < link.Shards; {
-		down, err := n.edge.Call(ctx, &link.Up{Shard: shard,
-			Body: &link.Up_Ask{Ask: &link.Ask{App: auth.DefaultApp, What: &link.Ask_Counts{Counts: true}}}})
-		if err == nil && down.GetAnswer().GetCode() == link.Code_OK {
-			shard++
-			continue
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return fmt.Errorf("shard %d does not respond", shard)
-		}
-	}
-	return nil
 }

@@ -46,8 +46,7 @@ func (n *Node) addUsageRoute(a *api.API) {
 		wire.CodeNotAvailable: "this is an edge node; send the request to a core node",
 	}, func(ctx context.Context, query *usage.Query) (usage.DiskUsage, error) {
 		if n.meter == nil {
-			return usage.DiskUsage{}, api.Fail(wire.CodeNotAvailable, 0,
-				"this is an edge node, which stores no data; send the request to a core node")
+			return usage.DiskUsage{}, noDataError()
 		}
 		return usage.Gather(ctx, n.usageCores(), *query), nil
 	})

@@ -9,4 +9,5 @@
 //
 //	standing.go   whether a node is isolated, and how its data directory records that
 //	heartbeat.go  writing and watching heartbeats
+//	keeper.go     doing so for a running node
 package owner

@@ -1,7 +1,9 @@
 package owner
 
 import (
+	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 
@@ -72,8 +74,34 @@ func (g *Gate) Check() error {
 	return nil
 }
 
-// Opened returns a channel that is closed when the isolation ends.
-func (g *Gate) Opened() <-chan struct{} { return g.opened }
+// Go adds a task to a group. It runs when the isolation ends, unless ctx ends first.
+func (g *Gate) Go(ctx context.Context, tasks *sync.WaitGroup, task func()) {
+	tasks.Go(func() {
+		select {
+		case <-g.opened:
+			task()
+		case <-ctx.Done():
+		}
+	})
+}
+
+// Load sets the gate from the data directory, before gossip announces it. asCopy is the setting copy.
+func (g *Gate) Load(store *persistence.Store, asCopy bool, log *slog.Logger) error {
+	standing, err := Load(store)
+	if err != nil {
+		return err
+	}
+	switch {
+	case !asCopy:
+	case standing.Isolated(): // removing the setting does not promote it
+		return g.Set(Copy, store)
+	case standing == Promoted:
+		log.Warn("copy: has no effect, because this cluster was promoted; remove the setting")
+	default: // an owner is one again without the setting
+		standing = Copy
+	}
+	return g.Set(standing, nil)
+}
 
 // Set changes the standing of a closed gate. It first records it in store, unless that is nil.
 func (g *Gate) Set(to Standing, store *persistence.Store) error {

@@ -342,7 +342,14 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{"filippo.io/age", "golang.org/x/sync", "golang.org/x/time", "google.golang.org/protobuf"},
 	},
-	"node/owner": {module: []string{"internal/bucket", "persistence"}},
+	"node/owner": {module: []string{"internal/bucket", "persistence"}, thirdParty: []string{"golang.org/x/time"}},
+	"node/recovery": {
+		module: []string{
+			"actors/ledger", "actors/link", "cluster/meta", "internal/bucket", "node/attachments", "node/backups",
+			"node/members", "node/owner", "persistence",
+		},
+		thirdParty: []string{"golang.org/x/sync", "golang.org/x/time"},
+	},
 	"node/usage": {
 		module: []string{
 			"actors/chat", "actors/core", "actors/files", "actors/kernel", "actors/link", "actors/row", "clients/wire",
