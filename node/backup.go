@@ -72,11 +72,14 @@ func (n *Node) sendBackup(ctx context.Context, in *skipFiles) (func(huma.Context
 
 type compressedBackupRequest struct {
 	NoFiles bool `query:"no_files" doc:"Leave out the attachments in the node's data directory."`
-	body    io.Reader
+	streamedBody
 }
 
+// streamedBody is part of a request whose handler reads the body itself.
+type streamedBody struct{ body io.Reader }
+
 // Resolve is called by huma.
-func (r *compressedBackupRequest) Resolve(ctx huma.Context) []error {
+func (r *streamedBody) Resolve(ctx huma.Context) []error {
 	r.body = ctx.BodyReader()
 	return nil
 }

@@ -107,7 +107,7 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 		doc.Differences = n.compareSettings(ctx)
 	}
 	doc.Copy = n.gate.Isolated()
-	doc.Backup = backupDoc(ctx, n.backups, n.cfg.BackupInterval)
+	doc.Backup = backupDoc(ctx, n.backups)
 	if in.given.Has("counters") {
 		n.addCounters(ctx, &doc)
 	}

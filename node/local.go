@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/cluster/meta"
+	"muster/internal/sleep"
 )
 
 // Cluster is a cluster whose nodes all run in this process.
@@ -76,16 +77,12 @@ func (c Cluster) awaitReady(ctx context.Context) error {
 		}
 	}
 	incomplete := func(s meta.ShardView) bool { return s.Leader == 0 || len(s.Voters) < min(len(c), wantVoters) }
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
 	for {
 		view, err := c[0].members.Meta().View(ctx)
 		if err == nil && !slices.ContainsFunc(view.Shards, incomplete) {
 			return nil
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		if !sleep.For(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("the cluster does not have all its replicas yet: %w", errors.Join(ctx.Err(), err))
 		}
 	}

@@ -162,29 +162,20 @@ func registerStorage(r prometheus.Registerer, d *durable.Node) {
 		"leads, including the meta group.", d.Lag)
 }
 
-// histogram exports a histogram of durations whose counters are kept elsewhere. in(i) returns the count of bucket i,
-// which is not cumulative. Bucket len(bounds) counts the durations above the last bound, and nanos is the sum of all.
-type histogram struct {
-	desc   *prometheus.Desc
-	bounds []float64 // in seconds
-	in     func(i int) uint64
-	nanos  *atomic.Uint64
-}
-
-func newHistogram(name, help string, bounds []float64, in func(int) uint64, nanos *atomic.Uint64) histogram {
-	return histogram{prometheus.NewDesc("muster_"+name, help, nil, nil), bounds, in, nanos}
-}
-
-func (t histogram) Describe(out chan<- *prometheus.Desc) { out <- t.desc }
-
-func (t histogram) Collect(out chan<- prometheus.Metric) {
-	buckets := map[float64]uint64{}
-	sum := uint64(0)
-	for i, bound := range t.bounds {
-		sum += t.in(i)
-		buckets[bound] = sum
-	}
-	out <- prometheus.MustNewConstHistogram(t.desc, sum+t.in(len(t.bounds)), float64(t.nanos.Load())/1e9, buckets)
+// newHistogram exports a histogram of durations whose counters are kept elsewhere. bounds are in seconds. in(i) returns
+// the count of bucket i, which is not cumulative. Bucket len(bounds) counts the durations above the last bound, and
+// nanos is the sum of all.
+func newHistogram(name, help string, bounds []float64, in func(int) uint64, nanos *atomic.Uint64) prometheus.Collector {
+	desc := prometheus.NewDesc("muster_"+name, help, nil, nil)
+	return prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
+		buckets := map[float64]uint64{}
+		sum := uint64(0)
+		for i, bound := range bounds {
+			sum += in(i)
+			buckets[bound] = sum
+		}
+		out <- prometheus.MustNewConstHistogram(desc, sum+in(len(bounds)), float64(nanos.Load())/1e9, buckets)
+	})
 }
 
 func registerMembers(r prometheus.Registerer, m *members.Node) {
@@ -237,5 +228,5 @@ func registerBackups(r prometheus.Registerer, s *recovery.Schedule) {
 	registerFlag(r, "muster_backup_retention_problem", "1 if expired backups are not really deleted.",
 		func() bool { return s.Status().RetentionError != "" })
 	registerCounter(r, "muster_backup_failures_total",
-		"Failed attempts of this node to write, check or delete scheduled backups.", s.Failures)
+		"Failed attempts of this node to write, check or delete scheduled backups.", s.Scheduler.Failures.Load)
 }

@@ -121,8 +121,6 @@ func (s settler) settleShards(ctx context.Context, m *link.Settle) error {
 // AwaitSettled waits until every shard has settled, which requires the announcement of this node's edge. Until then, a
 // shard cannot answer for users that it has no sessions of. Without the announcement, it settles after 3 s.
 func (s settler) AwaitSettled(ctx context.Context) error {
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
 	for shard := uint32(0); shard < link.Shards; {
 		down, err := s.Caller.Call(ctx, &link.Up{Shard: shard,
 			Body: &link.Up_Ask{Ask: &link.Ask{App: auth.DefaultApp, What: &link.Ask_Counts{Counts: true}}}})
@@ -130,9 +128,7 @@ func (s settler) AwaitSettled(ctx context.Context) error {
 			shard++
 			continue
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		if !sleep.For(ctx, 10*time.Millisecond) {
 			return fmt.Errorf("shard %d does not respond", shard)
 		}
 	}

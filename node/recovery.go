@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"muster/internal/bucket"
 	"muster/node/attachments"
@@ -186,15 +185,16 @@ func (n *Node) startRecovery(ctx context.Context) {
 }
 
 // backupDoc returns the current status, or nil without a schedule.
-func backupDoc(ctx context.Context, s *recovery.Schedule, interval time.Duration) *BackupDoc {
+func backupDoc(ctx context.Context, s *recovery.Schedule) *BackupDoc {
 	if s == nil {
 		return nil
 	}
 	s.Refresh(ctx)
 	status := s.Status()
 	doc := &BackupDoc{
-		Location: s.Location.String(), Node: status.Writer, IntervalMs: interval.Milliseconds(), LastAt: status.LastAt,
-		Error: status.Error, FilesWaiting: status.FilesWaiting, RetentionError: status.RetentionError,
+		Location: s.Location.String(), Node: status.Writer, IntervalMs: s.Interval.Milliseconds(),
+		LastAt: status.LastAt, Error: status.Error, FilesWaiting: status.FilesWaiting,
+		RetentionError: status.RetentionError,
 	}
 	if doc.LastAt != 0 {
 		doc.AgeMs = max(1, s.Now().UnixMilli()-doc.LastAt)

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"io"
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -25,13 +24,7 @@ type restoreFileRequest struct {
 	From string `query:"from"`
 	ID   string `query:"id"`
 	Size uint64 `query:"size" maximum:"1099511627776"`
-	body io.Reader
-}
-
-// Resolve implements huma.Resolver.
-func (in *restoreFileRequest) Resolve(ctx huma.Context) []error {
-	in.body = ctx.BodyReader()
-	return nil
+	streamedBody
 }
 
 func addRestoreFileRoute(a *api.API, files *filestore.Store) {

@@ -17,6 +17,7 @@ import (
 	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/cluster"
+	"muster/internal/sleep"
 	"muster/persistence"
 )
 
@@ -362,16 +363,12 @@ func (n *Node) countClosed() (sum int) {
 
 // Ready waits until all shards are open. NotReady can still report low disk space or a wrong clock afterward.
 func (n *Node) Ready(ctx context.Context) error {
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
 	for {
 		closed := n.countClosed()
 		if closed == 0 {
 			return nil
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		if !sleep.For(ctx, 5*time.Millisecond) {
 			return fmt.Errorf("%w: %d shards are not open: %s", ctx.Err(), closed, strings.Join(n.NotReady(), "; "))
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"muster/cluster/stream"
 	"muster/edge/secret"
+	"muster/internal/sleep"
 )
 
 // credentials holds the keys that authenticate a node in streams and gossip, and the settings that they derive from.
@@ -73,14 +74,7 @@ const secretsInterval = 5 * time.Second
 // watchSecrets reloads the credentials periodically. After an error it keeps the previous ones, and logs the error
 // once.
 func (n *Node) watchSecrets() {
-	tick := time.NewTicker(secretsInterval)
-	defer tick.Stop()
-	for lastError := ""; ; {
-		select {
-		case <-n.ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for lastError := ""; sleep.For(n.ctx, secretsInterval); {
 		changed, err := n.renewSecrets()
 		switch {
 		case err != nil && err.Error() != lastError:

@@ -38,8 +38,8 @@ type Schedule struct {
 	Contradiction func() string // why the settings allow no good backup, or ""
 	SkipFiles     bool
 
-	interval  time.Duration
-	scheduler *backups.Scheduler
+	Scheduler *backups.Scheduler // set by Open, as is Interval
+	Interval  time.Duration
 
 	mu       sync.Mutex
 	status   Status // the last that the responsible node reported, so that it outlasts that node
@@ -58,8 +58,8 @@ func (s *Schedule) Open(cfg backups.Config) {
 		s.Log.Error(problem)
 	}
 	cfg.Cluster = s
-	s.interval = cfg.Interval
-	s.scheduler = backups.NewScheduler(cfg)
+	s.Interval = cfg.Interval
+	s.Scheduler = backups.NewScheduler(cfg)
 	if s.Members != nil {
 		s.Members.HandleCoreCall(backupStatusMethod, s.serveStatus)
 		s.Members.HandleCoreCall(ledgerMethod, s.serveLedger)
@@ -68,10 +68,10 @@ func (s *Schedule) Open(cfg backups.Config) {
 
 // Start adds the background tasks to a group, once the node serves its cluster.
 func (s *Schedule) Start(ctx context.Context, tasks *sync.WaitGroup) {
-	s.Gate.Go(ctx, tasks, func() { s.scheduler.Run(ctx) })
+	s.Gate.Go(ctx, tasks, func() { s.Scheduler.Run(ctx) })
 	s.Gate.Go(ctx, tasks, func() { s.Recorder.Run(ctx, s.shards, s.record, s.Log) })
 	tasks.Go(func() {
-		for sleep.For(ctx, min(backupStatusPoll, s.interval)) {
+		for sleep.For(ctx, min(backupStatusPoll, s.Interval)) {
 			s.Refresh(ctx)
 		}
 	})
@@ -131,7 +131,7 @@ func (s *Schedule) callWriter(ctx context.Context, method string, request []byte
 
 func (s *Schedule) record(ctx context.Context, entries []*ledger.Entry) error {
 	if s.Leads() {
-		return s.scheduler.Record(ctx, entries)
+		return s.Scheduler.Record(ctx, entries)
 	}
 	request, err := json.Marshal(entries)
 	if err == nil {
@@ -145,7 +145,7 @@ func (s *Schedule) serveLedger(ctx context.Context, request []byte) ([]byte, err
 	if err := json.Unmarshal(request, &entries); err != nil {
 		return nil, err
 	}
-	return nil, s.scheduler.Record(ctx, entries)
+	return nil, s.Scheduler.Record(ctx, entries)
 }
 
 func (s *Schedule) serveStatus(context.Context, []byte) ([]byte, error) {
@@ -156,7 +156,7 @@ func (s *Schedule) serveStatus(context.Context, []byte) ([]byte, error) {
 }
 
 func (s *Schedule) ownStatus() backups.Status {
-	status := s.scheduler.Status()
+	status := s.Scheduler.Status()
 	if s.Contested() {
 		status.Error = owner.ContestedText
 	}
@@ -207,7 +207,4 @@ func (s *Schedule) Status() Status {
 }
 
 // MaxAge returns the age at which the last backup is overdue.
-func (s *Schedule) MaxAge() time.Duration { return 2*s.interval + backupGrace }
-
-// Failures counts this node's failed attempts.
-func (s *Schedule) Failures() uint64 { return s.scheduler.Failures.Load() }
+func (s *Schedule) MaxAge() time.Duration { return 2*s.Interval + backupGrace }
