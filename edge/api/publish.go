@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"muster/actors/link"
@@ -13,8 +14,9 @@ import (
 const (
 	// publishRetryFor is how long a publish with an unknown outcome is retried, with the same client ID.
 	publishRetryFor = 10 * time.Second
-	// publishStartWindow is how long a request may start new entries. The remaining recipients get BUSY. A backend that
-	// publishes too fast thus finds out quickly, and core nodes do not queue seconds of work.
+	// publishStartWindow is how long a request may start new entries, not counting the time for duplicates. The
+	// remaining recipients get BUSY. A backend that publishes too fast thus finds out quickly, and core nodes do not
+	// queue seconds of work.
 	publishStartWindow = 150 * time.Millisecond
 )
 
@@ -69,11 +71,12 @@ func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, er
 			first[user] = i
 		}
 	}
-	window, cancel := context.WithTimeout(ctx, publishStartWindow)
-	defer cancel()
+	var budget publishBudget
 	parallel(len(reply.Results), func(i int) {
 		if r := &reply.Results[i]; r.Error == nil && first[r.User] == i {
-			a.publishTo(ctx, window, r, p)
+			began := time.Now()
+			a.publishTo(ctx, &budget, r, p)
+			budget.charge(r, time.Since(began))
 		}
 	})
 	for i := range reply.Results {
@@ -85,12 +88,38 @@ func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, er
 	return reply, nil
 }
 
-// publishTo adds an entry to one user's outbox, and stores the outcome in r. It retries BUSY until window is done. Once
-// the entry may have been stored, it retries for up to publishRetryFor.
-func (a *API) publishTo(ctx, window context.Context, r *Published, p *link.Publish) {
-	until, sendWindow := time.Now().Add(publishRetryFor), window
+// publishBudget decides when a request stops trying recipients. Each repetition gets further than the last, because
+// duplicates are free, and because a request does not stop before it has stored an entry.
+type publishBudget struct {
+	spent  atomic.Int64 // nanoseconds, summed over the goroutines of parallel
+	stored atomic.Bool
+}
+
+func (b *publishBudget) charge(r *Published, took time.Duration) {
+	if r.Duplicate {
+		return
+	}
+	b.spent.Add(int64(took))
+	if r.Error == nil {
+		b.stored.Store(true)
+	}
+}
+
+func (b *publishBudget) isSpent() bool {
+	return time.Duration(b.spent.Load()) >= link.Shards*publishStartWindow
+}
+
+// publishTo adds an entry to one user's outbox, and stores the outcome in r. It retries BUSY for publishStartWindow, if
+// the budget lasts. Once the entry may have been stored, it retries for up to publishRetryFor.
+func (a *API) publishTo(ctx context.Context, budget *publishBudget, r *Published, p *link.Publish) {
+	if ctx.Err() != nil || budget.isSpent() && budget.stored.Load() {
+		const why = "entries are being published faster than they can be stored; nothing was stored for this user"
+		r.Error = errorOf(coreRefusal(link.Code_BUSY, why))
+		return
+	}
+	began, uncertain := time.Now(), false
 	for try := 1; ; try++ {
-		v, err := a.tryPublish(ctx, sendWindow, r.User, p)
+		v, err := a.callUserShard(ctx, &link.Act{User: r.User, What: &link.Act_Publish{Publish: p}})
 		if err == nil && v.Code == link.Code_OK {
 			r.Epoch, r.Offset = wire.EpochWord(v.GetPublished().GetEpoch()), v.GetPublished().GetOffset()
 			r.At, r.Duplicate = v.GetPublished().GetAt(), v.GetPublished().GetDuplicate()
@@ -102,13 +131,13 @@ func (a *API) publishTo(ctx, window context.Context, r *Published, p *link.Publi
 		r.Error = callError(err)
 		switch busy := r.Error.Code == uint32(wire.CodeBusy); {
 		case !r.Error.Retryable || v != nil && !publish.ShouldRetry(v.Code),
-			busy && sendWindow == window && window.Err() != nil:
+			busy && !uncertain && (budget.isSpent() || time.Since(began) >= publishStartWindow):
 			return
 		case !busy:
-			sendWindow = ctx
+			uncertain = true
 		}
 		pause := publish.RetryDelay(try)
-		if ctx.Err() != nil || time.Now().Add(pause).After(until) {
+		if ctx.Err() != nil || time.Since(began)+pause > publishRetryFor {
 			r.Error.Message = "the entry may or may not have been stored: retry with the same client_id"
 			return
 		}
@@ -118,12 +147,4 @@ func (a *API) publishTo(ctx, window context.Context, r *Published, p *link.Publi
 		}
 		r.Error = nil
 	}
-}
-
-// tryPublish sends the entry to the user's shard once. If window is done, it returns BUSY without sending.
-func (a *API) tryPublish(ctx, window context.Context, user string, p *link.Publish) (*link.Result, error) {
-	if window.Err() != nil {
-		return &link.Result{Code: link.Code_BUSY, Message: "entries are being published faster than they can be stored; nothing was stored for this user"}, nil
-	}
-	return a.callUserShard(ctx, &link.Act{User: user, What: &link.Act_Publish{Publish: p}})
 }

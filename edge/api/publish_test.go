@@ -102,3 +102,28 @@ func TestPublishWithoutClientIDGetsANewOne(t *testing.T) {
 		t.Errorf("the second request is a duplicate of the first: %v", first)
 	}
 }
+
+func TestRepeatedPublishMakesProgress(t *testing.T) {
+	for _, overloaded := range []int{0, 300} { // the first users, who always get BUSY
+		synctest.Test(t, func(t *testing.T) {
+			core := newFake(t)
+			for i := range overloaded {
+				core.refused[fmt.Sprint("u", i)] = link.Code_BUSY
+			}
+			a := newAPI(t, callerFunc(func(ctx context.Context, up *link.Up) (*link.Down, error) {
+				time.Sleep(50 * time.Millisecond)
+				return core.Call(ctx, up)
+			}))
+			for try, done := 1, 0; done < 1000-overloaded; try++ {
+				before := done
+				done = 0
+				for _, r := range publishMany(t, a, 1000) {
+					done += bit(r.Error == nil)
+				}
+				if done < min(before+link.Shards/2, 1000-overloaded) {
+					t.Fatalf("try %d has reached %d users, and the one before %d", try, done, before)
+				}
+			}
+		})
+	}
+}
