@@ -99,6 +99,23 @@ func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
 	return Reply{}
 }
 
+// SetStatus is the backend's SetInvisible and its SetClaim of the manual claim, in one step.
+type SetStatus struct {
+	Claim     Claim
+	Invisible bool
+}
+
+func (SetStatus) userInput() {}
+
+func (u *User) setStatus(now int64, in *SetStatus, out *Output) Reply {
+	checked := in.Claim
+	if wrong := u.checkClaim(&checked); wrong != "" {
+		return badRequest(wrong)
+	}
+	u.setInvisible(now, &SetInvisible{On: in.Invisible}, out) // first, so that the hidden view lacks the claim
+	return u.setClaim(now, &SetClaim{Claim: in.Claim}, out)
+}
+
 // hasRoomFor reports whether the user can have a claim with an ID. The manual status always fits, because the command
 // status also changes whether the user is invisible, and must not fail halfway.
 func (u *User) hasRoomFor(id string) bool {
@@ -160,7 +177,12 @@ func (u *User) endClaim(in *EndClaim, out *Output) Reply {
 // ClearStatus removes the text, emoji and activity from all of the user's claims. Their states stay.
 type ClearStatus struct{}
 
-func (ClearStatus) userInput() {}
+// RemoveFromRoom changes nothing in the user. It is the step with which the host commits the removal of their content
+// from one room, as it does with ClearStatus for the whole app.
+type RemoveFromRoom struct{}
+
+func (ClearStatus) userInput()    {}
+func (RemoveFromRoom) userInput() {}
 
 func (u *User) clearStatus(out *Output) {
 	m := u.optional

@@ -61,7 +61,7 @@
 //	claim.go, status.go, view.go, joinable.go          computing a user's presence
 //	standing.go                                        bans and mutes; who has blocked the user
 //	audience.go, rules.go, visibility.go               who sees it; invisibility; revoked tokens
-//	relation*.go, contact.go, references.go            contacts, blocks and other references to users
+//	relation*.go, *contact.go, references.go           contacts, blocks and other references to users
 //	transfer.go, notify.go                             incoming transfers; erasure; notify_when
 //	outbox*.go, delivery.go, dedupe.go, forget.go      the outbox
 //	device.go, push.go, push_token.go                  registered devices and push notifications

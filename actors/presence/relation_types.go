@@ -46,8 +46,8 @@ const (
 	StanzaUnnamed                               // clears RelationNamed
 )
 
-// Transferred is the payload of a transfer to a user. Users send Handshake, BlockedBy, NotifyWhen, Publish and Erased.
-// Lobbies send Joinable and Publish, and the actor of a push token sends TokenTaken.
+// Transferred is the payload of a transfer to a user. Users send Handshake, ContactSide, BlockedBy, NotifyWhen,
+// Publish and Erased. Lobbies send Joinable and Publish, and the actor of a push token sends TokenTaken.
 type Transferred interface{ transferred() }
 
 // Handshake is a stanza about the request with the given serial. A serial is the request's time in Unix ms, raised if

@@ -18,6 +18,8 @@ func (u *User) applyTransfer(now int64, in *TransferIn, out *Output) Reply {
 	switch what := in.What.(type) {
 	case Handshake:
 		r = u.receiveStanza(in.From, what, out)
+	case ContactSide:
+		r = u.setSide(in.From, what, out)
 	case BlockedBy:
 		r = u.setBlockedBy(in.From, what.On, out)
 	case NotifyWhen:
@@ -49,6 +51,9 @@ func (u *User) undoTransfer(in *TransferRefused, out *Output) Reply {
 		if what.Stanza == StanzaSubscribe && what.Serial == r.sentSerial {
 			r.bits &^= RelationPendingOut
 		}
+	case ContactSide:
+		u.setContact(&SetContact{Other: in.To}, out) // for both, because the recipient may accept a later change
+		return tooManyContacts(in.To)
 	case BlockedBy:
 		why = "too many users have blocked this user"
 		// The user may have blocked again since, and the recipient may have accepted that block, so send an unblock.
@@ -92,14 +97,17 @@ func (u *User) receiveEntry(now int64, in *TransferIn, p Publish, out *Output) R
 	return Reply{}
 }
 
-// forgetErased removes every relation and reference to an erased user. This user's earlier requests and blocks may
-// reach the erased user after the erasure, so it withdraws them.
+// forgetErased removes every relation and reference to an erased user. This user's earlier requests, contacts and
+// blocks may reach the erased user after the erasure, so it withdraws them.
 func (u *User) forgetErased(from string, out *Output) {
 	m := u.ensureOptional()
 	if r := m.relations.of(from); r.bits != 0 {
 		u.putRelations([]relation{{other: from}}, out)
 		if r.bits&(RelationTo|RelationPendingOut) != 0 {
 			out.Records = append(out.Records, TransferOut{from, Handshake{StanzaUnsubscribe, r.sentSerial}})
+		}
+		if r.bits&RelationFrom != 0 && r.gotSerial == 0 { // the backend has set it
+			out.Records = append(out.Records, TransferOut{from, Handshake{Stanza: StanzaUnsubscribed}})
 		}
 		if r.bits&RelationBlocked != 0 {
 			out.Records = append(out.Records, TransferOut{from, BlockedBy{}})

@@ -110,6 +110,8 @@ func (u *User) apply(now int64, in Input, out *Output) {
 		out.Reply = u.applyActive(&in)
 	case SetClaim:
 		out.Reply = u.setClaim(now, &in, out)
+	case SetStatus:
+		out.Reply = u.setStatus(now, &in, out)
 	case RelayInput:
 		u.relayInput(now, &in, out)
 	case UpdateStatus:
@@ -132,6 +134,7 @@ func (u *User) apply(now int64, in Input, out *Output) {
 		u.restrict(now, &in, out)
 	case ClearStatus:
 		u.clearStatus(out)
+	case RemoveFromRoom:
 	case EdgeLost:
 		u.edgeLost(now, in.Edge)
 	case ExtendGrace:
@@ -152,6 +155,8 @@ func (u *User) apply(now int64, in Input, out *Output) {
 		out.Reply = u.ackOutbox(now, &in, out)
 	case Contact:
 		out.Reply = u.applyContact(now, &in, out)
+	case SetContact:
+		out.Reply = u.setContact(&in, out)
 	case Import:
 		out.Reply = u.importRows(&in, out)
 	case SetDevice:

@@ -19,8 +19,9 @@ import (
 )
 
 // Outcomes makes all copies of a request get the same decision. An actor records the client IDs that it has applied.
-// Outcomes records the rest: final rejections, and the room that a join was sent to. Without it, a copy that was
-// delayed on another edge node could succeed after its caller was told that the request had failed.
+// Outcomes records the rest: final rejections, the room that a join was sent to, and successes that must outlast an
+// erasure. Without it, a copy that was delayed on another edge node could succeed after its caller was told that the
+// request had failed.
 //
 // Its rows are dedupe rows that belong to no actor, so they expire by themselves, and a rejected request leaves no
 // room behind. A user has one row per shard and hour, of bounded size. Once that has dropped an ID, older IDs that the

@@ -1,14 +1,11 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"encoding/base64"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -213,7 +210,9 @@ func (a *API) setContacts(ctx context.Context, in *setContactsRequest) (results,
 			first[row.User] = i
 		}
 	}
-	a.applyRelations(ctx, rows, directions, false)
+	if err := a.applyRelations(ctx, rows, directions, false); err != nil {
+		return results{}, err
+	}
 	out := results{Results: make([]Result, len(rows))}
 	for i, r := range rows {
 		out.Results[i] = Result{User: r.Contact, Error: r.Error}
@@ -223,7 +222,9 @@ func (a *API) setContacts(ctx context.Context, in *setContactsRequest) (results,
 
 func (a *API) removeContact(ctx context.Context, in *contactPath) (empty, error) {
 	row := []ImportResult{{User: in.ID, Contact: in.Contact}}
-	a.applyRelations(ctx, row, []string{"none"}, false)
+	if err := a.applyRelations(ctx, row, []string{"none"}, false); err != nil {
+		return empty{}, err
+	}
 	if row[0].Error != nil {
 		return empty{}, row[0].Error
 	}
@@ -237,112 +238,8 @@ func (a *API) importContacts(ctx context.Context, in *importRequest) (importRepl
 		row, wrong := readItem(a, &in.Body.Rows[i])
 		rows[i], directions[i] = ImportResult{User: row.User, Contact: row.Contact, Error: wrong}, row.Subscription
 	}
-	a.applyRelations(ctx, rows, directions, true)
-	return importReply{Results: rows}, nil
-}
-
-// applyRelations gives each row's two users the relationship at the same index of directions. If add is set, it adds to
-// an existing relationship instead of replacing it. A dry run first checks every user's limit. Then each user gets one
-// command, in parallel. Rows that already have an error are skipped, and rows that fail get one.
-func (a *API) applyRelations(ctx context.Context, rows []ImportResult, directions []string, add bool) {
-	sides := map[string][]*link.ContactRow{}
-	last := map[[2]string]*link.ContactRow{}
-	var users []string
-	addSide := func(user, other string, to, from bool) {
-		if r := last[[2]string{user, other}]; r != nil && (r.To || r.From) && (to || from) {
-			r.To, r.From = r.To || to, r.From || from
-			return
-		}
-		if sides[user] == nil {
-			users = append(users, user)
-		}
-		r := &link.ContactRow{User: other, To: to, From: from}
-		last[[2]string{user, other}] = r
-		sides[user] = append(sides[user], r)
-	}
-	for i := range rows {
-		r, direction := &rows[i], directions[i]
-		to, from := direction == "to" || direction == "both", direction == "from" || direction == "both"
-		if r.Error == nil {
-			r.Error = cmp.Or(a.validateUser(r.User), a.validateUser(r.Contact))
-		}
-		switch {
-		case r.Error != nil:
-		case r.User == r.Contact:
-			r.Error = badRequest("a user cannot be their own contact")
-		default:
-			addSide(r.User, r.Contact, to, from)
-			addSide(r.Contact, r.User, from, to)
-		}
-	}
-	failures := a.importSides(ctx, users, sides, &link.Import{Add: add, Each: true, Check: true})
-	for user, rows := range sides {
-		sides[user] = slices.DeleteFunc(rows, func(r *link.ContactRow) bool {
-			return failures[pairOf(user, r.User)] != nil
-		})
-	}
-	undo := map[string][]*link.ContactRow{}
-	for pair, err := range a.importSides(ctx, users, sides, &link.Import{Add: add, Each: true}) {
-		failures[pair] = err
-		if isBusy(err) {
-			failures[pair] = partlyApplied(err, "the relationship may have changed for one user")
-		}
-		// A limit was reached after the dry run. End the relationship for both users, so that they agree.
-		if err.Code == uint32(wire.CodeLimitExceeded) {
-			undo[pair[0]] = append(undo[pair[0]], &link.ContactRow{User: pair[1]})
-			undo[pair[1]] = append(undo[pair[1]], &link.ContactRow{User: pair[0]})
-		}
-	}
-	maps.Copy(failures, a.importSides(ctx, users, undo, &link.Import{Each: true}))
-	for i := range rows {
-		if r := &rows[i]; r.Error == nil {
-			r.Error = failures[pairOf(r.User, r.Contact)]
-		}
-	}
-}
-
-// pairOf returns a map key for two users that does not depend on their order.
-func pairOf(a, b string) [2]string { return [2]string{min(a, b), max(a, b)} }
-
-// importSides sends each user their side of the relationships, in parallel and with the flags in mode. It returns the
-// errors by pair of users.
-func (a *API) importSides(
-	ctx context.Context, users []string, sides map[string][]*link.ContactRow, mode *link.Import,
-) map[[2]string]*Error {
-	var mu sync.Mutex
-	failures := map[[2]string]*Error{}
-	parallel(len(users), func(i int) {
-		user, rows := users[i], sides[users[i]]
-		if len(rows) == 0 ||
-			mode.Check && !slices.ContainsFunc(rows, func(r *link.ContactRow) bool { return r.To || r.From }) {
-			return // ending a relationship cannot exceed a limit
-		}
-		act := &link.Act{User: user, What: &link.Act_Import{Import: &link.Import{
-			Rows: rows, Add: mode.Add, Each: mode.Each, Check: mode.Check,
-		}}}
-		result, err := a.callUserShard(ctx, act)
-		if err == nil {
-			err = coreError(result.Code, result.Message)
-		}
-		// If both sides fail, the retryable error wins.
-		refuse := func(other string, e *Error) {
-			if old := failures[pairOf(user, other)]; old == nil || e.Retryable && !old.Retryable ||
-				e.Retryable == old.Retryable && e.Message < old.Message {
-				failures[pairOf(user, other)] = e
-			}
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		for _, r := range rows {
-			if err != nil {
-				refuse(r.User, callError(err))
-			}
-		}
-		for _, other := range result.GetRefused() {
-			refuse(other, Fail(wire.CodeLimitExceeded, 0, "%s has too many %s", user, result.Message))
-		}
-	})
-	return failures
+	err := a.applyRelations(ctx, rows, directions, true)
+	return importReply{Results: rows}, err
 }
 
 // setBlocks sends one command to the blocking user's shard, which notifies the other users.

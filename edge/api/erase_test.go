@@ -14,6 +14,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // All shards say who else must forget a user, each in as many answers as it needs, before any of it is erased.
@@ -100,8 +101,9 @@ func TestEraseSaysWhenItFailedHalfway(t *testing.T) {
 			}
 			return core.Call(ctx, up)
 		}))
+		a.cfg.Level = func() release.Level { return release.V05 }
 		body := do(a, newRequest("DELETE", "/v1/users/alice", "")).Body.String()
-		if !strings.Contains(body, "BUSY") || strings.Contains(body, "partly erased") != halfway {
+		if strings.Contains(body, "BUSY") == halfway || strings.Contains(body, "may or may not") != halfway {
 			t.Errorf("halfway is %v: %s", halfway, body)
 		}
 	}

@@ -133,13 +133,13 @@ func coreRefusal(code link.Code, message string) *wire.Error {
 	return publish.Refusal(code).Error(message, wait)
 }
 
-func isBusy(err error) bool { return err != nil && callError(err).Code == uint32(wire.CodeBusy) }
-
-// partlyApplied adds the effect of a request's other steps to an error, because a rejection usually has no effect.
-func partlyApplied(err error, effect string) *Error {
-	e := *callError(err)
-	e.Message += "; " + effect + ", so repeat the request"
-	return &e
+// afterWrite converts the error, which may be nil, of a call that followed a write. BUSY would mean that the request
+// had no effect.
+func afterWrite(err error) error {
+	if err != nil && callError(err).Code == uint32(wire.CodeBusy) {
+		return unknownOutcome()
+	}
+	return err
 }
 
 // callError returns the *Error in err, if there is one. Any other error means that a shard did not respond, although
@@ -148,6 +148,10 @@ func callError(err error) *Error {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e
 	}
+	return unknownOutcome()
+}
+
+func unknownOutcome() *Error {
 	return Fail(wire.CodeNotReady, time.Second, "the shard did not respond; the change may or may not have been applied")
 }
 

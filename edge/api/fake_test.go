@@ -108,6 +108,13 @@ func (f *fakeCore) act(a *link.Act) *link.Result {
 	if code, ok := f.refused[a.User]; ok {
 		v.Code = code
 	}
+	if row := a.GetSetContact().GetRow(); row != nil { // the outcome of the transfer
+		if code, ok := f.refused[row.User]; ok {
+			v.Code = code
+		} else if room, ok := f.full[row.User]; ok && room == 0 {
+			v.Code, v.Message = link.Code_LIMIT, row.User+" has too many contacts"
+		}
+	}
 	if room, ok := f.full[a.User]; ok && (!f.filled || !a.GetImport().GetCheck()) {
 		for _, r := range a.GetImport().GetRows() {
 			if r.To || r.From {

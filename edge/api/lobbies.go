@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 
@@ -35,20 +34,6 @@ func (a *API) explainLobby(ctx context.Context, in *explainLobbyRequest) (Docume
 		return nil, err
 	}
 	return Document(down.GetAnswer().GetJson()), refusalOf(down)
-}
-
-// announceErasure notifies all shards of an erasure, so that they remove the user from their lobbies, events and other
-// rows.
-func (a *API) announceErasure(ctx context.Context, m *link.Erased) error {
-	errs := make([]error, link.Shards)
-	eachShard(allShards, func(shard uint32) {
-		down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Erased{Erased: m}})
-		errs[shard] = err
-		if err == nil {
-			errs[shard] = refusalOf(down)
-		}
-	})
-	return cmp.Or(errs...)
 }
 
 type lobbyListRequest struct {

@@ -113,11 +113,8 @@ func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err 
 	if out.room.GetRoom() == "" { // the error of a relayed command has no state
 		get := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: in.Room}}}
 		r, err := a.sendCommand(ctx, in.User, get)
-		if isBusy(err) {
-			return out, partlyApplied(err, "some members may have been added")
-		}
 		out.room = r.GetRoomGet()
-		return out, err
+		return out, afterWrite(err)
 	}
 	return out, nil
 }

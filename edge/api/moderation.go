@@ -104,31 +104,36 @@ const (
 
 func (a *API) removeContent(ctx context.Context, in *removalRequest) (Removal, error) {
 	ActionOf(ctx).Detail = in.Room
-	pending, err := a.startRemoval(ctx, in)
+	if err := a.startRemoval(ctx, in); err != nil {
+		return Removal{}, err
+	}
 	check, giveUp := &link.Removal{User: in.ID, Room: in.Room, Check: true}, time.Now().Add(removalWait)
+	pending, err := a.askRemoval(ctx, in.shards(ctx), check)
 	for err == nil && len(pending) > 0 && time.Now().Before(giveUp) {
 		time.Sleep(removalPoll)
-		left, unknown := a.askRemoval(ctx, pending, check)
-		if unknown != nil { // the removal goes on under the next leader
-			break
-		}
-		pending = left
+		pending, err = a.askRemoval(ctx, pending, check)
 	}
-	return Removal{Pending: len(pending) > 0}, err
+	return Removal{Pending: err != nil || len(pending) > 0}, nil // after an error, it goes on under the next leader
 }
 
-// startRemoval makes a removal certain to happen, and returns the shards that are waiting for rooms.
-func (a *API) startRemoval(ctx context.Context, in *removalRequest) (pending []uint32, _ error) {
-	m := &link.Removal{User: in.ID, Room: in.Room}
-	if in.Room != "" {
-		shards := []uint32{userShard(ctx, in.ID), link.ShardOf(appOf(ctx), link.KindRoom, in.Room)}
-		return a.askRemoval(ctx, slices.Compact(shards), m)
+// startRemoval returns once all shards have begun a removal.
+func (a *API) startRemoval(ctx context.Context, in *removalRequest) error {
+	id, err := a.requestID(ctx)
+	if err != nil {
+		return err
 	}
-	status := &link.Act{User: in.ID, What: &link.Act_ClearStatus{ClearStatus: true}}
-	if err := a.applyUserCommand(ctx, status); err != nil {
-		return nil, err
+	if a.atLevel05() {
+		return a.startRemovalAt05(ctx, in)
 	}
-	return a.askRemoval(ctx, allShards, m)
+	return a.applyAndSpread(ctx, &link.Act{User: in.ID, What: &link.Act_RemoveContent{RemoveContent: in.Room}}, id)
+}
+
+// shards returns the shards that take part in the removal.
+func (in *removalRequest) shards(ctx context.Context) []uint32 {
+	if in.Room == "" {
+		return allShards
+	}
+	return slices.Compact([]uint32{userShard(ctx, in.ID), link.ShardOf(appOf(ctx), link.KindRoom, in.Room)})
 }
 
 // askRemoval sends a query to some shards, and returns those in which the removal is in progress.
@@ -145,11 +150,7 @@ func (a *API) askRemoval(ctx context.Context, shards []uint32, m *link.Removal) 
 			pending = append(pending, shards[i])
 		}
 	}
-	err := cmp.Or(errs...)
-	if isBusy(err) && !m.Check {
-		return nil, partlyApplied(err, "the content may be partly removed")
-	}
-	return pending, err
+	return pending, cmp.Or(errs...)
 }
 
 // restriction returns the command that sets when a ban or a mute ends.

@@ -52,9 +52,16 @@ func (a *API) inspectOutbox(ctx context.Context, in *userRequest) (Document, err
 }
 
 func (a *API) purgeOutbox(ctx context.Context, in *UserPath) (purgeReply, error) {
+	id, err := a.requestID(ctx)
+	if err != nil {
+		return purgeReply{}, err
+	}
 	epoch := a.cfg.NewEpoch()
+	if id != nil { // a retry must return the same epoch
+		epoch = binary.BigEndian.Uint64(id[8:]) // not 0, because it has the UUID's variant
+	}
 	purge := &link.Act{User: in.ID, What: &link.Act_Purge{Purge: epoch}}
-	return purgeReply{Epoch: wire.EpochWord(epoch)}, a.applyUserCommand(ctx, purge)
+	return purgeReply{Epoch: wire.EpochWord(epoch)}, a.applyOnce(ctx, purge)
 }
 
 // newEpoch returns a random epoch. It is never 0, which means no epoch.
@@ -74,29 +81,33 @@ type eraseRequest struct {
 const maxReferrers = 10_000
 
 func (a *API) eraseUser(ctx context.Context, in *eraseRequest) (empty, error) {
+	id, err := a.requestID(ctx)
+	if err != nil {
+		return empty{}, err
+	}
 	naming, err := a.findReferrers(ctx, in.ID)
 	if err != nil {
 		return empty{}, err
 	}
-	for first := true; first || len(naming) > 0; first = false {
-		part := naming[:min(len(naming), maxReferrers)]
-		naming = naming[len(part):]
-		err = a.applyUserCommand(ctx, &link.Act{
-			User: in.ID, What: &link.Act_Erase{Erase: true}, Naming: part, Messages: in.Messages == "erase",
-		})
-		if err != nil && first {
-			return empty{}, err
-		} else if err != nil {
-			return empty{}, partlyErased(err)
-		}
-	}
-	if err := a.announceErasure(ctx, &link.Erased{User: in.ID, Messages: in.Messages == "erase"}); err != nil {
-		return empty{}, partlyErased(err)
-	}
-	return empty{}, nil
+	return empty{}, a.erase(ctx, in, naming, id)
 }
 
-func partlyErased(err error) error { return partlyApplied(err, "the user is partly erased") }
+// erase erases a user from all shards, and from the users in naming. If that takes several commands, only the last one
+// has the request's ID, so that a retry completes the list.
+func (a *API) erase(ctx context.Context, in *eraseRequest, naming []string, id []byte) error {
+	if len(naming) > maxReferrers {
+		if err := a.erase(ctx, in, naming[:maxReferrers], nil); err != nil {
+			return err
+		}
+		return afterWrite(a.erase(ctx, in, naming[maxReferrers:], id))
+	}
+	act := &link.Act{User: in.ID, What: &link.Act_Erase{Erase: true}, Naming: naming, Messages: in.Messages == "erase"}
+	if a.atLevel05() {
+		return a.eraseAt05(ctx, act)
+	}
+	act.Everywhere = true
+	return a.applyAndSpread(ctx, act, id)
+}
 
 // findReferrers returns the users who refer to a user without that user's actor knowing it. It runs before the erasure,
 // so that a later reference is kept. It queries one shard at a time, because a shard that 0.1 created searches all of

@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"muster/actors/link"
+	"muster/internal/release"
 )
 
-// BUSY usually means that nothing happened, so a request of several steps must say when that is not true.
-func TestBusyReportsAPartialEffect(t *testing.T) {
+// BUSY means that nothing happened, also at level 0.5, where these requests take several writes.
+func TestBusyMeansNoEffect(t *testing.T) {
 	const contacts = `{"contacts":[{"user":"bob","subscription":"both"}]}`
 	importOfBob := func(dryRun bool) func(*link.Up) bool {
 		return func(up *link.Up) bool {
@@ -39,9 +40,10 @@ func TestBusyReportsAPartialEffect(t *testing.T) {
 				}
 				return &link.Down{Body: &link.Down_Result{Result: result}}, nil
 			}))
+			a.cfg.Level = func() release.Level { return release.V05 }
 			body := do(a, newRequest(c.method, "/v1/"+c.path, c.body)).Body.String()
-			if !strings.Contains(body, "BUSY") || strings.Contains(body, "repeat the request") != c.partial {
-				t.Errorf("got %s; want BUSY, with a partial effect: %v", body, c.partial)
+			if strings.Contains(body, "BUSY") == c.partial || strings.Contains(body, "may or may not") != c.partial {
+				t.Errorf("got %s; want an unknown outcome instead of BUSY: %v", body, c.partial)
 			}
 		})
 	}

@@ -7,6 +7,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // ManualClaim is the ID and the source of the claim that the command status sets.
@@ -59,25 +60,38 @@ func checkStatus(_ Caller, m *wire.Status) *Fault {
 
 func badText(s string) bool { return utf8.RuneCountInString(s) > wire.MaxText }
 
+// onlyHides reports whether a status makes the user invisible and leaves their claim as it is.
+func onlyHides(m *wire.Status) bool { return hidden(m) && saidIn(m) == (presence.Status{}) }
+
+// isOneAct reports whether the claim of a status also sets invisibility. That is for the backend, which, unlike an SDK,
+// may never repeat a command that has failed halfway.
+func isOneAct(from Caller, m *wire.Status) bool {
+	return from.Backend && m.State != "" && !onlyHides(m) && from.Require(release.V06, "status") == nil
+}
+
 // hide comes first, so that nothing of what follows is seen.
-func hide(_ Caller, m *wire.Status) *link.Act {
-	if !hidden(m) {
+func hide(from Caller, m *wire.Status) *link.Act {
+	if !hidden(m) || isOneAct(from, m) {
 		return nil
 	}
 	return &link.Act{What: &link.Act_Invisible{Invisible: true}}
 }
 
 func setStatus(from Caller, m *wire.Status) *link.Act {
-	if hidden(m) && saidIn(m) == (presence.Status{}) {
+	if onlyHides(m) {
 		return nil
 	}
-	return &link.Act{What: &link.Act_Claim{Claim: statusIn(from, m)}}
+	act := &link.Act{What: &link.Act_Claim{Claim: statusIn(from, m)}}
+	if isOneAct(from, m) {
+		act.Hide = new(hidden(m))
+	}
+	return act
 }
 
 // show comes last, so that a user who is seen again shows the new status at once. A deduplicated status always
 // includes it, or a retry could undo that another device has made the user invisible since the first attempt.
 func show(from Caller, m *wire.Status) *link.Act {
-	if m.State == "" { // only an explicit state ends invisibility
+	if m.State == "" || isOneAct(from, m) { // only an explicit state ends invisibility
 		return nil
 	}
 	if hidden(m) || !from.Invisible && (m.ClientId == "" || !statusIn(from, m).Durable) {

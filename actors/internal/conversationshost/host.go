@@ -12,6 +12,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/conversations"
 	"muster/actors/core"
+	"muster/actors/erasure"
 	"muster/actors/internal/occupancyhost"
 	"muster/actors/internal/presencehost"
 	"muster/actors/internal/quotahost"
@@ -53,6 +54,7 @@ func Register(
 	users.On.Erased.Add(func(p *shard.Proposal, k core.Key, _ bool, now time.Time) {
 		stored.SetScheduled(p, k, 0, now)
 	})
+	users.Erasures().On.RunJob = h.runJob
 	users.Erasures().On.GuestExpired.Add(func(p *shard.Proposal, k core.Key, now time.Time) {
 		h.eraseFromIndex(p, k, false, now)
 	})
@@ -116,7 +118,7 @@ func (h *host) finish(step *shard.DurableStep, _ *link.Result) func() {
 }
 
 // AppendIndex appends the changes to the erasure index for an ephemeral room. Each is the row that the user's list
-// would have, but in the room's shard. That saves a transfer, and an erasure queries all shards anyway.
+// would have, but in the room's shard. That saves a transfer, and an erasure notifies all shards anyway.
 func AppendIndex(writes []row.Write, room core.Key, index []chat.IndexEntry) []row.Write {
 	for _, e := range index {
 		put := conversations.IndexWrite(room.ID, e.Named)
@@ -129,8 +131,11 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 	switch w := q.Ask.GetWhat().(type) {
 	case *link.Ask_Consent:
 		h.queryConsent(q, w.Consent, now)
-	case *link.Ask_Erased:
-		h.eraseIndexed(q, w.Erased, now)
+	case *link.Ask_Erased: // only at level 0.5
+		q.SetCode(h.eraseIndexed(q.Key(w.Erased.GetUser()), w.Erased.GetMessages(), now))
+		if q.Answer.Code == link.Code_OK {
+			q.SendWhenDurable(link.Code_UNAVAILABLE)
+		}
 	case *link.Ask_Removal:
 		h.answerRemoval(q, w.Removal, now)
 	default:
@@ -163,28 +168,38 @@ func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
 	}
 }
 
-// eraseIndexed erases a user from this shard's ephemeral rooms and channels, stores their tombstone, and answers once
-// the rest is certain to happen.
-func (h *host) eraseIndexed(q *shard.Query, m *link.Erased, now time.Time) {
-	k, st, erasures := q.Key(m.GetUser()), &h.shard.Storage, h.users.Erasures()
-	if !h.occupancy.Erase(q, k, now) {
-		return
+// runJob implements erasurehost.Hooks.RunJob.
+func (h *host) runJob(job *erasure.Job, now time.Time) bool {
+	k := core.Key{App: job.App, ID: job.User}
+	var code link.Code
+	if job.Removal {
+		code, _ = h.startRemoval(k, job.Room, now)
+	} else {
+		code, _ = h.eraseIndexed(k, job.Messages, now)
 	}
-	q.SetCode(st.Admit(shard.NeedsReserve))
-	if q.Answer.Code != link.Code_OK {
-		return
+	return code == link.Code_OK
+}
+
+// eraseIndexed proposes this shard's part of an erasure: the user's tombstone, and their erasure from its ephemeral
+// rooms and channels.
+func (h *host) eraseIndexed(k core.Key, messages bool, now time.Time) (link.Code, string) {
+	st, erasures := &h.shard.Storage, h.users.Erasures()
+	if !h.occupancy.Erase(k, now) {
+		return link.Code_UNAVAILABLE, presencehost.Recovering
+	}
+	if code, why := st.Admit(shard.NeedsReserve); code != link.Code_OK {
+		return code, why
 	}
 	p, own := st.NewProposal(nil), h.shard.Holds(k, link.KindUser)
 	if !own { // there, the erasure has done it
-		h.eraseFromIndex(p, k, m.GetMessages(), now)
+		h.eraseFromIndex(p, k, messages, now)
 	}
-	erasures.Record(p, k, m.GetMessages(), own, now)
+	erasures.Record(p, k, messages, own, now)
 	if _, err := p.Propose(now); err != nil {
-		q.SetCode(link.Code_UNAVAILABLE, shard.DiskFull)
-		return
+		return link.Code_UNAVAILABLE, shard.DiskFull
 	}
 	erasures.Sweep(now)
-	q.SendWhenDurable(link.Code_UNAVAILABLE)
+	return link.Code_OK, ""
 }
 
 // eraseFromIndex erases a user of another shard from this shard's ephemeral rooms.

@@ -8,23 +8,27 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/conversations"
 	"muster/actors/core"
+	"muster/actors/internal/erasurehost"
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/shard"
 )
 
 // A removal reaches rooms as an erasure does. A room acknowledges its message only when it has finished, so a removal
-// is in progress exactly while one of those messages is open, under whichever leader.
+// is in progress exactly while its job or one of those messages is open, under whichever leader.
 
 func (h *host) answerRemoval(q *shard.Query, m *link.Removal, now time.Time) {
 	k, st := q.Key(m.GetUser()), &h.shard.Storage
-	if !m.GetCheck() {
+	if !m.GetCheck() { // only at level 0.5
 		q.SetCode(h.startRemoval(k, m.GetRoom(), now))
 		if q.Answer.Code != link.Code_OK {
 			return
 		}
 	}
 	q.Answer.More = h.shard.AnyOpenTransfer(func(t *shard.Transfer) bool {
+		if job := erasurehost.JobIn(t); job.GetRemoval() && job.App == k.App && job.User == k.ID {
+			return m.GetRoom() == "" || job.Room == "" || job.Room == m.GetRoom()
+		}
 		sent := &schema.Message{}
 		return t.From == List(k) && (m.GetRoom() == "" || t.To.ID == m.GetRoom()) &&
 			proto.Unmarshal(t.Content.GetActorMessage(), sent) == nil && sent.GetRemoved()

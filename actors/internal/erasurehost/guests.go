@@ -15,12 +15,12 @@ import (
 	"muster/actors/shard"
 )
 
-// No edge node knows when a guest expires, so the guest's shard notifies the others. It does so once a minute, with one
+// Nobody waits for the erasure of an expired guest. Their shard therefore notifies the others once a minute, with one
 // message to each shard for many guests.
 
 const (
 	guestsPerMessage = 32               // the messages to all shards fit one proposal
-	announceAfter    = 30 * time.Second // an edge node that has erased the user has notified all shards by then
+	announceAfter    = 30 * time.Second // by then, Record has followed an erasure by the backend
 	receiverApp      = "$erasure"       // no application can have this name
 )
 
@@ -34,7 +34,8 @@ type receiver struct{ kernel.IdleTimer }
 
 func (r *receiver) Step(now time.Time, in *kernel.Input, _ core.Rows) kernel.Output {
 	r.Touch(now, in)
-	return kernel.Output{}
+	_, later := in.Env.(retryLater)
+	return kernel.Output{Redeliver: later}
 }
 
 // receiverOf returns one receiver in each shard.
@@ -110,6 +111,6 @@ func (h *Host) receiveGuests(step *shard.DurableStep, p *shard.Proposal, now tim
 				expired(p, user, now)
 			}
 		}
+		h.sweeper.planBy(now.Add(settleFor))
 	}
-	h.sweeper.planBy(now.Add(settleFor))
 }

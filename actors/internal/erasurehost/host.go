@@ -1,14 +1,15 @@
 // Package erasurehost removes the traces of erased users that no index leads to, such as events, dedupe rows and
 // entries in other users' outboxes.
 //
-// Every shard stores a tombstone for an erased user. The edge node notifies all shards of an erasure that the backend
-// requests, and a guest's own shard notifies the others. Features consult the tombstones before they deliver anything,
+// Every shard stores a tombstone for an erased user. The user's own shard notifies all shards: at once if the backend
+// requests the erasure, and in batches for guests. Features consult the tombstones before they deliver anything,
 // so an erasure takes effect at once. The sweep then searches the rows that package inventory declares as swept, and
 // passes those that name an erased user to their handlers. One pass serves all tombstones.
 //
 // The removal of a user's content uses the same tombstones and passes for their publishes and push notifications.
 //
 //	host.go     tombstones
+//	jobs.go     notifying shards of the backend's erasures and removals
 //	guests.go   notifying other shards of expired guests
 //	sweep.go    the passes and their pace
 //	rows.go     the handlers for dedupe rows and timers
@@ -42,6 +43,8 @@ type Hooks struct {
 	Retracting shard.Hook[func() bool]
 	// Flush proposes the writes that a feature holds back by itself, out of the reach of Storage.Flush.
 	Flush shard.Hook[func(now time.Time)]
+	// RunJob proposes this shard's part of a job, and returns false if it must be repeated later. It must be set.
+	RunJob func(job *erasure.Job, now time.Time) (done bool)
 	// UserNeedsTimer reports whether a user's row in the expiry index is still in use. It must be set.
 	UserNeedsTimer func(user core.Key, key []byte) bool
 }
@@ -75,7 +78,8 @@ func New(s *shard.Shard, cfg *Config) *Host {
 	h.Handle(inventory.DeadLetter, h.redactEvent)
 	h.Handle(inventory.Dedupe, h.deleteDedupe)
 	h.Handle(inventory.Expiry, h.deleteTimer)
-	shard.RegisterDurable(s, shard.DurableSpec{Kind: receivers, Propose: h.receiveGuests})
+	spec := shard.DurableSpec{Kind: receivers, Urgent: true, Prepare: h.runJob, Propose: h.receiveGuests}
+	shard.RegisterDurable(s, spec)
 	s.On.Start.Add(h.start)
 	s.On.Query.Add(h.answerQuery)
 	s.On.Minute.Add(h.announceGuests)
@@ -153,6 +157,15 @@ func (h *Host) RecordRemoval(p *shard.Proposal, user core.Key, now time.Time) {
 // ReadRecord returns when the backend last erased a user of this shard. The result is empty if it never has.
 func (h *Host) ReadRecord(user core.Key) *erasure.Tombstone {
 	return core.Read[erasure.Tombstone](h.shard.Storage.Rows(tombstones), erasure.HashOf(user).RecordRow())
+}
+
+// ErasedSince reports whether a user of this shard was erased after a time. It reads no row for a recent time, because
+// the tombstone of a later erasure would still exist.
+func (h *Host) ErasedSince(user core.Key, at, now time.Time) bool {
+	if at.UnixMilli() < h.Tombstones.Find(user).GetAt() {
+		return true
+	}
+	return now.Sub(at) >= keepFor && at.UnixMilli() < h.ReadRecord(user).At
 }
 
 // Sweep starts a pass as soon as the pace allows. In a small shard, the pass is complete when Sweep returns.

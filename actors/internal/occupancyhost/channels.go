@@ -122,12 +122,12 @@ func (r *room) broadcast(m *link.ChannelEvent) {
 
 // eraseFromChannels removes an erased user from this shard's presence channels, and so from their rows. Only the
 // channels know these sockets, which need not have signed in. It also drops the cached events that name the user. If it
-// cannot do so now, it sets the query's error and returns false.
-func (h *Host) eraseFromChannels(q *shard.Query, user core.Key, now time.Time) bool {
+// cannot do so now, it returns false.
+func (h *Host) eraseFromChannels(user core.Key, now time.Time) bool {
 	if !h.cfg.Channels {
 		return true
 	}
-	if !h.checkChannel(q, "") {
+	if h.settling {
 		return false
 	}
 	for k, r := range h.rooms.All() {

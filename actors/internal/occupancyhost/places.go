@@ -10,7 +10,6 @@ import (
 	"muster/actors/link"
 	"muster/actors/occupancy"
 	"muster/actors/row"
-	"muster/actors/shard"
 )
 
 // saveEvery is the period at whose end urgent changes are proposed. All shards use the same moments, and share a sync.
@@ -175,14 +174,14 @@ func decodePlace(p *link.HandedPlace, from time.Time) occupancy.Handover {
 	}
 }
 
-// Erase removes an erased user from this shard's rooms and channels. If it cannot do so now, it sets the query's error
-// and returns false.
-func (h *Host) Erase(q *shard.Query, user core.Key, now time.Time) bool {
+// Erase removes an erased user from this shard's rooms and channels. It returns false while the shard is settling, if
+// there can be channels.
+func (h *Host) Erase(user core.Key, now time.Time) bool {
 	for k, r := range h.rooms.All() {
 		if k.App == user.App && r.channel == nil && r.state.Occupies(user.ID) {
 			r.send(occupancy.Evict{User: user.ID, OnlyLost: true}, nil)
 		}
 	}
 	h.places.flush(now)
-	return h.eraseFromChannels(q, user, now)
+	return h.eraseFromChannels(user, now)
 }

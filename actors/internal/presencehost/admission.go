@@ -33,12 +33,14 @@ func diskNeed(in presence.Input, cfg *presence.Config) shard.DiskNeed {
 			return shard.NeedsNothing
 		}
 	case presence.Erase, presence.Purge, presence.Revoke, presence.DropToken, presence.TransferIn,
-		presence.TransferRefused, presence.Restrict, presence.ClearStatus:
+		presence.TransferRefused, presence.Restrict, presence.ClearStatus, presence.RemoveFromRoom:
 		return shard.NeedsReserve
 	case presence.SetRelations:
 		return shard.ReserveIf(len(in.Block) > 0)
 	case presence.Contact:
 		return shard.ReserveIf(in.Action != presence.Subscribe && in.Action != presence.Approve)
+	case presence.SetContact:
+		return shard.ReserveIf(in.Relation == 0)
 	case presence.Import:
 		const grants = presence.RelationTo | presence.RelationFrom | presence.RelationApproved
 		return shard.ReserveIf(!slices.ContainsFunc(in.Rows, func(r presence.RelationRow) bool {
@@ -48,6 +50,8 @@ func diskNeed(in presence.Input, cfg *presence.Config) shard.DiskNeed {
 		return shard.ReserveIf(!slices.ContainsFunc(in.Grants, func(g presence.Grant) bool { return g.TTL > 0 }))
 	case presence.SetInvisible:
 		return shard.ReserveIf(in.On)
+	case presence.SetStatus:
+		return shard.ReserveIf(in.Invisible)
 	case presence.UpdateStatus:
 		return shard.ReserveIf(in.Invisible != nil && *in.Invisible)
 	case presence.SetDevice:

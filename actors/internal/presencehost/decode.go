@@ -53,6 +53,9 @@ func decodeAct(e core.Edge, a *link.Act) presence.Input {
 	session, c := a.GetSession(), e.Conn(a.GetConn())
 	switch w := a.GetWhat().(type) {
 	case *link.Act_Claim:
+		if a.Hide != nil {
+			return presence.SetStatus{Claim: decodeClaim(w.Claim), Invisible: *a.Hide}
+		}
 		return presence.SetClaim{Session: session, Conn: c, Claim: decodeClaim(w.Claim)}
 	case *link.Act_StatusUpdate:
 		return decodeStatusUpdate(session, c, w.StatusUpdate)
@@ -77,6 +80,18 @@ func decodeAct(e core.Edge, a *link.Act) presence.Input {
 		return presence.Restrict{BannedUntil: w.Restrict.BannedUntil, MutedUntil: w.Restrict.MutedUntil}
 	case *link.Act_ClearStatus:
 		return presence.ClearStatus{}
+	case *link.Act_RemoveContent:
+		if w.RemoveContent != "" {
+			return presence.RemoveFromRoom{}
+		}
+		return presence.ClearStatus{}
+	case *link.Act_SetContact:
+		other := w.SetContact.GetRow().GetUser()
+		if other == a.User {
+			return nil
+		}
+		side := decodeSide(w.SetContact)
+		return presence.SetContact{Self: a.User, Other: other, ContactSide: side, OverLimit: a.OverLimit}
 	case *link.Act_Contact:
 		if w.Contact.GetUser() == a.GetUser() {
 			return nil
@@ -151,6 +166,10 @@ func decodePublish(p *link.Publish) *presence.Publish {
 func decodeNotifyWhen(n *link.NotifyWhen) presence.NotifyWhen {
 	return presence.NotifyWhen{User: n.GetUser(), TTL: Duration(n.GetTtlMs()), End: n.GetEnd(),
 		Hidden: decodeMask(n.GetHidden()), Client: n.GetClient()}
+}
+
+func decodeSide(m *link.SetContact) presence.ContactSide {
+	return presence.ContactSide{Relation: decodeContact(m.GetRow()).Relation, Add: m.GetAdd()}
 }
 
 func decodeContact(r *link.ContactRow) presence.RelationRow {

@@ -64,9 +64,9 @@ func (h *Host) pendingOf(k core.Key) *pending {
 
 // store proposes a step's firm records and queues its lazy ones. It returns the proposal, or nil if there is none.
 // After an error, nothing is stored.
-// The writes in other are committed with the firm records. hidReceipts is User.HidesReceipts before the step.
+// extra is committed with the firm records. hidReceipts is User.HidesReceipts before the step.
 func (rs *records) store(
-	u *user, records []presence.Record, other []row.Write, hidReceipts bool, now time.Time,
+	u *user, records []presence.Record, extra extras, hidReceipts bool, now time.Time,
 ) (p *shard.Proposal, err error) {
 	h := rs.host
 	var firm, lazy []presence.Record
@@ -77,15 +77,15 @@ func (rs *records) store(
 			firm = append(firm, r)
 		}
 		if at := presence.VacateAt(u.state, r); !at.IsZero() {
-			other = append(other, row.Expiry(at.UnixMilli(), u.Name()))
+			extra.writes = append(extra.writes, row.Expiry(at.UnixMilli(), u.Name()))
 		}
 	}
-	if len(firm)+len(other) > 0 {
+	if len(firm)+len(extra.writes) > 0 || extra.job != nil {
 		q := u.pending()
 		if slices.ContainsFunc(firm, is[presence.Erased]) {
 			q.lazy = slices.DeleteFunc(q.lazy, func(r presence.Record) bool { return !is[presence.Event](r) })
 		}
-		p = h.storage.NewProposal(other)
+		p = h.storage.NewProposal(nil)
 		rs.proposeLazy(p, q, now) // they are older
 		rs.propose(p, &batch{host: h, of: q, records: firm}, now)
 		if !hidReceipts && u.state.HidesReceipts() {
@@ -93,6 +93,10 @@ func (rs *records) store(
 				f(p, u.Key, now)
 			}
 		}
+		if extra.job != nil {
+			h.erasures.StartJob(p, extra.job, now)
+		}
+		p.Writes = append(p.Writes, extra.writes...) // last, so that half of a split proposal records no success
 		p.AddDeferred(now)
 		if _, err := p.Propose(now); err != nil {
 			return nil, err

@@ -16,6 +16,10 @@ func encodeTransfer(stored *row.Transfer, m *link.Transfer) {
 	switch w := userrow.DecodeTransfer(stored).(type) {
 	case presence.Handshake:
 		m.What, m.Serial = &link.Transfer_Contact{Contact: uint32(w.Stanza)}, w.Serial
+	case presence.ContactSide:
+		side := &link.SetContact{Row: &link.ContactRow{}, Add: w.Add}
+		encodeContact(side.Row, &presence.RelationRow{Relation: w.Relation})
+		m.What = &link.Transfer_SetContact{SetContact: side}
 	case presence.BlockedBy:
 		m.What = &link.Transfer_BlockedBy{BlockedBy: w.On}
 	case presence.NotifyWhen:
@@ -38,6 +42,8 @@ func (h *Host) decodeTransfer(m *link.Up, generation uint64) func(time.Time) {
 	switch w := t.GetWhat().(type) {
 	case *link.Transfer_Contact:
 		what = presence.Handshake{Stanza: Enum[presence.ContactStanza](w.Contact), Serial: t.Serial}
+	case *link.Transfer_SetContact:
+		what = decodeSide(w.SetContact)
 	case *link.Transfer_BlockedBy:
 		what = presence.BlockedBy{On: w.BlockedBy}
 	case *link.Transfer_NotifyWhen:

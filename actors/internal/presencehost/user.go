@@ -8,7 +8,6 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/actors/row"
 	"muster/actors/shard"
 )
 
@@ -109,9 +108,9 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 	facts := u.roomFacts(in)
 	profileAudience := u.state.ProfileAudience()
 	hidReceipts := u.state.HidesReceipts()
-	out, rejection := u.execute(in, cause.GetAct(), attempt, now)
+	out, extra := u.execute(in, cause.GetAct(), attempt, now)
 	out.Records = presence.Vacate(u.state, out.Records)
-	p, err := h.records.store(u, out.Records, rejection, hidReceipts, now)
+	p, err := h.records.store(u, out.Records, extra, hidReceipts, now)
 	if err != nil && isReport(in) {
 		h.records.addLazy(u.pending(), out.Records)
 	} else if err != nil {
@@ -137,6 +136,9 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 		for _, f := range h.On.BlockHops {
 			hold.Hops = append(hold.Hops, f(u.Key, others)...)
 		}
+	}
+	if act := cause.GetAct(); spreads(act) && out.Reply.Code == presence.OK {
+		hold.Hops = append(hold.Hops, u.hopOf(act))
 	}
 	h.shard.HoldReply(&r.Result, hold, now)
 	if t := cause.GetTransfer(); t != nil {
@@ -281,18 +283,19 @@ func (u *user) linger(now time.Time) bool {
 	return true
 }
 
-// execute steps the user, unless the input is a copy of a command that was rejected. If it rejects a command, it
-// returns the writes that record that. act and attempt may be nil.
+// execute steps the user, unless the input is a copy of a command with a recorded outcome. It records the outcome
+// of a command that it rejects or that spreads. act and attempt may be nil.
 func (u *user) execute(
 	in presence.Input, act *link.Act, attempt *presence.Attempt, now time.Time,
-) (out presence.Output, rejection []row.Write) {
+) (out presence.Output, _ extras) {
 	if _, publishes := in.(presence.Publish); act == nil && !publishes { // most inputs have no client ID
-		return u.state.Step(now, in), nil
+		return u.state.Step(now, in), extras{}
 	}
 	outcomes, deduplicated := &u.host.storage.Outcomes, attempt != nil
 	applied := deduplicated && presence.Applied(u.state, presence.OwnCommands, attempt.ID, attempt.Known)
 	request := shard.Request{To: u.Name(), Caller: u.Key.ID, ID: shard.RequestID(act), Content: act}
 	request.Keyed = act.GetKeyed() || act.GetPublish().GetKeyed()
+	request.Backend = spreads(act)
 	if p, ok := in.(presence.Publish); ok {
 		request.Caller, request.ID, request.Backend = p.Sender, kernel.ClientID(p.ID), p.Sender == ""
 		deduplicated, applied = true, presence.Applied(u.state, p.Sender, p.ID, p.Known)
@@ -301,10 +304,12 @@ func (u *user) execute(
 	switch earlier, stale := outcomes.Recall(&request, now); {
 	case undoes:
 		out = u.state.Step(now, in)
+	case earlier != nil && earlier.Code == 0:
+		return u.skip(kernel.Reply{}, now), extras{}
 	case earlier != nil:
-		return u.skip(outcomes.Replay(earlier), now), nil
+		return u.skip(outcomes.Replay(earlier), now), extras{}
 	case stale && !applied:
-		return u.skip(shard.StaleID(), now), nil
+		return u.skip(shard.StaleID(), now), extras{}
 	case act.GetCancel() && deduplicated && !applied:
 		out = u.skip(shard.Cancelled(), now)
 	case attempt == nil:
@@ -312,10 +317,14 @@ func (u *user) execute(
 	default:
 		out = u.state.StepOnce(now, in, attempt)
 	}
-	return out, outcomes.RecordRejection(&request, &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message}, now)
+	if spreads(act) && out.Reply.Code == presence.OK {
+		return out, extras{writes: outcomes.Record(&request, &kernel.Outcome{}, now), job: jobOf(act)}
+	}
+	reply := &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message}
+	return out, extras{writes: outcomes.RecordRejection(&request, reply, now)}
 }
 
-// skip rejects an input without applying it. The user still takes a step, because the shard counts one for each input.
+// skip answers an input without applying it. The user still takes a step, because the shard counts one for each input.
 func (u *user) skip(r kernel.Reply, now time.Time) presence.Output {
 	out := u.state.Step(now, presence.Wake{})
 	out.Reply = presence.Reply{Code: r.Code, Message: r.Message}

@@ -13,6 +13,8 @@ func EncodeTransfer(what presence.Transferred) *row.Transfer {
 	switch w := what.(type) {
 	case presence.Handshake:
 		m.What, m.Serial = &row.Transfer_Stanza{Stanza: uint32(w.Stanza)}, w.Serial
+	case presence.ContactSide:
+		m.What = &row.Transfer_ContactSide{ContactSide: &row.ContactSide{Relation: uint32(w.Relation), Add: w.Add}}
 	case presence.BlockedBy:
 		m.What = &row.Transfer_BlockedBy{BlockedBy: w.On}
 	case presence.NotifyWhen:
@@ -33,6 +35,9 @@ func DecodeTransfer(m *row.Transfer) presence.Transferred {
 	switch w := m.What.(type) {
 	case *row.Transfer_Stanza:
 		return presence.Handshake{Stanza: presence.ContactStanza(w.Stanza), Serial: m.Serial}
+	case *row.Transfer_ContactSide:
+		side := w.ContactSide
+		return presence.ContactSide{Relation: presence.Relation(side.GetRelation()), Add: side.GetAdd()}
 	case *row.Transfer_BlockedBy:
 		return presence.BlockedBy{On: w.BlockedBy}
 	case *row.Transfer_NotifyWhen:
