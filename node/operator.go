@@ -13,6 +13,7 @@ import (
 	"muster/cluster/meta"
 	"muster/edge/access"
 	"muster/edge/api"
+	"muster/internal/release"
 )
 
 // OperatorCalls adds the routes for operators to the HTTP API. They concern the whole cluster instead of one app. Start
@@ -59,6 +60,8 @@ func noDataError() error {
 type nodeRequest struct {
 	Name string `path:"name" doc:"The node's name."`
 	queryFlags
+
+	id string // from the Idempotency-Key, if any
 }
 
 type nodeCommand func(context.Context, *meta.Agent, *nodeRequest) error
@@ -84,15 +87,15 @@ func (n *Node) addNodeRoutes(a *api.API) {
 	}
 	add("drain-node", "/v1/nodes/{name}/drain", "Drain a core node by moving its shards to other nodes",
 		func(ctx context.Context, a *meta.Agent, in *nodeRequest) error {
-			return a.Drain(ctx, in.Name, true, in.given.Has("reduce"))
+			return a.Drain(ctx, in.Name, true, in.given.Has("reduce"), in.id)
 		}, flagParam("reduce", "Drain the node even if its shards are left with fewer voters."))
 	add("undrain-node", "/v1/nodes/{name}/undrain", "Cancel a node's drain",
 		func(ctx context.Context, a *meta.Agent, in *nodeRequest) error {
-			return a.Drain(ctx, in.Name, false, false)
+			return a.Drain(ctx, in.Name, false, false, in.id)
 		})
 	add("remove-node", "/v1/nodes/{name}/remove", "Permanently remove a core node that is down",
 		func(ctx context.Context, a *meta.Agent, in *nodeRequest) error {
-			return a.Remove(ctx, in.Name)
+			return a.Remove(ctx, in.Name, in.id)
 		})
 }
 
@@ -110,6 +113,9 @@ func (n *Node) handleNodeCommand(do nodeCommand) nodeHandler {
 		}
 		ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 		defer cancel()
+		if n.level() >= release.V06 {
+			in.id = api.RequestID(ctx)
+		}
 		err := do(ctx, n.members.Meta(), in)
 		switch {
 		case err == nil:

@@ -175,23 +175,6 @@ func (a *Agent) View(ctx context.Context) (v View, err error) {
 	return v, err
 }
 
-// Drain moves all replicas off the named node, which then leaves the cluster. With reduce, it does so even if that
-// lowers the number of voters. Passing false for drain cancels the drain.
-func (a *Agent) Drain(ctx context.Context, name string, drain, reduce bool) error {
-	return a.callLeader(ctx, methodDrain, drainRequest{Name: name, Drain: drain, Reduce: reduce}, new(struct{}))
-}
-
-// Remove declares the named node lost, so that its replicas are replaced immediately. The node must be down.
-func (a *Agent) Remove(ctx context.Context, name string) error {
-	return a.callLeader(ctx, methodRemove, name, new(struct{}))
-}
-
-type drainRequest struct {
-	Name   string `json:"name"`
-	Drain  bool   `json:"drain"`
-	Reduce bool   `json:"reduce"`
-}
-
 // Leader returns the node that probably leads a shard, or 0 if it is unknown.
 func (a *Agent) Leader(shard uint32) uint64 {
 	a.mu.Lock()

@@ -32,8 +32,8 @@ const (
 	methodJoin   = "meta.join"   // Node → Joined; to the leader
 	methodHold   = "meta.hold"   // node ID → holdings; to the leader
 	methodView   = "meta.view"   // → View; to the leader
-	methodDrain  = "meta.drain"  // drainRequest; to the leader
-	methodRemove = "meta.remove" // name; to the leader
+	methodDrain  = "meta.drain"  // nodeRequest; to the leader
+	methodRemove = "meta.remove" // name or nodeRequest; to the leader
 	methodReport = "meta.report" // clusterTable → Report; from the leader
 	methodOrder  = "meta.order"  // termOrder; from the leader
 )

@@ -417,13 +417,13 @@ func TestToFiveAndBack(t *testing.T) {
 	w.settle(5)
 	two := w.peer(2)
 	for _, name := range []string{"n1", "n5"} { // n1 leads group 0
-		if err := two.agent.Drain(context.Background(), name, true, false); err != nil {
+		if err := two.agent.Drain(context.Background(), name, true, false, ""); err != nil {
 			t.Fatal(err)
 		}
 	}
 	w.state(1, Left)
 	w.state(5, Left)
-	if err := two.agent.Drain(context.Background(), "n5", true, false); err != nil {
+	if err := two.agent.Drain(context.Background(), "n5", true, false, ""); err != nil {
 		t.Error("draining a node that has left:", err)
 	}
 	w.settle(3)
@@ -450,10 +450,10 @@ func TestReplacement(t *testing.T) {
 	ws := w.write()
 	two, three := w.peer(2), w.peer(3)
 	ctx := context.Background()
-	if err := two.agent.Remove(ctx, "n3"); !errors.Is(err, ErrAlive) {
+	if err := two.agent.Remove(ctx, "n3", ""); !errors.Is(err, ErrAlive) {
 		t.Error("removal of a live node:", err)
 	}
-	if err := two.agent.Remove(ctx, "n9"); !errors.Is(err, ErrNoNode) {
+	if err := two.agent.Remove(ctx, "n9", ""); !errors.Is(err, ErrNoNode) {
 		t.Error("removal of nobody:", err)
 	}
 	taken := Node{ID: 9, Name: "n3", Raft: "raft-9"}

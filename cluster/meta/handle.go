@@ -85,51 +85,6 @@ func (a *Agent) view(_ context.Context, _ uint64, _ json.RawMessage) (any, error
 	return v, nil
 }
 
-// findNode looks up the node that an operator named.
-func (a *Agent) findNode(ctx context.Context, name string) (Node, error) {
-	s, _, err := a.director.confirmedState(ctx)
-	if err != nil {
-		return Node{}, err
-	}
-	n, ok := s.Find(name)
-	if !ok {
-		return Node{}, fmt.Errorf("%w: %q", ErrNoNode, name)
-	}
-	return n, nil
-}
-
-func (a *Agent) drain(ctx context.Context, _ uint64, req json.RawMessage) (any, error) {
-	var r drainRequest
-	if err := decodeRequest(req, &r); err != nil {
-		return nil, err
-	}
-	n, err := a.findNode(ctx, r.Name)
-	if err != nil {
-		return nil, err
-	}
-	if n.State == Left && r.Drain {
-		return struct{}{}, nil // a repeated request
-	}
-	defer kick(a.roundDue)
-	return struct{}{}, a.director.commit(ctx, DrainNode{Node: n.ID, Drain: r.Drain, Reduce: r.Reduce})
-}
-
-func (a *Agent) remove(ctx context.Context, _ uint64, req json.RawMessage) (any, error) {
-	var name string
-	if err := decodeRequest(req, &name); err != nil {
-		return nil, err
-	}
-	n, err := a.findNode(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	if n.State != Down && n.State != Lost {
-		return nil, fmt.Errorf("%w: %s is %v", ErrAlive, name, n.State)
-	}
-	defer kick(a.roundDue)
-	return struct{}{}, a.director.commit(ctx, MarkNode{Node: n.ID, To: Lost})
-}
-
 // answerReport returns this node's report, which is also its heartbeat. It needs a response from the engine's loop, so
 // a node whose loop is stuck does not report.
 func (a *Agent) answerReport(_ context.Context, _ uint64, req json.RawMessage) (any, error) {

@@ -13,7 +13,7 @@ import (
 
 // The rows of group 0. Each value is a version byte followed by JSON, in which unknown fields are ignored.
 //
-//	01           Cluster
+//	01           clusterRow
 //	02 node(8)   Node
 //	03 group(4)  Group
 const (
@@ -23,6 +23,11 @@ const (
 	tableEnd
 	rowVersion = 1
 )
+
+type clusterRow struct {
+	Cluster
+	Requests []string `json:"requests,omitempty"`
+}
 
 func nodeKey(id uint64) []byte  { return binary.BigEndian.AppendUint64([]byte{tableNode}, id) }
 func groupKey(id uint32) []byte { return binary.BigEndian.AppendUint32([]byte{tableGroup}, id) }
@@ -57,7 +62,7 @@ func (c *change) ops() (ops []persistence.Op) {
 		ops = append(ops, persistence.Op{Key: []byte{tableCluster}, End: []byte{tableEnd}})
 	}
 	if c.cluster {
-		ops = append(ops, persistence.Op{Key: []byte{tableCluster}, Value: encode(c.Cluster)})
+		ops = append(ops, persistence.Op{Key: []byte{tableCluster}, Value: encode(clusterRow{c.Cluster, c.Requests})})
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.nodes)) {
 		ops = append(ops, persistence.Op{Key: nodeKey(id), Value: encode(c.Nodes[id])})
@@ -93,7 +98,11 @@ func (s *State) loadRow(key, value []byte) error {
 	case len(key) == 0:
 		return errors.New("meta: a row without a key")
 	case key[0] == tableCluster && len(key) == 1:
-		return decode(value, &s.Cluster)
+		var r clusterRow
+		if err := decode(value, &r); err != nil {
+			return err
+		}
+		s.Cluster, s.Requests = r.Cluster, r.Requests
 	case key[0] == tableNode && len(key) == 9:
 		var n Node
 		if err := decode(value, &n); err != nil {

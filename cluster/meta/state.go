@@ -116,6 +116,8 @@ type State struct {
 	Cluster Cluster
 	Nodes   map[uint64]Node
 	Groups  []Group
+
+	Requests []string // the IDs of the operators' latest requests, oldest first
 }
 
 // Exists reports whether a cluster is recorded.
@@ -124,6 +126,7 @@ func (s *State) Exists() bool { return s.Cluster.ID != "" }
 // Clone returns a copy that commands can modify without affecting s.
 func (s *State) Clone() State {
 	c := State{Cluster: s.Cluster, Nodes: maps.Clone(s.Nodes), Groups: slices.Clone(s.Groups)}
+	c.Requests = slices.Clone(s.Requests)
 	for i, g := range c.Groups {
 		c.Groups[i].Replicas = slices.Clone(g.Replicas)
 	}

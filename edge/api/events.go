@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -344,20 +346,15 @@ func (a *API) replayEvents(ctx context.Context, in *replayRequest) (replayReply,
 	if err != nil {
 		return replayReply{}, err
 	}
-	reply := replayReply{Complete: true}
-	var mu sync.Mutex
-	eachShard(allShards, func(shard uint32) {
-		if at[shard].era == 0 {
-			return
-		}
-		err := replayer.Replay(ctx, shard, at[shard].seq)
-		mu.Lock()
-		defer mu.Unlock()
-		if err != nil {
-			reply.Complete = false
-			return
-		}
-		reply.Shards++
+	shards := slices.DeleteFunc(slices.Clone(allShards), func(shard uint32) bool { return at[shard].era == 0 })
+	var failed atomic.Int64
+	err = a.unlessFinished(ctx, func() bool {
+		eachShard(shards, func(shard uint32) {
+			if replayer.Replay(ctx, shard, at[shard].seq) != nil {
+				failed.Add(1)
+			}
+		})
+		return failed.Load() == 0
 	})
-	return reply, nil
+	return replayReply{Shards: len(shards) - int(failed.Load()), Complete: failed.Load() == 0}, err
 }

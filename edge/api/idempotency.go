@@ -170,6 +170,16 @@ func (a *API) requestID(ctx context.Context) ([]byte, error) {
 	return id[:], nil
 }
 
+// RequestID returns the ID that all retries of an operator's request share, or "" if it has no Idempotency-Key.
+func RequestID(ctx context.Context) string {
+	key := callerOf(ctx).idempotency
+	if key == nil {
+		return ""
+	}
+	first, _ := key.firstUse() // withIdempotencyKey has checked the error
+	return key.request.id(first).String()
+}
+
 // requestTime returns when a request was first seen, which is now unless it has a key.
 func (a *API) requestTime(ctx context.Context) (time.Time, error) {
 	key := callerOf(ctx).idempotency
@@ -186,6 +196,24 @@ func (a *API) applyOnce(ctx context.Context, act *link.Act) (err error) {
 		return err
 	}
 	return a.applyUserCommand(ctx, act)
+}
+
+// unlessFinished runs work that has no owner, unless an earlier try of the request has finished it. It is only for work
+// that tolerates a repeat, because a failure can come between the work and its record.
+func (a *API) unlessFinished(ctx context.Context, work func() (finished bool)) error {
+	key := callerOf(ctx).idempotency
+	if key == nil {
+		work()
+		return nil
+	}
+	first, err := key.firstUse()
+	if err != nil || first.Finished {
+		return err
+	}
+	if work() {
+		_, err = a.askFirstUse(ctx, key.hash.shard(), key.request, &link.KeyUse{Finish: true})
+	}
+	return err
 }
 
 // defaultID is newID, but leaves a missing ID to applyIdempotencyKey if the request has a key.
