@@ -24,11 +24,12 @@ func (s *step) awaitsProbe() bool {
 	return next == nil
 }
 
-// applyCommand handles a command, and notes in its dedupe record the ticket or lease that it returned.
+// applyCommand handles a command, and notes in its dedupe record the ticket, lease or lobby that it returned.
 func (s *step) applyCommand(record *kernel.DedupeRecord) kernel.Reply {
 	r := s.handleCommand()
 	record.Offset = cmp.Or(r.Body.GetQueueJoin().GetId(), r.Body.GetQueueClaim().GetClaim())
 	record.Existed = r.Body.GetQueueJoin().GetExisted()
+	record.Room = r.Body.GetQueueCommit().GetRoom()
 	return r
 }
 
@@ -45,6 +46,9 @@ func (s *step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
 		}
 		shown.Existed, s.in.Created = first.Existed, !first.Existed // if the retry waits, handleJoin answers it
 		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown}}}
+	case c.GetQueueCommit() != nil:
+		match := &wire.QueueCommitReply{Room: first.Room}
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueCommit{QueueCommit: match}}}
 	case c.GetQueueClaim() != nil && first.Offset != 0:
 		lease := &wire.QueueClaimReply{
 			Claim: first.Offset, Until: uint64(first.At + leaseMs), Vacancies: s.listVacancies(),

@@ -144,6 +144,9 @@ func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 		if act := up.GetAct(); act != nil {
 			act.IdempotentId, act.Cancel = encodeID(l.idempotentID(c)), c.Cancel
 			act.Keyed = from.Keyed
+			if from.Keyed && endsLease(c) {
+				act.Id, act.IdempotentId = act.IdempotentId, nil
+			}
 			if l.Spec.Owner == wire.CommandSpec_USER { // translations don't set the ID
 				_, clientID := l.address(from, c)
 				identify(act, encodeID(clientID))

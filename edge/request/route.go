@@ -124,6 +124,10 @@ func (l *Command) idempotentID(c *wire.Command) string {
 	return l.message(c).(interface{ GetClientId() string }).GetClientId()
 }
 
+// endsLease reports whether a command uses up a lease. A late repeat does no harm, but is rejected unless the owner has
+// recorded the command's ID.
+func endsLease(c *wire.Command) bool { return c.GetQueueCommit() != nil || c.GetBotDone() != nil }
+
 // forwardedReply unwraps the owner's reply. The caller may set the result's fields, but its body is shared.
 func (l *Command) forwardedReply(c *wire.Command, d *link.Down) *wire.Reply {
 	if body := d.GetResult().GetReply().GetBody(); body != nil {
