@@ -127,7 +127,7 @@ func (c *Client) buildConnect(token string) (*declaration, *wire.Command) {
 		Token: token, DeviceId: c.device, Class: wire.ParseDeviceClass(c.o.Class), SessionId: c.session.ID,
 		Attempt: c.attempt, IdleMs: &idle, Away: c.away, Watch: d.watch[:d.inConnect],
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
-		Resends: new(false), Strict: c.o.Strict,
+		Resends: new(false), Strict: c.o.Strict, Revision: declaredRevision(c.o.Strict),
 	}
 	if c.lastInput.IsZero() {
 		connect.IdleMs = nil

@@ -61,7 +61,7 @@ func conversation(m *wire.Conversation, revision uint32) Conversation {
 		Unread: int(m.Unread), Mentions: int(m.Mentions), UnreadVisible: int(m.UnreadVisible),
 		UnreadReplies: int(m.UnreadReplies), ReplyMentions: int(m.ReplyMentions),
 	}
-	if revision == 0 { // servers before 0.3 report only one unread count
+	if revision < unreadVisibleRevision {
 		c.UnreadVisible = c.Unread
 	}
 	c.setSettings(m.Settings)

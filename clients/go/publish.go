@@ -106,14 +106,6 @@ func (c *Client) serverTime() time.Time {
 	return c.serverClock.Add(time.Since(c.serverClockAt))
 }
 
-// newInputID returns the ID of a new write. It avoids a full minute, which the server would not count as input.
-func newInputID(at time.Time) string {
-	if at.UnixMilli()%time.Minute.Milliseconds() == 0 {
-		at = at.Add(time.Millisecond)
-	}
-	return newID(at)
-}
-
 // newID returns a UUIDv7 with the given timestamp.
 func newID(at time.Time) string {
 	var b [16]byte

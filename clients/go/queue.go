@@ -343,19 +343,25 @@ func (q *queue) send(ctx context.Context, w *Call) (*wire.Reply, error) {
 // maxUnsentAge is the age at which a generated ID that was never sent is replaced. Lobbies accept 10 minutes.
 const maxUnsentAge = 5 * time.Minute
 
+// minStatedAge is the age from which a write is sent with its age.
+const minStatedAge = time.Second
+
 // prepare returns the next copy of a write, after recording that it may reach the server.
 func (q *queue) prepare(w *Call) *wire.Command {
-	now := q.c.serverTime()
+	now, revision := q.c.serverTime(), q.c.serverRevision()
 	w.mu.Lock()
 	first := !w.Sent
 	if first && w.OwnID && now.Sub(w.At).Abs() > maxUnsentAge {
 		w.command = proto.CloneOf(w.command)
-		w.firstID, *idField(w.command) = *idField(w.command), newID(now.Truncate(time.Minute)) // which is not input
+		w.firstID, *idField(w.command) = *idField(w.command), oldWriteID(now)
 	}
 	if first {
 		w.Sent, w.SentAt = true, now
 	}
 	cmd := &wire.Command{Method: w.command.Method, Epoch: w.command.Epoch, Cancel: w.Withdrawn}
+	if age := now.Sub(w.At); age >= minStatedAge && revision >= ageRevision {
+		cmd.AgeMs = new(uint64(age.Milliseconds()))
+	}
 	w.mu.Unlock()
 	if first {
 		q.save(w)
@@ -391,7 +397,7 @@ func (q *queue) withdraw(w *Call) (*wire.Reply, error) {
 		return nil, context.Canceled
 	}
 	reply, err := c.request(context.Background(), func() *wire.Command {
-		if c.serverRevision() == 0 { // such a server would execute it
+		if c.serverRevision() < cancelRevision {
 			return nil
 		}
 		return q.prepare(w)

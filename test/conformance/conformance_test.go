@@ -55,7 +55,7 @@ func TestConformance(t *testing.T) {
 		{"servers", serverStories}, {"random", randomStories()}, {"timelines", timelineStories},
 		{"forwards", forwardStories}, {"threads", threadStories}, {"apps", appStories},
 		{"sessions", sessionStories}, {"pace", paceStories}, {"uploads", uploadStories}, {"status", statusStories},
-		{"presence", presenceStories},
+		{"presence", presenceStories}, {"revisions", revisionStories},
 		{"overload", overloadStories}, {"views", viewStories}, {"calls", callStories}, {"rules", ruleStories},
 		{"changes", changeStories()}, {"chat", chatStories}, {"files", fileStories},
 		{"stalls", stallStories}, {"bugs", bugStories},

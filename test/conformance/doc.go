@@ -20,6 +20,7 @@
 //	stories_rules_test.go                  stories about the order, undo and expiry of writes
 //	stories_sessions_test.go               stories about how a session ends, and about errors
 //	stories_apps_test.go                   stories about one user ID in two apps
+//	stories_revisions_test.go              stories about the revisions of the protocol
 //	stories_timelines_test.go              stories about the window of a long room
 //	stories_status_test.go                 stories about what a view shows while it is loading or offline
 //	stories_pace_test.go, stories_overload_test.go

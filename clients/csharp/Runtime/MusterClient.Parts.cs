@@ -68,6 +68,7 @@ namespace Muster {
 			connect.Class = Options.DeviceClass;
 			connect.GraceMs = Options.GraceMs;
 			connect.Strict = Options.Strict;
+			connect.Revision = Legacy.DeclaredRevision(Options.Strict);
 			connect.Client = "muster.cs";
 			connect.Contacts = Options.Contacts;
 			connect.Conversations = Options.Conversations;
@@ -301,7 +302,7 @@ namespace Muster {
 			var rewrites = Rooms.LogOf(entry.Room)?.RewrittenBy(entry) != null;
 			Rooms.Take(entry, rewrites);
 			if (rewrites || entry.Edits != 0) MessagesChanged(entry.Room);
-			if (rewrites && Session.Revision == 0) conversations.Refresh(entry.Room); // newer servers push it
+			if (rewrites && Session.Revision < Legacy.ReloadRevision) conversations.Refresh(entry.Room);
 			if (!entry.Body.IsNull) receipts.MarkReceived(entry.Room, entry.Offset);
 		}
 

@@ -226,6 +226,7 @@ for (const searches of [true, false]) {
         socket.onMessage((frame) => {
           for (const line of frame.split("\n")) forward(server, line);
         });
+        if (!searches) server.onMessage((frame) => socket.send(frame.replace(/"revision":\d+/, '"revision":1')));
       });
     const { page, stored, texts } = await openRoom(t, { others: [...crowd, silva, lopez], prepare });
     const options = async () => (await page.getByRole("option").allTextContents()).join();

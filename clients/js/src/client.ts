@@ -6,6 +6,7 @@ import type { MusterEvents } from "./events.js";
 import { compare } from "./frame.js";
 import { type Identity, changeBetween, isSameIdentity } from "./identity.js";
 import { Input } from "./input.js";
+import { declaredRevision } from "./legacy.js";
 import type { PresenceOptions } from "./options.js";
 import { hidden, listen } from "./page.js";
 import { backoff } from "./retry.js";
@@ -227,6 +228,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
       grace_ms: graceMs,
       client,
       resends: false,
+      revision: declaredRevision(strict),
       strict,
     };
     let mark: number | undefined;

@@ -50,7 +50,7 @@ export interface CallOptions {
   /** The caller paces the command itself, and handles `RATE_LIMITED`. */
   unpaced?: boolean;
   /** Fields to send beside `id`. */
-  envelope?: { epoch?: string | undefined; cancel?: boolean | undefined };
+  envelope?: { epoch?: string | undefined; cancel?: boolean | undefined; age_ms?: number | undefined };
 }
 
 interface Call extends CallOptions {

@@ -3,6 +3,7 @@ import type { Conn } from "./conn.js";
 import type { DurableQueue } from "./durable.js";
 import { isMessage, outdatedBy, withFields } from "./entries.js";
 import { type MusterError, asError } from "./error.js";
+import { hasUnreadVisible } from "./legacy.js";
 import type { Logs } from "./logs.js";
 import { patched } from "./seats.js";
 import type { Session } from "./session.js";
@@ -301,7 +302,7 @@ export class Conversations {
   #apply(row: Row, c: wire.Conversation, pushed = false): void {
     const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
     const { logs, writes, session } = this.#host;
-    const { unread_visible = session.conn?.revision ? 0 : unread } = c; // an older server lacks the field
+    const { unread_visible = hasUnreadVisible(session.conn?.revision) ? 0 : unread } = c;
     const shown = row.shown?.epoch === epoch && !row.cached ? row.shown : undefined;
     row.cached = false;
     row.confirmedAt = ++this.#clock;

@@ -2,13 +2,14 @@ import { endsWithSession } from "./claims.js";
 import type { Answer, Method, Params } from "./conn.js";
 import { MusterError } from "./error.js";
 import { type Identity, NOBODY, changeBetween, isSameIdentity } from "./identity.js";
+import { canCancel, inputId, oldWriteId } from "./legacy.js";
 import type { UndoCommand, UndoContext } from "./queuerules.js";
 import { awaitsUploads, canBeOvertaken, followsUploads } from "./uploadorder.js";
 import { idField, isObsolete, precedesClose, subjectsOf, undoOf, undoRuleOf } from "./queuerules.js";
 import { reasonOf } from "./retry.js";
 import { type Note, type Saved, SavedWrites } from "./savedwrites.js";
 import type { SafeStore } from "./storage.js";
-import { inputId, messageId, messageTime, newId } from "./tab.js";
+import { messageTime, newId } from "./tab.js";
 import type * as wire from "./wire.js";
 import type { Departure, Fields, Write, WriteData, WriteHost, WriteOptions } from "./writes.js";
 import { WriteQueue, isSignOut } from "./writes.js";
@@ -19,7 +20,6 @@ const POLL_MS = 1_000; // how often to poll a shared storage
 const TAKE_OVER_MS = 2_000; // after which a tab sends another tab's write
 const READ_MS = 1_000; // between two `read` commands for a room
 const ID_AGE_MS = 300_000; // lobbies accept IDs for 10 minutes
-const MINUTE_MS = 60_000;
 const UNDO = ".undo"; // the suffix of an undo's key
 const OUTCOME_UNKNOWN = [0, 110, 121, 126]; // after these errors, an earlier copy may have been applied
 
@@ -198,14 +198,16 @@ export class DurableQueue extends WriteQueue {
     this.#pull();
     super.flush(this.list.filter(({ data }) => precedesClose(data)));
   }
+  protected override ageOf({ at }: WriteData): number {
+    return Math.floor(this.#host.session.serverTime() - at); // a saved write has the server's time
+  }
   protected override prepare(write: Write): void {
     const { data } = write;
     const before = idOf(data);
     const now = this.#host.session.serverTime();
     let id = this.#currentId(before);
     // Tabs that share the write must arrive at the same ID, so round the time and keep the random part.
-    if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS)
-      id = messageId(now - (now % MINUTE_MS)).slice(0, 14) + id.slice(14);
+    if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS) id = oldWriteId(now).slice(0, 14) + id.slice(14);
     data.params[idField(data.method)] = id;
     data.tried = true;
     if (undoRuleOf(data)?.guard === "newTicket") data.sentAt = now;
@@ -216,8 +218,7 @@ export class DurableQueue extends WriteQueue {
     const { conn } = this.#host.session;
     const { method, params, cancelled } = write.data;
     if (!conn || !this.list.includes(write)) return;
-    // An older server would ignore the flag `cancel`, and apply the write.
-    if (cancelled && !conn.revision) return this.finish(write, undefined, cancelledError());
+    if (cancelled && !canCancel(conn.revision)) return this.finish(write, undefined, cancelledError());
     if (method === "read" && this.#superseded(write)) return this.finish(write, {});
     if (method === "read") remember(this.#readAt, params.room ?? "", Date.now());
     super.send(write);
@@ -286,7 +287,7 @@ export class DurableQueue extends WriteQueue {
   }
   protected override lateReply(write: Write, reply: object): void {
     const { cancelled, method } = write.data;
-    if (!cancelled || method !== "send" || this.#host.session.conn?.revision) return;
+    if (!cancelled || method !== "send" || canCancel(this.#host.session.conn?.revision)) return;
     const undo = undoOf(write.data, reply, this.#host);
     if (undo && this.user) this.addDetached(undo[0], undo[1]);
   }

@@ -1,4 +1,5 @@
 import { size } from "./frame.js";
+import { guessReload } from "./legacy.js";
 import type * as wire from "./wire.js";
 
 // Applies log entries and chunks to the messages on screen. Applying the same one twice has no further effect.
@@ -18,11 +19,8 @@ export const isListed = (entry: wire.RoomMessage) => !entry.edits && !entry.reac
 export const isSparse = (entries: wire.RoomMessage[]) =>
   entries.length > 0 && (!entries.some(isMessage) || 2 * entries.filter(isListed).length < entries.length);
 
-/** @internal Returns the offsets that an entry declares outdated. Older servers only mark the entry of an erasure. */
-export function outdatedBy(entry: wire.RoomMessage): wire.Reload | undefined {
-  const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
-  return entry.reload ?? (all ? { from: 1, to: entry.offset } : undefined);
-}
+/** @internal Returns the offsets that an entry declares outdated. */
+export const outdatedBy = (entry: wire.RoomMessage): wire.Reload | undefined => entry.reload ?? guessReload(entry);
 
 /** @internal Returns a copy with some fields changed. Like the server, it omits empty fields. */
 export function withFields<M extends object>(message: M, fields: Partial<wire.RoomMessage>): M {

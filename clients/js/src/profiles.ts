@@ -1,6 +1,7 @@
 import type { Conn } from "./conn.js";
 import { MusterError, asError } from "./error.js";
 import { portions } from "./frame.js";
+import { canWatchProfiles, hasProfiles } from "./legacy.js";
 import { backoff } from "./retry.js";
 import type { Session } from "./session.js";
 import type * as wire from "./wire.js";
@@ -9,7 +10,6 @@ const PERMISSION_DENIED = 103;
 const BAD_REQUEST = 107;
 const MAX_WATCHED = 5_000; // the server's limit for a session
 const BATCH = { ids: 200, bytes: 30_000 }; // for each of the command's two lists
-const SHARING_REVISION = 2; // from which `watch` can request profiles
 
 const firstBatch = (users: string[]) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
 
@@ -93,7 +93,7 @@ export class ProfileCache {
 
   /** Requests all cached users on a new connection. */
   connected(conn: Conn): void {
-    const shares = conn.revision >= SHARING_REVISION;
+    const shares = canWatchProfiles(conn.revision);
     this.#watches = { conn, watched: new Set(), due: new Set(this.#cache.keys()), busy: false, shares };
     this.#schedule();
   }
@@ -168,7 +168,7 @@ export class ProfileCache {
       const found = new Map(profiles.map((profile) => [profile.user, profile]));
       for (const user of users) if (this.#isCurrent(watches)) this.#set(user, found.get(user) ?? { user });
     };
-    if (!watches.conn.revision) return apply({}); // the server predates profiles
+    if (!hasProfiles(watches.conn.revision)) return apply({});
     const params = { users, watch: true, unwatch: unwatch.length ? unwatch : undefined };
     for (let n = 0; this.#isCurrent(watches); n++) {
       try {

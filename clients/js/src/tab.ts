@@ -16,9 +16,6 @@ export function messageId(ms: number): string {
   return hex.replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
 }
 
-/** @internal Returns the ID of a new write. It avoids a full minute, which the server would not count as input. */
-export const inputId = (ms: number): string => messageId(ms % 60_000 < 1 ? ms + 1 : ms);
-
 /** @internal Returns the time of a UUIDv7 in Unix milliseconds. */
 export const messageTime = (id: string): number => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
 

@@ -1,16 +1,17 @@
 import type { Answer, Conn, Method, Params } from "./conn.js";
 import { type MusterError, fault } from "./error.js";
 import { type Identity, NOBODY } from "./identity.js";
+import { acceptsAge, inputId, oldWriteId } from "./legacy.js";
 import { replaces } from "./replacing.js";
 import { backoff } from "./retry.js";
 import { REMOVES_IF } from "./rules.js";
 import type { Session } from "./session.js";
-import { inputId, messageId } from "./tab.js";
 import type * as wire from "./wire.js";
 
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
 const MINUTE_MS = 60_000;
+const MIN_AGE_MS = 1_000; // a younger write is sent without its age
 
 /** @internal The fields of a command that the client reads. */
 export interface Fields {
@@ -179,11 +180,14 @@ export class WriteQueue {
     this.#flushing = [];
   }
 
+  /** Returns the milliseconds since the user made a write. */
+  protected ageOf({ at }: WriteData): number {
+    return Date.now() - at;
+  }
   /** Assigns the ID of a write before its first attempt. */
   protected prepare({ data }: Write): void {
     const now = this.#host.session.serverTime();
-    const isOld = Date.now() - data.at > MINUTE_MS; // an ID at a full minute does not count as input
-    data.params.client_id ||= isOld ? messageId(now - (now % MINUTE_MS)) : inputId(now);
+    data.params.client_id ||= this.ageOf(data) > MINUTE_MS ? oldWriteId(now) : inputId(now);
     data.tried = true;
   }
   protected send(write: Write): void {
@@ -194,7 +198,9 @@ export class WriteQueue {
     const current = () => write.current === conn && write.data.cancelled === cancelled && this.list.includes(write);
     const urgent = () => this.#flushing.includes(write);
     write.current = conn;
-    const options = { wanted: current, urgent, envelope: { epoch, cancel: cancelled } };
+    const age = this.ageOf(write.data);
+    const age_ms = age >= MIN_AGE_MS && acceptsAge(conn.revision) ? age : undefined;
+    const options = { wanted: current, urgent, envelope: { epoch, cancel: cancelled, age_ms } };
     conn.call(method, params, undefined, options).then(
       (reply) => (current() ? this.#succeed(write, reply) : this.lateReply?.(write, reply)),
       (error) => current() && this.#fail(write, conn, error),

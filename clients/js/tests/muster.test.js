@@ -150,7 +150,7 @@ test("connect declares everything and the reply fills the view", async () => {
   const { attempt, device_id, ...sent } = s.of("connect")[0].connect;
   assert.deepEqual(sent, {
     token: "t", class: "web", idle_ms: 0, watch: ["bob", "carol"], rooms: [{ room: "lobby", info: { page: 1 } }], grace_ms: 9_000, client: "muster.js",
-    resends: false,
+    resends: false, revision: 3,
   });
   assert.match(device_id, /^[0-9a-f]{32}$/);
   assert.equal(attempt, 1_790_000_000_000);
@@ -1266,7 +1266,7 @@ test("what the client sends are commands and fields of the vectors", async () =>
       Object.keys(params ?? {}).forEach((f) => fields.get(method).add(f));
     }
   }
-  fields.get("connect").add("resends"); // newer than the vectors
+  fields.get("connect").add("resends").add("revision"); // newer than the vectors
   const m = reader({ graceMs: 1_000, token: () => "t" });
   m.watch("bob");
   const s = await up(m, { exp_at: Date.now() + 10_000, outbox: { epoch: "e1", entries: entries(1, 1) } });

@@ -143,7 +143,7 @@ namespace Muster.Internal {
 				else c.UnreadVisible = 0;
 			}
 			if (c.Read >= c.Head) c.Unread = c.Mentions = 0;
-			if (client.Session.Revision == 0) c.UnreadVisible = c.Unread; // such a server has only one count
+			if (client.Session.Revision < Legacy.UnreadVisibleRevision) c.UnreadVisible = c.Unread;
 			// The counts of replies change without an entry, so only another request tells whether a push was newer.
 			var differs = same && (c.UnreadReplies != known.UnreadReplies || c.ReplyMentions != known.ReplyMentions);
 			if (differs && pushedReplyCounts.Remove(c.Room)) {

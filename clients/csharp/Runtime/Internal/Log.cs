@@ -55,12 +55,8 @@ namespace Muster.Internal {
 		public static bool IsMessage(RoomMessage entry) => entry.Edits == 0 && (!entry.Body.IsNull || entry.Deleted);
 
 		/// <summary>Returns the range of earlier offsets that an entry makes outdated, or null.</summary>
-		public Reload RewrittenBy(RoomMessage entry) {
-			if (entry.Reload != null || client.Session.Revision >= 1) return entry.Reload;
-			var rewrites = entry.Erased || entry.Members.Any(member => member.Erased != "") ||
-				!string.IsNullOrEmpty(entry.RoomChange?.Settings?.History);
-			return rewrites ? new Reload { From = 1, To = entry.Offset } : null;
-		}
+		public Reload RewrittenBy(RoomMessage entry) =>
+			entry.Reload ?? Legacy.GuessReload(entry, client.Session.Revision);
 
 		/// <summary>Gives a room and its threads new windows. With null, the log has none.</summary>
 		public void ShowIn(Room room) =>

@@ -45,7 +45,7 @@ namespace Muster.Internal {
 		/// <summary>Whether ServerTime is reliable: no clock has jumped since the server reported its time.</summary>
 		public bool KnowsTime { get; private set; }
 
-		/// <summary>The protocol revision of the server. Before revision 1, it cannot withdraw a write.</summary>
+		/// <summary>The protocol revision of the server.</summary>
 		public uint Revision { get; private set; }
 
 		public Session(MusterClient client, Uri url) {

@@ -21,7 +21,7 @@ namespace Muster.Internal {
 	sealed class WriteQueue {
 		const int MaxPerTarget = 500, MaxWrites = 10000;
 		const int ReadIntervalMs = 1000;
-		const long OldMs = 300000; // a write that has waited so long is no sign of the user
+		const long MinAgeMs = 1000; // a younger write is sent without its age
 		const long ClockSlackMs = 1000; // how far the clocks of two nodes may differ
 
 		readonly MusterClient client;
@@ -140,7 +140,7 @@ namespace Muster.Internal {
 				var write = writes[i];
 				if (replaced.ContainsKey(write)) continue;
 				var idle = write.Attempt == null;
-				if (idle && write.Cancelled && !(write.Deduplicated && Session.Revision >= 1)) {
+				if (idle && write.Cancelled && !(write.Deduplicated && Session.Revision >= Legacy.CancelRevision)) {
 					Remove(writes[i--]); // the server would execute it instead of withdrawing it
 					continue;
 				}
@@ -175,18 +175,17 @@ namespace Muster.Internal {
 		void Send(Link link, Write write) {
 			// An ID contains the server's time, so it is created at the first attempt: a write can wait for days.
 			var now = Session.ServerTime;
-			// A server that announces AwayMs does not count an ID at a full minute as input.
-			var isOld = now - write.CalledAt > OldMs && Session.Pace.AwayMs > 0;
-			var minute = now - now % 60000;
-			if (write.NeedsId) write.Body[write.IdField] = NewId(isOld ? minute : Math.Max(now, minute + 1));
+			var age = now - write.CalledAt;
+			if (write.NeedsId) write.Body[write.IdField] = NewId(Legacy.IdTime(now, age, Session.Pace));
 			if (write.SentAt == 0) write.SentAt = Session.ServerTime;
 			if (write.Mergeable && Loop.Now >= nextReadAt) {
 				nextReadAt = Loop.Now + ReadIntervalMs;
 				Loop.After(ReadIntervalMs, SendReady);
 			}
 			var withdraws = write.Cancelled;
+			var ageField = age >= MinAgeMs && Session.Revision >= Legacy.AgeRevision ? $"\"age_ms\":{age}," : "";
 			write.Attempt = new Link.Pending {
-				Method = write.Method, Body = write.Body, Options = write.FrameOptions,
+				Method = write.Method, Body = write.Body, Options = write.FrameOptions + ageField,
 				Take = reply => {
 					SucceedReplaced(write, reply);
 					Succeeded(write, reply);
@@ -219,7 +218,9 @@ namespace Muster.Internal {
 		/// <summary>Puts the undo of a cancelled write in its place, if there is something to reverse.</summary>
 		void InsertUndo(Write write, JsonValue result) {
 			if (!HasCreated(write, result)) return;
-			writes.Insert(writes.IndexOf(write), write.BuildUndo(result, client.DirectRoom(write.User)));
+			var undo = write.BuildUndo(result, client.DirectRoom(write.User));
+			undo.CalledAt = Session.ServerTime;
+			writes.Insert(writes.IndexOf(write), undo);
 		}
 
 		/// <summary>Whether a write has created the seat or ticket in its result, or the user had it before.</summary>

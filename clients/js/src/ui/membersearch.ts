@@ -1,5 +1,6 @@
 import { useEffect, useState } from "react";
 import type { Muster } from "../index.js";
+import { canSearchMembers } from "../legacy.js";
 import { useMuster } from "../react/index.js";
 
 const DEBOUNCE_MS = 120;
@@ -15,7 +16,6 @@ export interface FoundMembers {
 }
 
 const NONE: FoundMembers = { query: "", users: [] };
-const searchSupport = new WeakMap<Muster, Promise<boolean>>();
 
 const fold = (text: string) =>
   text
@@ -29,26 +29,12 @@ export function matchesMember(query: string, name: string, user: string): boolea
   return words.every((word) => fold(name).includes(word) || fold(user).startsWith(word));
 }
 
-/** Returns whether the server filters members. Those before 0.5 ignore `query` and `users`, and send no `version`. */
-function canSearch(muster: Muster, room: string): Promise<boolean> {
-  const probe = async () => {
-    try {
-      return !!(await muster.commands.roomMembers({ room, users: [muster.user], limit: 1 })).version;
-    } catch (error) {
-      if ((error as Error).name === "IGNORED_FIELD") return false; // the client has the option `strict`
-      searchSupport.delete(muster);
-      throw error;
-    }
-  };
-  const result = searchSupport.get(muster) ?? probe();
-  searchSupport.set(muster, result);
-  return result;
-}
-
 async function findMembers(muster: Muster, room: string, query: string, signal: AbortSignal): Promise<FoundMembers> {
-  const isFiltered = !query || (await canSearch(muster, room));
+  const canFilter = () => !query || canSearchMembers(muster.serverRevision);
+  const isFiltered = canFilter();
   const params = isFiltered ? { query: query || undefined, limit: MAX_RESULTS } : { limit: MAX_UNFILTERED };
   const { members = [] } = await muster.commands.roomMembers({ room, ...params }, { signal });
+  if (isFiltered && !canFilter()) return findMembers(muster, room, query, signal); // it has connected meanwhile
   return { room, query: isFiltered ? query : undefined, users: members.map(({ user }) => user) };
 }
 

@@ -15,6 +15,7 @@ import 'device_cache.dart';
 import 'fetched.dart';
 import 'files.dart';
 import 'identity.dart';
+import 'legacy.dart';
 import 'link.dart';
 import 'lobby_set.dart';
 import 'outbox.dart';
@@ -206,6 +207,7 @@ final class Engine {
       deviceClass: options.deviceClass ?? defaultDeviceClass(),
       graceMs: options.grace?.inMilliseconds,
       strict: options.strict,
+      revision: declaredRevision(strict: options.strict),
       client: 'muster.dart',
       conversations: options.conversations,
       outbox: outbox?.position,
@@ -365,7 +367,7 @@ final class Engine {
     savedWindows.entryDelivered(entry, rewrites: rewrites);
     if (rewrites || entry.edits != 0) unreadThreads.messagesChanged(room);
     if (entry.ended) accessChanged(room);
-    if (rewrites && session.revision == 0) conversations.refresh(room); // newer servers push it
+    if (rewrites && session.revision < reloadRevision) conversations.refresh(room); // newer servers push it
     if (rewrites || entry.deleted) files.forget(room);
     if (entry.body != null) receipts.received(room, entry.offset);
   }

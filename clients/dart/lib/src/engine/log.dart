@@ -5,6 +5,7 @@ import '../errors.dart';
 import '../wire.g.dart';
 import 'engine.dart';
 import 'entry_feed.dart';
+import 'legacy.dart';
 import 'link.dart';
 import 'window.dart';
 
@@ -48,15 +49,8 @@ final class Log {
   /// Whether no entry is known or suspected to be missing.
   bool get isCaughtUp => isStarted && _reading == null && !_missed;
 
-  /// Returns the range of earlier offsets that an entry makes outdated. Older servers don't name the range.
-  static Reload? rewrittenBy(RoomMessage entry, int revision) {
-    if (entry.reload != null || revision >= 1) return entry.reload;
-    final rewrites =
-        entry.erased ||
-        entry.members.any((member) => member.erased.isNotEmpty) ||
-        (entry.roomChange?.settings?.history.isNotEmpty ?? false);
-    return rewrites ? Reload(from: 1, to: entry.offset) : null;
-  }
+  /// Returns the range of earlier offsets that an entry makes outdated.
+  static Reload? rewrittenBy(RoomMessage entry, int revision) => entry.reload ?? guessReload(entry, revision);
 
   void eachWindow(void Function(MessageWindow window) action) => windows.toList().forEach(action);
 

@@ -36,7 +36,7 @@ final class Session {
   /// The accepted socket, or null while there is none.
   Link? link;
 
-  /// The server's protocol revision. Before revision 1, it cannot withdraw a write.
+  /// The server's protocol revision.
   int revision = 0;
 
   Link? _next; // the socket that is being opened

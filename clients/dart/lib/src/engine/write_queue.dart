@@ -1,5 +1,4 @@
 import 'dart:async';
-import 'dart:math';
 
 import '../cancellation.dart';
 import '../errors.dart';
@@ -8,6 +7,7 @@ import '../wire.g.dart';
 import 'encoding.dart';
 import 'engine.dart';
 import 'identity_storage.dart';
+import 'legacy.dart';
 import 'link.dart';
 import 'replacing.dart';
 import 'saved_queue.dart';
@@ -25,6 +25,7 @@ final class WriteQueue {
 
   static const _maxWrites = 2000;
   static const _readIntervalMs = 1000;
+  static const _minAgeMs = 1000; // a younger write is sent without its age
   static const _maxIdAgeMs = 300000; // lobbies accept an ID for only 10 minutes
 
   final Engine _engine;
@@ -156,7 +157,7 @@ final class WriteQueue {
 
   bool _isPointless(Write write) {
     // The server would apply such a write instead of withdrawing it.
-    final canWithdraw = write.isDeduplicated && _session.revision >= 1;
+    final canWithdraw = write.isDeduplicated && _session.revision >= cancelRevision;
     return write.isCancelled ? !canWithdraw || !write.mayHaveArrived : write.isObsolete(_session.serverTime);
   }
 
@@ -167,9 +168,8 @@ final class WriteQueue {
     if (write.preparedAt != 0 && (write.mayHaveArrived || (now - write.preparedAt).abs() < _maxIdAgeMs)) return;
     final QueueRules(:order, :idField) = write.rules;
     write.hasOwnId |= order != Order.read && write.body[idField] == null;
-    final isOld = now - write.calledAt > _maxIdAgeMs; // an ID at a full minute does not count as input
-    final minute = now - now % 60000;
-    if (write.hasOwnId) write.body[idField] = _scheduler.newId(isOld ? minute : max(now, minute + 1));
+    final isOld = now - write.calledAt > _maxIdAgeMs;
+    if (write.hasOwnId) write.body[idField] = _scheduler.newId(idTime(now, isOld: isOld));
     if (write.undoRule?.guard == Guard.newTicket) {
       write.earlierTicket = _engine.tickets.lastIdIn(readString(write.body['pool']));
     }
@@ -184,10 +184,15 @@ final class WriteQueue {
       _scheduler.after(_readIntervalMs, sendReadsNow);
     }
     final withdraws = write.isCancelled;
+    final age = _session.serverTime - write.calledAt;
     write.attempt = link.call(
       write.request,
       body: write.body,
-      options: {if (withdraws) 'cancel': true, if (write.epoch.isNotEmpty) 'epoch': write.epoch},
+      options: {
+        if (withdraws) 'cancel': true,
+        if (write.epoch.isNotEmpty) 'epoch': write.epoch,
+        if (age >= _minAgeMs && _session.revision >= ageRevision) 'age_ms': age,
+      },
       urgent: urgent,
       onReply: (reply) => _succeededWithReplaced(write, reply),
       onError: (error) => _failed(write, error, withdraws),
