@@ -104,7 +104,8 @@ func (c *Client) Replicas(ctx context.Context, r ReplicasRequest) (ReplicasDoc, 
 func (c *Client) ImportContacts(ctx context.Context, r ImportContactsRequest) (ImportReply, error) {
 	return ask[ImportReply](ctx, c, call{
 		method: "POST", path: "/v1/contacts/import",
-		body: &r,
+		body:  &r,
+		keyed: true,
 	})
 }
 
@@ -958,6 +959,7 @@ func (c *Client) EraseUser(ctx context.Context, user string, r EraseUserRequest)
 		method: "DELETE", path: "/v1/users/{id}",
 		args:  []any{user},
 		query: map[string]any{"messages": r.Messages},
+		keyed: true,
 	})
 }
 
@@ -997,7 +999,8 @@ func (c *Client) SetAudience(ctx context.Context, user string, r SetAudienceRequ
 func (c *Client) UnbanUser(ctx context.Context, user string) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/users/{id}/ban",
-		args: []any{user},
+		args:  []any{user},
+		keyed: true,
 	})
 }
 
@@ -1007,8 +1010,9 @@ func (c *Client) UnbanUser(ctx context.Context, user string) error {
 func (c *Client) BanUser(ctx context.Context, user string, r BanUserRequest) error {
 	return c.act(ctx, call{
 		method: "PUT", path: "/v1/users/{id}/ban",
-		args: []any{user},
-		body: &r,
+		args:  []any{user},
+		body:  &r,
+		keyed: true,
 	})
 }
 
@@ -1061,8 +1065,9 @@ func (c *Client) Contacts(ctx context.Context, user string, r ContactsRequest) (
 func (c *Client) SetContacts(ctx context.Context, user string, r SetContactsRequest) (Results, error) {
 	return ask[Results](ctx, c, call{
 		method: "POST", path: "/v1/users/{id}/contacts",
-		args: []any{user},
-		body: &r,
+		args:  []any{user},
+		body:  &r,
+		keyed: true,
 	})
 }
 
@@ -1071,7 +1076,8 @@ func (c *Client) SetContacts(ctx context.Context, user string, r SetContactsRequ
 func (c *Client) RemoveContact(ctx context.Context, user string, contact string) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/users/{id}/contacts/{contact}",
-		args: []any{user, contact},
+		args:  []any{user, contact},
+		keyed: true,
 	})
 }
 
@@ -1096,6 +1102,7 @@ func (c *Client) RemoveContent(ctx context.Context, user string, r RemoveContent
 		method: "DELETE", path: "/v1/users/{id}/content",
 		args:  []any{user},
 		query: map[string]any{"room": r.Room},
+		keyed: true,
 	})
 }
 
@@ -1156,8 +1163,9 @@ func (c *Client) OpenDirectRoom(ctx context.Context, user string, r OpenDirectRo
 func (c *Client) Disconnect(ctx context.Context, user string, r DisconnectRequest) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/users/{id}/disconnect",
-		args: []any{user},
-		body: &r,
+		args:  []any{user},
+		body:  &r,
+		keyed: true,
 	})
 }
 
@@ -1175,7 +1183,8 @@ func (c *Client) InvalidateGraph(ctx context.Context, user string) error {
 func (c *Client) UnmuteUser(ctx context.Context, user string) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/users/{id}/mute",
-		args: []any{user},
+		args:  []any{user},
+		keyed: true,
 	})
 }
 
@@ -1185,8 +1194,9 @@ func (c *Client) UnmuteUser(ctx context.Context, user string) error {
 func (c *Client) MuteUser(ctx context.Context, user string, r MuteUserRequest) error {
 	return c.act(ctx, call{
 		method: "PUT", path: "/v1/users/{id}/mute",
-		args: []any{user},
-		body: &r,
+		args:  []any{user},
+		body:  &r,
+		keyed: true,
 	})
 }
 
@@ -1237,7 +1247,8 @@ func (c *Client) Outbox(ctx context.Context, user string, r OutboxRequest) (json
 func (c *Client) PurgeOutbox(ctx context.Context, user string) (PurgeReply, error) {
 	return ask[PurgeReply](ctx, c, call{
 		method: "POST", path: "/v1/users/{id}/outbox/purge",
-		args: []any{user},
+		args:  []any{user},
+		keyed: true,
 	})
 }
 
@@ -1277,8 +1288,9 @@ func (c *Client) Restrictions(ctx context.Context, user string, r RestrictionsRe
 func (c *Client) Revoke(ctx context.Context, user string, r RevokeRequest) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/users/{id}/revoke",
-		args: []any{user},
-		body: &r,
+		args:  []any{user},
+		body:  &r,
+		keyed: true,
 	})
 }
 
@@ -1294,8 +1306,9 @@ func (c *Client) ListScheduled(ctx context.Context, user string) (ScheduledReply
 func (c *Client) Scheduled(ctx context.Context, user string, r ScheduledRequest) (ScheduledReply, error) {
 	return ask[ScheduledReply](ctx, c, call{
 		method: "POST", path: "/v1/users/{id}/scheduled",
-		args: []any{user},
-		body: &r,
+		args:  []any{user},
+		body:  &r,
+		keyed: true,
 	})
 }
 

@@ -29,6 +29,7 @@ type call struct {
 	asUser       bool    // the operation can act on behalf of a user
 	queryID      bool    // the operation takes a client ID in the query
 	once         bool    // the operation is not idempotent, so a retry could apply it twice
+	keyed        bool    // only an idempotency key makes a retry safe, so one is generated if the caller has none
 }
 
 func newID() string { return uuid.Must(uuid.NewV7()).String() }
@@ -105,10 +106,15 @@ func (k call) shouldRetry(e *Error) bool {
 	return e.temporary() && (!k.once || undone)
 }
 
+var printable = regexp.MustCompile(`^[ -~]*$`)
+
 // sender sends a call's request to one address. On success, it returns the response body.
 type sender func(ctx context.Context, address string) (io.ReadCloser, error)
 
 func (c *Client) sender(k call) (sender, error) {
+	if !printable.MatchString(c.idempotencyKey) {
+		return nil, ErrBadRequest.withMessage("WithIdempotencyKey: the key must be printable ASCII")
+	}
 	queryID := c.clientID
 	if k.id != nil && k.queryID {
 		queryID = *k.id
@@ -130,6 +136,9 @@ func (c *Client) sender(k call) (sender, error) {
 		if c.opts.Strict {
 			r.Header.Set("X-Muster-Strict", "true")
 		}
+		if c.idempotencyKey != "" && !k.once { // net/http would resend it by itself, and Muster ignores its key
+			r.Header.Set("Idempotency-Key", c.idempotencyKey)
+		}
 		if body != nil {
 			r.Header.Set("Content-Type", "application/json")
 		}
@@ -145,13 +154,16 @@ func (c *Client) sender(k call) (sender, error) {
 	}, err
 }
 
-// do performs a call, and generates a client ID if the call needs one. Servers before 0.3 reject the ID for some
-// operations, so do then repeats the call without the generated ID.
+// do performs a call, and generates a client ID or an idempotency key if the call needs one. Servers before 0.3 reject
+// the ID for some operations, so do then repeats the call without the generated ID.
 func (c *Client) do(ctx context.Context, k call, try func(context.Context, sender, string) error) error {
 	if k.id != nil && k.queryID {
 		*k.id = c.clientID
 	}
-	if k.id == nil || *k.id != "" {
+	if k.keyed && c.idempotencyKey == "" {
+		c = c.WithIdempotencyKey(newID())
+	}
+	if k.id == nil || *k.id != "" || c.idempotencyKey != "" { // an ID would override the key
 		return c.tryAddresses(ctx, k, try)
 	}
 	*k.id = newID()
@@ -175,6 +187,7 @@ func (c *Client) tryAddresses(ctx context.Context, k call, try func(context.Cont
 		at := c.current.Load()
 		err := try(bounded, send, c.opts.URLs[at])
 		if e, ok := errors.AsType[*Error](err); ok {
+			e.IdempotencyKey = c.idempotencyKey
 			if k.id != nil {
 				e.ClientID = *k.id
 			}

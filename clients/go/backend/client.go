@@ -35,7 +35,8 @@ type Client struct {
 	clientID string
 	relays   bool // see WithUserRights
 
-	tryTimeout time.Duration // limits one attempt
+	idempotencyKey string
+	tryTimeout     time.Duration // limits one attempt
 }
 
 const (
@@ -94,7 +95,15 @@ func (c *Client) withoutUserRights() *Client {
 	return &without
 }
 
-// WithClientID returns a client that sends an idempotency key of your own, instead of a generated one, with a write
+// WithIdempotencyKey returns a client for one write, which Muster applies once however often you repeat it within 24
+// hours. The key is any unique text in printable ASCII, such as the ID of a job. A client ID takes precedence over it.
+func (c *Client) WithIdempotencyKey(key string) *Client {
+	with := *c
+	with.idempotencyKey = key
+	return &with
+}
+
+// WithClientID returns a client that sends a client ID of your own, instead of a generated one, with a write
 // that has no request body, such as QuitRoom. Its other calls fail: set the ClientID of their request instead.
 func (c *Client) WithClientID(id string) *Client {
 	with := *c

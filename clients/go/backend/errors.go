@@ -20,6 +20,8 @@ type Error struct {
 
 	// ClientID is the request's client ID, if it has one. Reuse it to retry the request safely.
 	ClientID string `json:"-"`
+	// IdempotencyKey is the request's key, if it has one. Pass it to [Client.WithIdempotencyKey] to retry safely.
+	IdempotencyKey string `json:"-"`
 
 	cause error
 }

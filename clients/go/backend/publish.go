@@ -8,20 +8,26 @@ import (
 // Publish calls POST /v1/publish, which sends an entry to the outboxes of up to 1,000 users. It retries the users who
 // fail temporarily, and returns one result per user. A result without an error is stored durably.
 func (c *Client) Publish(ctx context.Context, r PublishRequest) (all PublishReply, err error) {
-	r.ClientID = cmp.Or(r.ClientID, newID())
+	if c.idempotencyKey == "" {
+		r.ClientID = cmp.Or(r.ClientID, newID())
+	}
 	err = c.retry(ctx, (*Error).temporary, func(ctx context.Context) (again error) {
 		reply, err := c.publish(ctx, r)
 		if err != nil {
 			return err
 		}
-		all.Results, r.Users = merge(all.Results, reply.Results), nil
+		all.Results = merge(all.Results, reply.Results)
+		var failed []string
 		for _, result := range all.Results {
 			if result.Error != nil {
-				result.Error.ClientID = r.ClientID
+				result.Error.ClientID, result.Error.IdempotencyKey = r.ClientID, c.idempotencyKey
 			}
 			if result.Error.temporary() {
-				r.Users, again = append(r.Users, result.User), result.Error
+				failed, again = append(failed, result.User), result.Error
 			}
+		}
+		if r.ClientID != "" { // a key belongs to the unchanged request
+			r.Users = failed
 		}
 		return again
 	})
@@ -31,13 +37,18 @@ func (c *Client) Publish(ctx context.Context, r PublishRequest) (all PublishRepl
 	return all, err
 }
 
-// merge replaces the temporary failures in all with the results of their retries, in order.
+// merge replaces the temporary failures in all with the results of a retry for all users, or for those who failed.
 func merge(all, next []Published) []Published {
 	if all == nil {
 		return next
 	}
+	isWhole := len(next) == len(all)
 	for i := range all {
-		if all[i].Error.temporary() && len(next) > 0 {
+		switch {
+		case !all[i].Error.temporary():
+		case isWhole:
+			all[i] = next[i]
+		case len(next) > 0:
 			all[i], next = next[0], next[1:]
 		}
 	}

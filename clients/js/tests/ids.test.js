@@ -18,7 +18,10 @@ for (const [name, Client] of Object.entries({ Muster, PresenceOnly })) {
     assert.equal(parseInt(id.slice(0, 8) + id.slice(9, 13), 16), minute + 1);
   });
 
-  for (const [revision, age] of [[2, undefined], [3, 5_000]]) {
+  for (const [revision, age] of [
+    [2, undefined],
+    [3, 5_000],
+  ]) {
     test(`${name}: a write that has waited has the age ${age} at revision ${revision}`, async (t) => {
       let elapsed = 0;
       t.mock.method(performance, "now", () => elapsed);
@@ -33,7 +36,10 @@ for (const [name, Client] of Object.entries({ Muster, PresenceOnly })) {
       elapsed = 5_000;
       socket.say({ id: socket.of("status")[0].id, status: {} });
       await turn();
-      assert.deepEqual(socket.of("status").map((command) => command.age_ms), [undefined, age]);
+      assert.deepEqual(
+        socket.of("status").map((command) => command.age_ms),
+        [undefined, age],
+      );
     });
   }
 }

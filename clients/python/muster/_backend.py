@@ -12,7 +12,7 @@ from uuid import UUID
 
 import httpx
 
-from muster._call import ApiError, Call, decode, id_text
+from muster._call import ApiError, Call, decode, id_text, new_client_id
 from muster._operations import AsyncOperations, Operations
 from muster._pools import LIMITS, LoopPools, PerProcess
 from muster._supplied import Http, Supplied
@@ -58,6 +58,7 @@ class _Client(Generic[Http]):
         self._retry = retry
         self._user: str | None = None
         self._user_rights = False
+        self._idempotency_key: str | None = None
         self._set_http(http)
 
     @abstractmethod
@@ -75,6 +76,18 @@ class _Client(Generic[Http]):
         other._user_rights = enabled
         return other
 
+    def with_idempotency_key(self, key: str | int | UUID) -> Self:
+        """Returns a client for one write, which Muster applies once however often you repeat it within 24 hours.
+
+        The key is any unique text in printable ASCII, such as the ID of a job. A client_id takes precedence over it.
+        """
+        text = id_text(key)
+        if not (text.isascii() and text.isprintable()):
+            raise ValueError("the idempotency key must be printable ASCII")
+        other = copy.copy(self)
+        other._idempotency_key = text.strip()  # httpx rejects a header with spaces at its ends
+        return other
+
     def _for_lease(self, seconds: float) -> Self:
         """Returns a client that retries for at least a lease, and leaves a frozen node in time to renew it."""
         other = copy.copy(self)
@@ -85,7 +98,7 @@ class _Client(Generic[Http]):
 
 
 class _Attempts:
-    """The attempts of one call. All send the same client_id."""
+    """The attempts of one call. All send the same client_id or idempotency key."""
 
     def __init__(self, client: _Client[Any], call: Call) -> None:
         if client._user is not None:
@@ -96,7 +109,8 @@ class _Attempts:
             call.query["rights"] = "user"
         self._client = client
         self._call = call
-        self._client_id = call.ensure_client_id()
+        self._key = client._idempotency_key or (new_client_id() if call.keyed else None)
+        self._client_id = call.ensure_client_id(self._key)
         self._long_poll: float = ((call.body or {}).get("wait_ms") or 0) / 1000
         self._end = time.monotonic() + client._timeout + self._long_poll
         self._pause = FIRST_PAUSE
@@ -107,7 +121,7 @@ class _Attempts:
         return http.build_request(
             self._call.method,
             client._nodes.urls[self._node] + self._call.target(),
-            headers=client._headers,
+            headers=client._headers | ({"Idempotency-Key": self._key} if self._key else {}),
             content=self._call.content(),
             timeout=min(max(self._end - time.monotonic(), FIRST_PAUSE), client._attempt_timeout + self._long_poll),
         )
@@ -121,6 +135,7 @@ class _Attempts:
             message = f"{nodes.urls[self._node]}: {cause!r}"
             error = ApiError({"name": "UNREACHABLE", "message": message, "retryable": True})
         error.client_id = self._client_id
+        error.idempotency_key = self._key
         limited = error.name == "RATE_LIMITED"
         if error.transient and not limited and nodes.current == self._node:  # concurrent calls advance it once
             nodes.current = (self._node + 1) % len(nodes.urls)

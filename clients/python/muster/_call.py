@@ -26,7 +26,9 @@ class ApiError(Exception):
         self.retry_after_ms: int = error.get("retry_after_ms", 0)
         self.data: Any = error.get("data")
         self.client_id: str | None = None
-        """The request's idempotency key. Reuse it to retry the request safely."""
+        """The request's client_id, if it has one. Reuse it to retry the request safely."""
+        self.idempotency_key: str | None = None
+        """The request's key, if it has one. Pass it to `with_idempotency_key` to retry the request safely."""
 
     def __str__(self) -> str:
         return f"{self.name}: {self.message}"
@@ -79,10 +81,12 @@ class Call:
     """The operation can run on behalf of a user."""
     once: bool = False
     """A retry could apply the operation twice."""
+    keyed: bool = False
+    """Only an idempotency key makes a retry safe, so one is generated if the caller has none."""
 
-    def ensure_client_id(self) -> str | None:
+    def ensure_client_id(self, key: str | None) -> str | None:
         fields = self.query if self.body is None or "client_id" in self.query else self.body
-        if self.deduplicated and not fields.get("client_id"):
+        if self.deduplicated and not fields.get("client_id") and not key:  # an ID would override the key
             fields["client_id"] = new_client_id()
         return fields.get("client_id")
 

@@ -108,7 +108,7 @@ class Operations(ABC):
         over any number of requests. The operation is idempotent.
         :param rows: The relationships to import, in the order in which they are applied.
         """
-        return typing.cast("t.ImportReply", self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows})))
+        return typing.cast("t.ImportReply", self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True)))
 
     def counts(
         self,
@@ -1674,7 +1674,7 @@ class Operations(ABC):
         :param messages: What to do with the user's messages and unacknowledged publishes: keep them without the
         author's ID, or erase them.
         """
-        self._run(Call("DELETE", "/v1/users/{id}", [user], {"messages": messages}))
+        self._run(Call("DELETE", "/v1/users/{id}", [user], {"messages": messages}, keyed=True))
 
     def user(
         self,
@@ -1745,7 +1745,7 @@ class Operations(ABC):
         """
         Lift a user's ban from the app.
         """
-        self._run(Call("DELETE", "/v1/users/{id}/ban", [user], {}))
+        self._run(Call("DELETE", "/v1/users/{id}/ban", [user], {}, keyed=True))
 
     def ban_user(
         self,
@@ -1758,7 +1758,7 @@ class Operations(ABC):
         and receive no push notifications. It replaces an earlier ban, and outlasts an erasure.
         :param until: When it ends, in Unix milliseconds. By default it lasts until you lift it.
         """
-        self._run(Call("PUT", "/v1/users/{id}/ban", [user], {}, {"until": until}))
+        self._run(Call("PUT", "/v1/users/{id}/ban", [user], {}, {"until": until}, keyed=True))
 
     def set_blocks(
         self,
@@ -1851,7 +1851,7 @@ class Operations(ABC):
         Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
         :param contacts: The relationships to set.
         """
-        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts})))
+        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True)))
 
     def remove_contact(
         self,
@@ -1862,7 +1862,7 @@ class Operations(ABC):
         Remove a contact. Ends the relationship for both users and cancels any contact requests between them. Blocks
         are not affected.
         """
-        self._run(Call("DELETE", "/v1/users/{id}/contacts/{contact}", [user, contact], {}))
+        self._run(Call("DELETE", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, keyed=True))
 
     def contact(
         self,
@@ -1895,7 +1895,7 @@ class Operations(ABC):
         response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room})))
+        return typing.cast("t.Removal", self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True)))
 
     def content_removal(
         self,
@@ -2017,7 +2017,7 @@ class Operations(ABC):
         :param reason: A reason that is sent to the client.
         :param session_id: End only this session.
         """
-        self._run(Call("POST", "/v1/users/{id}/disconnect", [user], {}, {"code": code, "device_id": device_id, "reason": reason, "session_id": session_id}))
+        self._run(Call("POST", "/v1/users/{id}/disconnect", [user], {}, {"code": code, "device_id": device_id, "reason": reason, "session_id": session_id}, keyed=True))
 
     def invalidate_graph(
         self,
@@ -2036,7 +2036,7 @@ class Operations(ABC):
         """
         Lift a user's mute in the whole app.
         """
-        self._run(Call("DELETE", "/v1/users/{id}/mute", [user], {}))
+        self._run(Call("DELETE", "/v1/users/{id}/mute", [user], {}, keyed=True))
 
     def mute_user(
         self,
@@ -2049,7 +2049,7 @@ class Operations(ABC):
         anything to others. It replaces an earlier mute, and outlasts an erasure.
         :param until: When it ends, in Unix milliseconds. By default it lasts until you lift it.
         """
-        self._run(Call("PUT", "/v1/users/{id}/mute", [user], {}, {"until": until}))
+        self._run(Call("PUT", "/v1/users/{id}/mute", [user], {}, {"until": until}, keyed=True))
 
     def notification_settings(
         self,
@@ -2122,7 +2122,7 @@ class Operations(ABC):
         Purge a user's outbox. Deletes all entries and starts a new epoch. The user's devices receive a reset, which
         tells them that their position is invalid.
         """
-        return typing.cast("t.PurgeReply", self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {})))
+        return typing.cast("t.PurgeReply", self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True)))
 
     def set_profile(
         self,
@@ -2186,7 +2186,7 @@ class Operations(ABC):
         :param until: With jti, the token's expiry time (exp), in Unix seconds. The revocation is kept until then,
         plus the allowed clock skew. Defaults to 30 days from now.
         """
-        self._run(Call("POST", "/v1/users/{id}/revoke", [user], {}, {"before": before, "jti": jti, "until": until}))
+        self._run(Call("POST", "/v1/users/{id}/revoke", [user], {}, {"before": before, "jti": jti, "until": until}, keyed=True))
 
     def list_scheduled(
         self,
@@ -2226,7 +2226,7 @@ class Operations(ABC):
         :param preview: The preview text that goes with the new `body`.
         :param room: List only the scheduled messages for this room. Required with `client_id`.
         """
-        return typing.cast("t.ScheduledReply", self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room})))
+        return typing.cast("t.ScheduledReply", self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True)))
 
     def search_conversations(
         self,
@@ -2456,7 +2456,7 @@ class AsyncOperations(ABC):
         over any number of requests. The operation is idempotent.
         :param rows: The relationships to import, in the order in which they are applied.
         """
-        return typing.cast("t.ImportReply", await self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows})))
+        return typing.cast("t.ImportReply", await self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True)))
 
     async def counts(
         self,
@@ -4022,7 +4022,7 @@ class AsyncOperations(ABC):
         :param messages: What to do with the user's messages and unacknowledged publishes: keep them without the
         author's ID, or erase them.
         """
-        await self._run(Call("DELETE", "/v1/users/{id}", [user], {"messages": messages}))
+        await self._run(Call("DELETE", "/v1/users/{id}", [user], {"messages": messages}, keyed=True))
 
     async def user(
         self,
@@ -4093,7 +4093,7 @@ class AsyncOperations(ABC):
         """
         Lift a user's ban from the app.
         """
-        await self._run(Call("DELETE", "/v1/users/{id}/ban", [user], {}))
+        await self._run(Call("DELETE", "/v1/users/{id}/ban", [user], {}, keyed=True))
 
     async def ban_user(
         self,
@@ -4106,7 +4106,7 @@ class AsyncOperations(ABC):
         and receive no push notifications. It replaces an earlier ban, and outlasts an erasure.
         :param until: When it ends, in Unix milliseconds. By default it lasts until you lift it.
         """
-        await self._run(Call("PUT", "/v1/users/{id}/ban", [user], {}, {"until": until}))
+        await self._run(Call("PUT", "/v1/users/{id}/ban", [user], {}, {"until": until}, keyed=True))
 
     async def set_blocks(
         self,
@@ -4199,7 +4199,7 @@ class AsyncOperations(ABC):
         Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
         :param contacts: The relationships to set.
         """
-        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts})))
+        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True)))
 
     async def remove_contact(
         self,
@@ -4210,7 +4210,7 @@ class AsyncOperations(ABC):
         Remove a contact. Ends the relationship for both users and cancels any contact requests between them. Blocks
         are not affected.
         """
-        await self._run(Call("DELETE", "/v1/users/{id}/contacts/{contact}", [user, contact], {}))
+        await self._run(Call("DELETE", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, keyed=True))
 
     async def contact(
         self,
@@ -4243,7 +4243,7 @@ class AsyncOperations(ABC):
         response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", await self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room})))
+        return typing.cast("t.Removal", await self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True)))
 
     async def content_removal(
         self,
@@ -4365,7 +4365,7 @@ class AsyncOperations(ABC):
         :param reason: A reason that is sent to the client.
         :param session_id: End only this session.
         """
-        await self._run(Call("POST", "/v1/users/{id}/disconnect", [user], {}, {"code": code, "device_id": device_id, "reason": reason, "session_id": session_id}))
+        await self._run(Call("POST", "/v1/users/{id}/disconnect", [user], {}, {"code": code, "device_id": device_id, "reason": reason, "session_id": session_id}, keyed=True))
 
     async def invalidate_graph(
         self,
@@ -4384,7 +4384,7 @@ class AsyncOperations(ABC):
         """
         Lift a user's mute in the whole app.
         """
-        await self._run(Call("DELETE", "/v1/users/{id}/mute", [user], {}))
+        await self._run(Call("DELETE", "/v1/users/{id}/mute", [user], {}, keyed=True))
 
     async def mute_user(
         self,
@@ -4397,7 +4397,7 @@ class AsyncOperations(ABC):
         anything to others. It replaces an earlier mute, and outlasts an erasure.
         :param until: When it ends, in Unix milliseconds. By default it lasts until you lift it.
         """
-        await self._run(Call("PUT", "/v1/users/{id}/mute", [user], {}, {"until": until}))
+        await self._run(Call("PUT", "/v1/users/{id}/mute", [user], {}, {"until": until}, keyed=True))
 
     async def notification_settings(
         self,
@@ -4470,7 +4470,7 @@ class AsyncOperations(ABC):
         Purge a user's outbox. Deletes all entries and starts a new epoch. The user's devices receive a reset, which
         tells them that their position is invalid.
         """
-        return typing.cast("t.PurgeReply", await self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {})))
+        return typing.cast("t.PurgeReply", await self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True)))
 
     async def set_profile(
         self,
@@ -4534,7 +4534,7 @@ class AsyncOperations(ABC):
         :param until: With jti, the token's expiry time (exp), in Unix seconds. The revocation is kept until then,
         plus the allowed clock skew. Defaults to 30 days from now.
         """
-        await self._run(Call("POST", "/v1/users/{id}/revoke", [user], {}, {"before": before, "jti": jti, "until": until}))
+        await self._run(Call("POST", "/v1/users/{id}/revoke", [user], {}, {"before": before, "jti": jti, "until": until}, keyed=True))
 
     async def list_scheduled(
         self,
@@ -4574,7 +4574,7 @@ class AsyncOperations(ABC):
         :param preview: The preview text that goes with the new `body`.
         :param room: List only the scheduled messages for this room. Required with `client_id`.
         """
-        return typing.cast("t.ScheduledReply", await self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room})))
+        return typing.cast("t.ScheduledReply", await self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True)))
 
     async def search_conversations(
         self,

@@ -69,3 +69,28 @@ def test_an_empty_filter_does_not_match_everything(api):
     api.create_room(room="team:1", members=["ann"])
     with pytest.raises(ValueError, match="users"):
         api.members("team:1", users=[])
+
+
+def test_a_key_makes_a_repeated_call_happen_once(settings, api, lossy):
+    async def repeat():
+        async with AsyncBackend(**settings) as other:
+            return await other.with_idempotency_key("job-1").send("team:1", body=1)
+
+    assert lossy.with_idempotency_key("job-1").send("team:1", body=1)["offset"] == 2
+    assert asyncio.run(repeat())["offset"] == 2
+    assert lossy.send("team:1", body=1)["offset"] == 3
+    for key in ("", None, "a\nb", "é"):
+        with pytest.raises(ValueError):
+            api.with_idempotency_key(key)
+
+
+def test_a_retry_with_the_errors_key_does_not_lift_a_newer_ban(settings, api):
+    api.create_room(room="team:1", members=["ann"])
+    api.ban_user("ann")
+    broken = settings | {"urls": settings["urls"] + "/lossy", "retry": False}
+    with Backend(**broken, http=httpx.Client(transport=LosesResponses())) as client, pytest.raises(ApiError) as lost:
+        client.unban_user("ann")
+    api.ban_user("ann")
+    api.with_idempotency_key(lost.value.idempotency_key).unban_user("ann")
+    with pytest.raises(ApiError, match="BANNED"):
+        api.as_user("ann").with_user_rights().send("team:1", body=1)

@@ -102,7 +102,7 @@ export abstract class Operations {
    * over any number of requests. The operation is idempotent.
    */
   importContacts(request: ImportContactsRequest, options?: CallOptions): Promise<ImportReply> {
-    return this.call({ method: "POST", path: "/v1/contacts/import", body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/contacts/import", body: true, keyed: true }, request, options);
   }
 
   /** Count users by state and by node. */
@@ -634,7 +634,7 @@ export abstract class Operations {
    * without an author or erased. The operation is idempotent.
    */
   eraseUser(user: string, request?: EraseUserRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/users/{id}", args: [user], query: ["messages"] }, request, options);
+    return this.call({ method: "DELETE", path: "/v1/users/{id}", args: [user], query: ["messages"], keyed: true }, request, options);
   }
 
   /** Get a user's presence and sessions. */
@@ -661,7 +661,7 @@ export abstract class Operations {
 
   /** Lift a user's ban from the app. */
   unbanUser(user: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/users/{id}/ban", args: [user] }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/users/{id}/ban", args: [user], keyed: true }, undefined, options);
   }
 
   /**
@@ -669,7 +669,7 @@ export abstract class Operations {
    * and receive no push notifications. It replaces an earlier ban, and outlasts an erasure.
    */
   banUser(user: string, request?: BanUserRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "PUT", path: "/v1/users/{id}/ban", args: [user], body: true }, request, options);
+    return this.call({ method: "PUT", path: "/v1/users/{id}/ban", args: [user], body: true, keyed: true }, request, options);
   }
 
   /** Block or unblock users. A block hides both users from each other and overrides all privacy rules. */
@@ -701,7 +701,7 @@ export abstract class Operations {
    * Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
    */
   setContacts(user: string, request: SetContactsRequest, options?: CallOptions): Promise<Results> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/contacts", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/contacts", args: [user], body: true, keyed: true }, request, options);
   }
 
   /**
@@ -709,7 +709,7 @@ export abstract class Operations {
    * are not affected.
    */
   removeContact(user: string, contact: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/users/{id}/contacts/{contact}", args: [user, contact] }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/users/{id}/contacts/{contact}", args: [user, contact], keyed: true }, undefined, options);
   }
 
   /**
@@ -727,7 +727,7 @@ export abstract class Operations {
    * response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
    */
   removeContent(user: string, request?: RemoveContentRequest, options?: CallOptions): Promise<Removal> {
-    return this.call({ method: "DELETE", path: "/v1/users/{id}/content", args: [user], query: ["room"] }, request, options);
+    return this.call({ method: "DELETE", path: "/v1/users/{id}/content", args: [user], query: ["room"], keyed: true }, request, options);
   }
 
   /** Check whether a user's content is still being removed. */
@@ -767,7 +767,7 @@ export abstract class Operations {
    * token.
    */
   disconnect(user: string, request?: DisconnectRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/disconnect", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/disconnect", args: [user], body: true, keyed: true }, request, options);
   }
 
   /**
@@ -780,7 +780,7 @@ export abstract class Operations {
 
   /** Lift a user's mute in the whole app. */
   unmuteUser(user: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/users/{id}/mute", args: [user] }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/users/{id}/mute", args: [user], keyed: true }, undefined, options);
   }
 
   /**
@@ -788,7 +788,7 @@ export abstract class Operations {
    * anything to others. It replaces an earlier mute, and outlasts an erasure.
    */
   muteUser(user: string, request?: MuteUserRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "PUT", path: "/v1/users/{id}/mute", args: [user], body: true }, request, options);
+    return this.call({ method: "PUT", path: "/v1/users/{id}/mute", args: [user], body: true, keyed: true }, request, options);
   }
 
   /** Get a user's notification level and quiet hours. */
@@ -822,7 +822,7 @@ export abstract class Operations {
    * tells them that their position is invalid.
    */
   purgeOutbox(user: string, options?: CallOptions): Promise<PurgeReply> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/outbox/purge", args: [user] }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/outbox/purge", args: [user], keyed: true }, undefined, options);
   }
 
   /** Set a user's profile. Replaces the whole profile. An empty object removes it. */
@@ -849,7 +849,7 @@ export abstract class Operations {
    * revokes all tokens issued until now. Sessions that use a revoked token end.
    */
   revoke(user: string, request?: RevokeRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/revoke", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/revoke", args: [user], body: true, keyed: true }, request, options);
   }
 
   /** List a user's scheduled messages. */
@@ -859,7 +859,7 @@ export abstract class Operations {
 
   /** Update or cancel a scheduled message. */
   scheduled(user: string, request?: ScheduledRequest, options?: CallOptions): Promise<ScheduledReply> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/scheduled", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/scheduled", args: [user], body: true, keyed: true }, request, options);
   }
 
   /**

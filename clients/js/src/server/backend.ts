@@ -60,14 +60,16 @@ export class Backend extends Caller {
    * user. A result without an error is stored durably.
    */
   override async publish(request: PublishRequest, options?: CallOptions): Promise<PublishReply> {
-    const rest = { ...request, client_id: request.client_id || newClientId() };
+    const rest = { ...request };
+    if (!options?.idempotencyKey) rest.client_id ||= newClientId();
     let results: PublishReply["results"] | undefined;
     try {
       await this.persist(async () => {
         const next = (await super.publish(rest, options)).results;
-        results = results?.map((r) => (isTransient(r.error) && next.shift()) || r) ?? next;
+        const retried = (i: number) => (rest.client_id ? next.shift() : next[i]);
+        results = results?.map((r, i) => (isTransient(r.error) && retried(i)) || r) ?? next;
         const failed = results.filter((r) => isTransient(r.error));
-        rest.users = failed.map((r) => r.user);
+        if (rest.client_id) rest.users = failed.map((r) => r.user); // a key belongs to the unchanged request
         if (failed[0]?.error) throw new ApiError(failed[0].error);
       }, options);
     } catch (e) {

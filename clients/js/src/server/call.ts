@@ -1,6 +1,6 @@
 import { messageId } from "../tab.js";
 import type { ErrorName, ListedLobby, Refusal } from "./api.js";
-import type { Acting, Call } from "./operation.js";
+import type { Acting, Call, CallOptions } from "./operation.js";
 
 /**
  * The error of a failed call. See docs/reference/errors.md. Two errors have the code 0: UNREACHABLE means that Muster
@@ -18,6 +18,8 @@ export class ApiError extends Error {
   declare lobbies?: ListedLobby[];
   /** The request's `client_id`, if it has one. Reuse it to retry the request safely. */
   declare clientId?: string;
+  /** The request's idempotency key, if it has one. Pass it as `idempotencyKey` to retry the request safely. */
+  declare idempotencyKey?: string;
 
   constructor(e: Omit<Refusal, "name"> & { name: ApiError["name"] }, options?: { cause: unknown }) {
     super(e.message, options);
@@ -39,7 +41,7 @@ const bad = (message: string) => new ApiError({ code: 107, name: "BAD_REQUEST", 
 export const isId = (id: unknown): boolean => (typeof id === "string" ? id !== "" : Number.isSafeInteger(id));
 
 /** @internal Builds the request that every attempt of a call sends. `as` is the user on whose behalf it runs. */
-export function encode(call: Call, request: object | undefined, { as, userRights }: Acting, queryId?: string) {
+export function encode(call: Call, request: object | undefined, { as, userRights }: Acting, options?: CallOptions) {
   const args = [...(call.args ?? [])];
   const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
     const arg = args.shift() as string;
@@ -62,8 +64,11 @@ export function encode(call: Call, request: object | undefined, { as, userRights
     query.set("user", as.user);
   }
   if (userRights) query.set("rights", "user");
+  const key = options?.idempotencyKey || (call.keyed ? newClientId() : undefined);
+  if (key && /[^ -~]/.test(key)) throw bad("idempotencyKey: must be printable ASCII");
+  let queryId = options?.client_id;
   if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
-  const generated = !!call.id && !queryId && !fields.client_id;
+  const generated = !!call.id && !queryId && !fields.client_id && !key; // an ID would override the key
   if (generated && call.queryId) queryId = newClientId();
   else if (generated) fields.client_id = newClientId();
   if (queryId) query.set("client_id", queryId);
@@ -72,6 +77,7 @@ export function encode(call: Call, request: object | undefined, { as, userRights
     body: call.body ? JSON.stringify(fields) : undefined,
     clientId: queryId ?? (fields.client_id as string | undefined),
     generated,
+    key,
   };
 }
 

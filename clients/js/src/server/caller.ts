@@ -19,6 +19,12 @@ export interface BackendOptions {
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 
+interface Attempt {
+  url: string;
+  body: string | undefined;
+  key: string | undefined;
+}
+
 const firstPause = 50;
 const lastPause = 2000;
 const callTimeout = 30_000;
@@ -98,13 +104,13 @@ export class Caller extends Operations {
   }
 
   protected async call<T>(call: Call, request: object | undefined, options: CallOptions | undefined): Promise<T> {
-    const { target, body, clientId, generated } = encode(call, request, this.#acting, options?.client_id);
+    const { target, body, clientId, generated, key } = encode(call, request, this.#acting, options);
     const { urls } = this.#options;
     const attempt = async (left: number) => {
       const at = this.#current.index;
       try {
         const ms = Math.min(left, this.#tryTimeout);
-        return (await this.#send(call, urls[at] + target, body, ms, options?.signal)) as T;
+        return (await this.#send(call, { url: urls[at] + target, body, key }, ms, options?.signal)) as T;
       } catch (cause) {
         options?.signal?.throwIfAborted();
         const message = `${urls[at]}: ${(cause as Error).cause ?? cause}`;
@@ -113,6 +119,7 @@ export class Caller extends Operations {
             ? cause
             : new ApiError({ code: 0, name: "UNREACHABLE", message, retryable: true }, { cause });
         if (clientId) e.clientId = clientId;
+        if (key) e.idempotencyKey = key;
         // Concurrent calls that fail on the same address advance the index only once.
         if (isTransient(e) && e.name !== "RATE_LIMITED" && this.#current.index === at)
           this.#current.index = (at + 1) % urls.length;
@@ -127,7 +134,7 @@ export class Caller extends Operations {
     }
   }
 
-  async #send(call: Call, url: string, body: string | undefined, ms: number, outer: AbortSignal | undefined) {
+  async #send(call: Call, { url, body, key }: Attempt, ms: number, outer: AbortSignal | undefined) {
     outer?.throwIfAborted();
     const own = new AbortController();
     const abort = () => own.abort(new Error(`no response within ${ms} ms`));
@@ -137,6 +144,7 @@ export class Caller extends Operations {
       const { fetch: send = fetch } = this.#options;
       const signal = call.stream ? outer : own.signal;
       const headers = new Headers(this.#headers); // the caller's fetch may change them
+      if (key) headers.set("idempotency-key", key);
       const init: RequestInit = { method: call.method, headers, body, signal, redirect: "manual" };
       const response = await send(url, init);
       return call.stream && response.ok ? response : await decode(response);

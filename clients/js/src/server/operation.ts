@@ -15,6 +15,8 @@ export interface Call {
   asUser?: boolean;
   /** Whether the operation is not idempotent, so that a retry could apply it twice. */
   once?: boolean;
+  /** Whether only an idempotency key makes a retry safe, so that one is generated if the caller has none. */
+  keyed?: boolean;
   /** Whether the response is a stream, which is not JSON and has no timeout. */
   stream?: boolean;
 }
@@ -22,8 +24,13 @@ export interface Call {
 export interface CallOptions {
   /** Aborts the call, which then rejects with the signal's reason. The request may still have been applied. */
   signal?: AbortSignal;
-  /** Replaces the generated idempotency key of a write without a body, such as `quitRoom`. Other calls reject it. */
+  /** Replaces the generated `client_id` of a write without a body, such as `quitRoom`. Other calls reject it. */
   client_id?: string;
+  /**
+   * Makes Muster apply a write once, however often you repeat it within 24 hours. It is any unique text in printable
+   * ASCII, such as the ID of a job. A `client_id` takes precedence over it.
+   */
+  idempotencyKey?: string;
 }
 
 /** @internal Whom a client acts for, and with whose rights. */

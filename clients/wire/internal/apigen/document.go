@@ -16,6 +16,12 @@ import (
 var (
 	// unrepeatable lists the operations that a retry would apply twice.
 	unrepeatable = []string{"cast"}
+	// keyed lists the writes without a client ID whose retry could undo a later write, so they get a generated
+	// Idempotency-Key. Operations on the cluster get none: a shard stores the key, and they must work without shards.
+	keyed = []string{
+		"ban-user", "unban-user", "mute-user", "unmute-user", "revoke", "disconnect", "erase-user", "remove-content",
+		"purge-outbox", "set-contacts", "remove-contact", "import-contacts", "scheduled",
+	}
 	// wrapped lists the operations that have a hand-written method around the generated one.
 	wrapped = []string{"publish"}
 	// zeroCounts lists the fields outside the protocol for which 0 differs from absent, like x-zero-counts.
@@ -78,7 +84,7 @@ type operation struct {
 	body, stream            bool    // the request has a JSON body; the response is not JSON
 	asUser, id              bool    // it can act on behalf of a user; a client ID makes it idempotent
 	queryID                 bool    // it takes a client_id in the query
-	once, wrapped           bool
+	once, keyed, wrapped    bool
 }
 
 type object struct {
@@ -164,6 +170,7 @@ func (a *api) operation(method, path string, d operationSpec) *operation {
 		request.fields = append(request.fields, a.fields(body, request.name, false)...)
 	}
 	o.id = wire.SpecOfOperation(d.OperationID).Deduplicates()
+	o.keyed = slices.Contains(keyed, d.OperationID)
 	if o.body || len(request.fields) > 0 {
 		o.request, a.objects[request.name] = request, request
 	}

@@ -63,7 +63,7 @@ func (o *operation) goCall() string {
 		when(args != nil, "args: []any{"+strings.Join(args, ", ")+"},\n") +
 		when(query != nil, "query: map[string]any{"+strings.Join(query, ", ")+"},\n") +
 		when(o.body, "body: &r,\n") + when(o.id && o.body, "id: &r.ClientID,\n") +
-		when(o.id && o.queryID, "id: new(string),\n") +
+		when(o.id && o.queryID, "id: new(string),\n") + when(o.keyed, "keyed: true,\n") +
 		when(o.asUser, "asUser: true,\n") + when(o.once, "once: true,\n") + when(o.queryID, "queryID: true,\n")
 }
 

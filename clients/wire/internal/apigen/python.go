@@ -145,7 +145,7 @@ func (o *operation) python(w *bytes.Buffer, async bool) {
 	}
 	call := fmt.Sprintf("%q, %q, [%s], {%s}", o.method, o.path, strings.Join(args, ", "), strings.Join(query, ", ")) +
 		when(o.body, ", {"+strings.Join(body, ", ")+"}") + when(o.id, ", deduplicated=True") +
-		when(o.asUser, ", as_user=True") + when(o.once, ", once=True")
+		when(o.asUser, ", as_user=True") + when(o.once, ", once=True") + when(o.keyed, ", keyed=True")
 	run := when(async, "await ") + "self._run(Call(" + call + "))"
 	result := "None"
 	if o.response != nil {
