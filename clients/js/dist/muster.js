@@ -149,6 +149,130 @@ var SignalTarget = class extends EventTarget {
 	}
 };
 const Target = SignalTarget;
+// src/tab.ts
+const DUPLICATE_MS = 300;
+/** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
+function newId() {
+	const bytes = /* @__PURE__ */ new Uint8Array(16);
+	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
+	return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
+}
+/** Returns a new UUIDv7 for a time in Unix milliseconds. */
+function messageId(ms) {
+	return (Math.floor(ms).toString(16).padStart(12, "0") + newId()).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
+}
+/** @internal Returns the time of a UUIDv7 in Unix milliseconds. */
+const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
+/**
+* @internal Stores the device ID, session ID and attempt number across reloads. A duplicated tab gets a new device ID.
+*/
+var Tab = class {
+	#store;
+	#channel;
+	#nonce = newId();
+	#asking = false;
+	#taken = false;
+	device;
+	renewed = false;
+	constructor(store) {
+		this.#store = store;
+		this.device = this.get("device") || "";
+	}
+	get(key) {
+		return this.#store.getItem(key);
+	}
+	set(key, value) {
+		if (value) this.#store.setItem(key, value);
+		else this.#store.removeItem(key);
+	}
+	/** Returns an attempt number above all earlier ones. The server gives the session to the highest attempt. */
+	attempt() {
+		const next = Number(this.get("attempt")) + 1;
+		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
+		this.set("attempt", String(n));
+		return n;
+	}
+	/** Returns whether this tab's device ID is `named`, or was derived from it by {@link Tab#beside}. */
+	is(named) {
+		return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
+	}
+	/** Returns a unique device ID for a tab whose `deviceId` option is also used by other tabs. */
+	static beside(named) {
+		return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
+	}
+	/** Switches to another device ID, by default a new one, and discards the session. */
+	renew(device = newId()) {
+		this.renewed = this.device !== "";
+		this.device = device;
+		this.set("device", this.device);
+		this.set("session", "");
+	}
+	/**
+	* Determines this tab's device ID. It keeps the saved ID if the previous page released it (a reload), or if no other
+	* tab reports using it. Otherwise this tab is a duplicate, and gets a new ID.
+	*/
+	async claim() {
+		const free = this.get("free");
+		this.set("free", "");
+		if (!this.device) this.renew();
+		const channel = this.#listen();
+		if (!channel || free || !this.get("session")) return;
+		this.#asking = true;
+		this.#taken = false;
+		channel.postMessage({
+			ask: this.device,
+			nonce: this.#nonce
+		});
+		await new Promise((r) => setTimeout(r, DUPLICATE_MS));
+		this.#asking = false;
+		if (this.#taken) this.renew();
+	}
+	#listen() {
+		this.#channel?.close();
+		let channel;
+		try {
+			channel = this.#channel = new BroadcastChannel("muster.device");
+		} catch {
+			return;
+		}
+		channel.onmessage = ({ data }) => {
+			if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce)) channel.postMessage({ taken: data.nonce });
+			if (data.taken === this.#nonce) this.#taken = true;
+		};
+		channel.unref?.();
+		return channel;
+	}
+	/** Stops answering other tabs' questions about the device ID. */
+	release() {
+		this.#channel?.close();
+		this.#channel = void 0;
+	}
+};
+// src/legacy.ts
+const MINUTE_MS$1 = 6e4;
+/** @internal An older server ignores the flag `cancel`, and applies the write. */
+const canCancel = (revision = 0) => revision >= 1;
+/** @internal */
+const hasProfiles = (revision) => revision >= 1;
+/** @internal An older server reports only one unread count. */
+const hasUnreadVisible = (revision = 0) => revision >= 1;
+/** @internal Returns whether `watch` can request profiles. */
+const canWatchProfiles = (revision) => revision >= 2;
+/** @internal An older server rejects a strict command with `age_ms`. */
+const acceptsAge = (revision) => revision >= 3;
+/** @internal Returns the `revision` for `connect`. A 0.5 server rejects a strict `connect` that has the field. */
+const declaredRevision = (strict) => strict ? void 0 : 3;
+/** @internal Returns the ID of a new write. */
+const inputId = (ms) => messageId(ms % MINUTE_MS$1 < 1 ? ms + 1 : ms);
+/** @internal Returns the ID of a write that has waited too long to count as input. */
+const oldWriteId = (ms) => messageId(ms - ms % MINUTE_MS$1);
+/** @internal Returns the offsets that an entry makes outdated. Before revision 1, no `reload` names them. */
+function guessReload(entry) {
+	return entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history ? {
+		from: 1,
+		to: entry.offset
+	} : void 0;
+}
 // src/entries.ts
 const PLACEHOLDER_FIELDS = [
 	"room",
@@ -166,14 +290,8 @@ const isPlaceholder = (entry) => Object.keys(entry).every((key) => PLACEHOLDER_F
 const isListed = (entry) => !entry.edits && !entry.reacted && !isPlaceholder(entry);
 /** @internal Returns whether a page has no message, or mostly entries that are not listed. */
 const isSparse = (entries) => entries.length > 0 && (!entries.some(isMessage) || 2 * entries.filter(isListed).length < entries.length);
-/** @internal Returns the offsets that an entry declares outdated. Older servers only mark the entry of an erasure. */
-function outdatedBy(entry) {
-	const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
-	return entry.reload ?? (all ? {
-		from: 1,
-		to: entry.offset
-	} : void 0);
-}
+/** @internal Returns the offsets that an entry declares outdated. */
+const outdatedBy = (entry) => entry.reload ?? guessReload(entry);
 /** @internal Returns a copy with some fields changed. Like the server, it omits empty fields. */
 function withFields(message, fields) {
 	const copy = {
@@ -2543,7 +2661,7 @@ var Conversations = class {
 	#apply(row, c, pushed = false) {
 		const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
 		const { logs, writes, session } = this.#host;
-		const { unread_visible = session.conn?.revision ? 0 : unread } = c;
+		const { unread_visible = hasUnreadVisible(session.conn?.revision) ? 0 : unread } = c;
 		const shown = row.shown?.epoch === epoch && !row.cached ? row.shown : void 0;
 		row.cached = false;
 		row.confirmedAt = ++this.#clock;
@@ -2775,107 +2893,6 @@ function observed(data, progress) {
 	};
 	return Object.assign(data.slice(0, data.size, data.type), { stream });
 }
-// src/tab.ts
-const DUPLICATE_MS = 300;
-/** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
-function newId() {
-	const bytes = /* @__PURE__ */ new Uint8Array(16);
-	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
-	return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
-}
-/** Returns a new UUIDv7 for a time in Unix milliseconds. */
-function messageId(ms) {
-	return (Math.floor(ms).toString(16).padStart(12, "0") + newId()).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
-}
-/** @internal Returns the ID of a new write. It avoids a full minute, which the server would not count as input. */
-const inputId = (ms) => messageId(ms % 6e4 < 1 ? ms + 1 : ms);
-/** @internal Returns the time of a UUIDv7 in Unix milliseconds. */
-const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
-/**
-* @internal Stores the device ID, session ID and attempt number across reloads. A duplicated tab gets a new device ID.
-*/
-var Tab = class {
-	#store;
-	#channel;
-	#nonce = newId();
-	#asking = false;
-	#taken = false;
-	device;
-	renewed = false;
-	constructor(store) {
-		this.#store = store;
-		this.device = this.get("device") || "";
-	}
-	get(key) {
-		return this.#store.getItem(key);
-	}
-	set(key, value) {
-		if (value) this.#store.setItem(key, value);
-		else this.#store.removeItem(key);
-	}
-	/** Returns an attempt number above all earlier ones. The server gives the session to the highest attempt. */
-	attempt() {
-		const next = Number(this.get("attempt")) + 1;
-		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
-		this.set("attempt", String(n));
-		return n;
-	}
-	/** Returns whether this tab's device ID is `named`, or was derived from it by {@link Tab#beside}. */
-	is(named) {
-		return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
-	}
-	/** Returns a unique device ID for a tab whose `deviceId` option is also used by other tabs. */
-	static beside(named) {
-		return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
-	}
-	/** Switches to another device ID, by default a new one, and discards the session. */
-	renew(device = newId()) {
-		this.renewed = this.device !== "";
-		this.device = device;
-		this.set("device", this.device);
-		this.set("session", "");
-	}
-	/**
-	* Determines this tab's device ID. It keeps the saved ID if the previous page released it (a reload), or if no other
-	* tab reports using it. Otherwise this tab is a duplicate, and gets a new ID.
-	*/
-	async claim() {
-		const free = this.get("free");
-		this.set("free", "");
-		if (!this.device) this.renew();
-		const channel = this.#listen();
-		if (!channel || free || !this.get("session")) return;
-		this.#asking = true;
-		this.#taken = false;
-		channel.postMessage({
-			ask: this.device,
-			nonce: this.#nonce
-		});
-		await new Promise((r) => setTimeout(r, DUPLICATE_MS));
-		this.#asking = false;
-		if (this.#taken) this.renew();
-	}
-	#listen() {
-		this.#channel?.close();
-		let channel;
-		try {
-			channel = this.#channel = new BroadcastChannel("muster.device");
-		} catch {
-			return;
-		}
-		channel.onmessage = ({ data }) => {
-			if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce)) channel.postMessage({ taken: data.nonce });
-			if (data.taken === this.#nonce) this.#taken = true;
-		};
-		channel.unref?.();
-		return channel;
-	}
-	/** Stops answering other tabs' questions about the device ID. */
-	release() {
-		this.#channel?.close();
-		this.#channel = void 0;
-	}
-};
 // src/uploadnotes.ts
 const KEY$2 = "uploads";
 /**
@@ -6934,7 +6951,8 @@ var View = class {
 // src/writes.ts
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
-const MINUTE_MS$1 = 6e4;
+const MINUTE_MS = 6e4;
+const MIN_AGE_MS = 1e3;
 /** @internal */
 const isSignOut = (why) => why !== "otherUser" && why !== "otherApp";
 /** Returns the error for a write that ends without a result from the server. */
@@ -7019,11 +7037,14 @@ var WriteQueue = class {
 		this.#host.session.pace.go();
 		this.#flushing = [];
 	}
+	/** Returns the milliseconds since the user made a write. */
+	ageOf({ at }) {
+		return Date.now() - at;
+	}
 	/** Assigns the ID of a write before its first attempt. */
 	prepare({ data }) {
 		const now = this.#host.session.serverTime();
-		const isOld = Date.now() - data.at > MINUTE_MS$1;
-		data.params.client_id ||= isOld ? messageId(now - now % MINUTE_MS$1) : inputId(now);
+		data.params.client_id ||= this.ageOf(data) > MINUTE_MS ? oldWriteId(now) : inputId(now);
 		data.tried = true;
 	}
 	send(write) {
@@ -7034,12 +7055,14 @@ var WriteQueue = class {
 		const current = () => write.current === conn && write.data.cancelled === cancelled && this.list.includes(write);
 		const urgent = () => this.#flushing.includes(write);
 		write.current = conn;
+		const age = this.ageOf(write.data);
 		const options = {
 			wanted: current,
 			urgent,
 			envelope: {
 				epoch,
-				cancel: cancelled
+				cancel: cancelled,
+				age_ms: age >= MIN_AGE_MS && acceptsAge(conn.revision) ? age : void 0
 			}
 		};
 		conn.call(method, params, void 0, options).then((reply) => current() ? this.#succeed(write, reply) : this.lateReply?.(write, reply), (error) => current() && this.#fail(write, conn, error));
@@ -7299,6 +7322,7 @@ var Client = class {
 			grace_ms: graceMs,
 			client,
 			resends: false,
+			revision: declaredRevision(strict),
 			strict
 		};
 		let mark;
@@ -8207,7 +8231,6 @@ const BATCH = {
 	ids: 200,
 	bytes: 3e4
 };
-const SHARING_REVISION = 2;
 const firstBatch = (users) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [];
 /**
 * @internal
@@ -8262,7 +8285,7 @@ var ProfileCache = class {
 	}
 	/** Requests all cached users on a new connection. */
 	connected(conn) {
-		const shares = conn.revision >= SHARING_REVISION;
+		const shares = canWatchProfiles(conn.revision);
 		this.#watches = {
 			conn,
 			watched: /* @__PURE__ */ new Set(),
@@ -8340,7 +8363,7 @@ var ProfileCache = class {
 			const found = new Map(profiles.map((profile) => [profile.user, profile]));
 			for (const user of users) if (this.#isCurrent(watches)) this.#set(user, found.get(user) ?? { user });
 		};
-		if (!watches.conn.revision) return apply({});
+		if (!hasProfiles(watches.conn.revision)) return apply({});
 		const params = {
 			users,
 			watch: true,
@@ -9343,7 +9366,6 @@ const POLL_MS = 1e3;
 const TAKE_OVER_MS = 2e3;
 const READ_MS = 1e3;
 const ID_AGE_MS = 3e5;
-const MINUTE_MS = 6e4;
 const UNDO = ".undo";
 const OUTCOME_UNKNOWN = [
 	0,
@@ -9508,12 +9530,15 @@ var DurableQueue = class extends WriteQueue {
 		this.#pull();
 		super.flush(this.list.filter(({ data }) => precedesClose(data)));
 	}
+	ageOf({ at }) {
+		return Math.floor(this.#host.session.serverTime() - at);
+	}
 	prepare(write) {
 		const { data } = write;
 		const before = idOf(data);
 		const now = this.#host.session.serverTime();
 		let id = this.#currentId(before);
-		if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS) id = messageId(now - now % MINUTE_MS).slice(0, 14) + id.slice(14);
+		if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS) id = oldWriteId(now).slice(0, 14) + id.slice(14);
 		data.params[idField(data.method)] = id;
 		data.tried = true;
 		if (undoRuleOf(data)?.guard === "newTicket") data.sentAt = now;
@@ -9524,7 +9549,7 @@ var DurableQueue = class extends WriteQueue {
 		const { conn } = this.#host.session;
 		const { method, params, cancelled } = write.data;
 		if (!conn || !this.list.includes(write)) return;
-		if (cancelled && !conn.revision) return this.finish(write, void 0, cancelledError());
+		if (cancelled && !canCancel(conn.revision)) return this.finish(write, void 0, cancelledError());
 		if (method === "read" && this.#superseded(write)) return this.finish(write, {});
 		if (method === "read") remember(this.#readAt, params.room ?? "", Date.now());
 		super.send(write);
@@ -9599,7 +9624,7 @@ var DurableQueue = class extends WriteQueue {
 	}
 	lateReply(write, reply) {
 		const { cancelled, method } = write.data;
-		if (!cancelled || method !== "send" || this.#host.session.conn?.revision) return;
+		if (!cancelled || method !== "send" || canCancel(this.#host.session.conn?.revision)) return;
 		const undo = undoOf(write.data, reply, this.#host);
 		if (undo && this.user) this.addDetached(undo[0], undo[1]);
 	}
@@ -10948,6 +10973,10 @@ var Muster = class extends PresenceClient {
 	/** @internal The `caps` claim of the token in use. */
 	get caps() {
 		return this.#client.session.caps;
+	}
+	/** @internal The server's revision of the protocol. Without a connection, it is this client's own. */
+	get serverRevision() {
+		return this.#client.session.conn?.revision ?? 3;
 	}
 	/** @internal Returns the current identity's part of a browser storage. */
 	browserStore(area) {

@@ -44,14 +44,21 @@ interface Call {
   asUser?: boolean;
   /** Whether the operation is not idempotent, so that a retry could apply it twice. */
   once?: boolean;
+  /** Whether only an idempotency key makes a retry safe, so that one is generated if the caller has none. */
+  keyed?: boolean;
   /** Whether the response is a stream, which is not JSON and has no timeout. */
   stream?: boolean;
 }
 interface CallOptions {
   /** Aborts the call, which then rejects with the signal's reason. The request may still have been applied. */
   signal?: AbortSignal;
-  /** Replaces the generated idempotency key of a write without a body, such as `quitRoom`. Other calls reject it. */
+  /** Replaces the generated `client_id` of a write without a body, such as `quitRoom`. Other calls reject it. */
   client_id?: string;
+  /**
+   * Makes Muster apply a write once, however often you repeat it within 24 hours. It is any unique text in printable
+   * ASCII, such as the ID of a job. A `client_id` takes precedence over it.
+   */
+  idempotencyKey?: string;
 }
 /** The server's error for a failed request or batch item. */
 interface Refusal {
@@ -5164,6 +5171,8 @@ export declare class ApiError extends Error {
   lobbies?: ListedLobby[];
   /** The request's `client_id`, if it has one. Reuse it to retry the request safely. */
   clientId?: string;
+  /** The request's idempotency key, if it has one. Pass it as `idempotencyKey` to retry the request safely. */
+  idempotencyKey?: string;
   constructor(e: Omit<Refusal, "name"> & {
     name: ApiError["name"];
   }, options?: {

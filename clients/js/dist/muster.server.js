@@ -32,7 +32,7 @@ const bad = (message) => new ApiError({
 	message
 });
 const isId = (id) => typeof id === "string" ? id !== "" : Number.isSafeInteger(id);
-function encode(call, request, { as, userRights }, queryId) {
+function encode(call, request, { as, userRights }, options) {
 	const args = [...call.args ?? []];
 	const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
 		const arg = args.shift();
@@ -53,8 +53,11 @@ function encode(call, request, { as, userRights }, queryId) {
 		query.set("user", as.user);
 	}
 	if (userRights) query.set("rights", "user");
+	const key = options?.idempotencyKey || (call.keyed ? newClientId() : void 0);
+	if (key && /[^ -~]/.test(key)) throw bad("idempotencyKey: must be printable ASCII");
+	let queryId = options?.client_id;
 	if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
-	const generated = !!call.id && !queryId && !fields.client_id;
+	const generated = !!call.id && !queryId && !fields.client_id && !key;
 	if (generated && call.queryId) queryId = newClientId();
 	else if (generated) fields.client_id = newClientId();
 	if (queryId) query.set("client_id", queryId);
@@ -62,7 +65,8 @@ function encode(call, request, { as, userRights }, queryId) {
 		target: `${query}` ? `${path}?${query}` : path,
 		body: call.body ? JSON.stringify(fields) : void 0,
 		clientId: queryId ?? fields.client_id,
-		generated
+		generated,
+		key
 	};
 }
 const rejectsId = (e) => e instanceof ApiError && e.name === "BAD_REQUEST" && /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
@@ -133,7 +137,8 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/contacts/import",
-			body: true
+			body: true,
+			keyed: true
 		}, request, options);
 	}
 	counts(options) {
@@ -874,7 +879,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/users/{id}",
 			args: [user],
-			query: ["messages"]
+			query: ["messages"],
+			keyed: true
 		}, request, options);
 	}
 	user(user, request, options) {
@@ -906,7 +912,8 @@ var Operations = class {
 		return this.call({
 			method: "DELETE",
 			path: "/v1/users/{id}/ban",
-			args: [user]
+			args: [user],
+			keyed: true
 		}, void 0, options);
 	}
 	banUser(user, request, options) {
@@ -914,7 +921,8 @@ var Operations = class {
 			method: "PUT",
 			path: "/v1/users/{id}/ban",
 			args: [user],
-			body: true
+			body: true,
+			keyed: true
 		}, request, options);
 	}
 	setBlocks(user, request, options) {
@@ -961,14 +969,16 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/contacts",
 			args: [user],
-			body: true
+			body: true,
+			keyed: true
 		}, request, options);
 	}
 	removeContact(user, contact, options) {
 		return this.call({
 			method: "DELETE",
 			path: "/v1/users/{id}/contacts/{contact}",
-			args: [user, contact]
+			args: [user, contact],
+			keyed: true
 		}, void 0, options);
 	}
 	contact(user, contact, request, options) {
@@ -985,7 +995,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/users/{id}/content",
 			args: [user],
-			query: ["room"]
+			query: ["room"],
+			keyed: true
 		}, request, options);
 	}
 	contentRemoval(user, request, options) {
@@ -1040,7 +1051,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/disconnect",
 			args: [user],
-			body: true
+			body: true,
+			keyed: true
 		}, request, options);
 	}
 	invalidateGraph(user, options) {
@@ -1054,7 +1066,8 @@ var Operations = class {
 		return this.call({
 			method: "DELETE",
 			path: "/v1/users/{id}/mute",
-			args: [user]
+			args: [user],
+			keyed: true
 		}, void 0, options);
 	}
 	muteUser(user, request, options) {
@@ -1062,7 +1075,8 @@ var Operations = class {
 			method: "PUT",
 			path: "/v1/users/{id}/mute",
 			args: [user],
-			body: true
+			body: true,
+			keyed: true
 		}, request, options);
 	}
 	notificationSettings(user, options) {
@@ -1102,7 +1116,8 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/users/{id}/outbox/purge",
-			args: [user]
+			args: [user],
+			keyed: true
 		}, void 0, options);
 	}
 	setProfile(user, request, options) {
@@ -1134,7 +1149,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/revoke",
 			args: [user],
-			body: true
+			body: true,
+			keyed: true
 		}, request, options);
 	}
 	listScheduled(user, options) {
@@ -1149,7 +1165,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/scheduled",
 			args: [user],
-			body: true
+			body: true,
+			keyed: true
 		}, request, options);
 	}
 	searchConversations(user, request, options) {
@@ -1271,13 +1288,17 @@ var Caller = class extends Operations {
 		return other;
 	}
 	async call(call, request, options) {
-		const { target, body, clientId, generated } = encode(call, request, this.#acting, options?.client_id);
+		const { target, body, clientId, generated, key } = encode(call, request, this.#acting, options);
 		const { urls } = this.#options;
 		const attempt = async (left) => {
 			const at = this.#current.index;
 			try {
 				const ms = Math.min(left, this.#tryTimeout);
-				return await this.#send(call, urls[at] + target, body, ms, options?.signal);
+				return await this.#send(call, {
+					url: urls[at] + target,
+					body,
+					key
+				}, ms, options?.signal);
 			} catch (cause) {
 				options?.signal?.throwIfAborted();
 				const message = `${urls[at]}: ${cause.cause ?? cause}`;
@@ -1288,6 +1309,7 @@ var Caller = class extends Operations {
 					retryable: true
 				}, { cause });
 				if (clientId) e.clientId = clientId;
+				if (key) e.idempotencyKey = key;
 				if (isTransient(e) && e.name !== "RATE_LIMITED" && this.#current.index === at) this.#current.index = (at + 1) % urls.length;
 				throw e;
 			}
@@ -1302,7 +1324,7 @@ var Caller = class extends Operations {
 			throw e;
 		}
 	}
-	async #send(call, url, body, ms, outer) {
+	async #send(call, { url, body, key }, ms, outer) {
 		outer?.throwIfAborted();
 		const own = new AbortController();
 		const abort = () => own.abort(/* @__PURE__ */ new Error(`no response within ${ms} ms`));
@@ -1312,6 +1334,7 @@ var Caller = class extends Operations {
 			const { fetch: send = fetch } = this.#options;
 			const signal = call.stream ? outer : own.signal;
 			const headers = new Headers(this.#headers);
+			if (key) headers.set("idempotency-key", key);
 			const response = await send(url, {
 				method: call.method,
 				headers,
@@ -1674,17 +1697,16 @@ async function* pages(first, next) {
 }
 var Backend = class extends Caller {
 	async publish(request, options) {
-		const rest = {
-			...request,
-			client_id: request.client_id || newClientId()
-		};
+		const rest = { ...request };
+		if (!options?.idempotencyKey) rest.client_id ||= newClientId();
 		let results;
 		try {
 			await this.persist(async () => {
 				const next = (await super.publish(rest, options)).results;
-				results = results?.map((r) => isTransient(r.error) && next.shift() || r) ?? next;
+				const retried = (i) => rest.client_id ? next.shift() : next[i];
+				results = results?.map((r, i) => isTransient(r.error) && retried(i) || r) ?? next;
 				const failed = results.filter((r) => isTransient(r.error));
-				rest.users = failed.map((r) => r.user);
+				if (rest.client_id) rest.users = failed.map((r) => r.user);
 				if (failed[0]?.error) throw new ApiError(failed[0].error);
 			}, options);
 		} catch (e) {

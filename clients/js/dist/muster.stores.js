@@ -924,16 +924,17 @@ function composerOf(muster, message) {
 function keepFailed(muster, error) {
 	return draftsOf(muster).keepFailed(error);
 }
+// src/legacy.ts
+function guessReload(entry) {
+	return entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history ? {
+		from: 1,
+		to: entry.offset
+	} : void 0;
+}
 // src/entries.ts
 const MAX_PARTICIPANTS = 5;
 const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
-function outdatedBy(entry) {
-	const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
-	return entry.reload ?? (all ? {
-		from: 1,
-		to: entry.offset
-	} : void 0);
-}
+const outdatedBy = (entry) => entry.reload ?? guessReload(entry);
 function withFields(message, fields) {
 	const copy = {
 		...message,

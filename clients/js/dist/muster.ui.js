@@ -1557,6 +1557,8 @@ function EmojiButton({ label, onPick }) {
 		onClick: (e) => open(e.currentTarget)
 	});
 }
+// src/legacy.ts
+const canSearchMembers = (revision) => revision >= 2;
 // src/ui/membersearch.ts
 const DEBOUNCE_MS$1 = 120;
 const MAX_RESULTS = 20;
@@ -1565,31 +1567,13 @@ const NONE$1 = {
 	query: "",
 	users: []
 };
-const searchSupport = /* @__PURE__ */ new WeakMap();
 const fold = (text) => text.normalize("NFD").replace(/[\p{M}\p{Cf}]/gu, "").toLowerCase();
 function matchesMember(query, name, user) {
 	return fold(query).split(/\s+/).every((word) => fold(name).includes(word) || fold(user).startsWith(word));
 }
-function canSearch(muster, room) {
-	const probe = async () => {
-		try {
-			return !!(await muster.commands.roomMembers({
-				room,
-				users: [muster.user],
-				limit: 1
-			})).version;
-		} catch (error) {
-			if (error.name === "IGNORED_FIELD") return false;
-			searchSupport.delete(muster);
-			throw error;
-		}
-	};
-	const result = searchSupport.get(muster) ?? probe();
-	searchSupport.set(muster, result);
-	return result;
-}
 async function findMembers(muster, room, query, signal) {
-	const isFiltered = !query || await canSearch(muster, room);
+	const canFilter = () => !query || canSearchMembers(muster.serverRevision);
+	const isFiltered = canFilter();
 	const params = isFiltered ? {
 		query: query || void 0,
 		limit: MAX_RESULTS
@@ -1598,6 +1582,7 @@ async function findMembers(muster, room, query, signal) {
 		room,
 		...params
 	}, { signal });
+	if (isFiltered && !canFilter()) return findMembers(muster, room, query, signal);
 	return {
 		room,
 		query: isFiltered ? query : void 0,
