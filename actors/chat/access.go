@@ -49,11 +49,16 @@ func Anyone(*Step, *schema.Member) bool { return true }
 // Rule is a further condition of a command, for callers who have Access. It returns the rejection, if any.
 type Rule func(s *Step, me *schema.Member) kernel.Reply
 
+var roleReasons = map[schema.Role]string{
+	schema.Moderator: wire.ReasonModeratorRequired,
+	schema.Owner:     wire.ReasonOwnerRequired,
+}
+
 // RequireRole returns the Rule that the caller has at least a role. The backend always passes.
 func RequireRole(role schema.Role, message string) Rule {
 	return func(s *Step, me *schema.Member) kernel.Reply {
 		if !s.HasRole(me, role) {
-			return kernel.Reply{Code: core.Denied, Message: message}
+			return kernel.Reply{Code: core.Denied, Message: message, Reason: roleReasons[role]}
 		}
 		return kernel.Reply{}
 	}
@@ -79,12 +84,12 @@ func NotEphemeral(s *Step, _ *schema.Member) kernel.Reply {
 func CanSend(s *Step, me *schema.Member) kernel.Reply {
 	switch settings := s.room.settings; {
 	case settings.GetClosed():
-		return kernel.Reject(core.Denied, "the room is closed")
+		return kernel.Deny(wire.ReasonRoomClosed, "the room is closed")
 	case s.In.Backend:
 	case settings.Send == "moderators" && me.Role < schema.Moderator:
-		return kernel.Reject(core.Denied, "only moderators can send to this room")
+		return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can send to this room")
 	case !me.InAudience(settings.Send, s.Now):
-		return kernel.Reject(core.Denied, "only members can send to this room")
+		return kernel.Deny(wire.ReasonMemberRequired, "only members can send to this room")
 	}
 	return kernel.Reply{}
 }
@@ -101,7 +106,7 @@ func CanWrite(s *Step, me *schema.Member) kernel.Reply {
 // NotClosed is the Rule that the room is open. The backend always passes.
 func NotClosed(s *Step, _ *schema.Member) kernel.Reply {
 	if !s.In.Backend && s.room.settings.GetClosed() {
-		return kernel.Reject(core.Denied, "the room is closed")
+		return kernel.Deny(wire.ReasonRoomClosed, "the room is closed")
 	}
 	return kernel.Reply{}
 }
@@ -109,7 +114,8 @@ func NotClosed(s *Step, _ *schema.Member) kernel.Reply {
 // NotMuted is the Rule that the caller is not muted. The backend always passes.
 func NotMuted(s *Step, me *schema.Member) kernel.Reply {
 	if !s.In.Backend && me.MutedUntil > s.Now {
-		return kernel.Reject(core.Denied, "the user is muted for another %d ms", me.MutedUntil-s.Now)
+		return kernel.Deny(wire.ReasonRoomMuted, "the user is muted for another %d ms", me.MutedUntil-s.Now).
+			EndingAt(me.MutedUntil)
 	}
 	return kernel.Reply{}
 }

@@ -133,7 +133,8 @@ func (s *Step) Execute() kernel.Reply {
 		return r
 	}
 	if s.refersToLostEntry() {
-		return kernel.Reject(core.NotFound, "epoch: the message was lost with part of the room's history")
+		return kernel.Reject(core.NotFound, "epoch: the message was lost with part of the room's history").
+			Because(wire.ReasonMessageLost)
 	}
 	if r := s.checkSecrecy(me); !r.OK() {
 		return r

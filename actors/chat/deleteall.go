@@ -31,8 +31,8 @@ func outranksAuthor(s *Step, me *schema.Member) kernel.Reply {
 	if s.In.Backend || me.Role >= schema.Moderator && me.Role > author.Role {
 		return kernel.Reply{}
 	}
-	return kernel.Reject(core.Denied, "only moderators can delete all messages of a member, and only the owner those "+
-		"of a moderator")
+	return kernel.Deny(outrankedReason(me),
+		"only moderators can delete all messages of a member, and only the owner those of a moderator")
 }
 
 // handleDeleteAll starts to delete a user's messages. As with delete, a moderator reaches only those that they may

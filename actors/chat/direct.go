@@ -46,7 +46,7 @@ func (s *Step) missingPeer(me *schema.Member) string {
 // handleOpen opens a direct room and puts it into its members' lists, as a message from the caller would.
 func (s *Step) handleOpen(me *schema.Member, _ *wire.RoomOpen) kernel.Reply {
 	if s.room.settings.GetClosed() {
-		return kernel.Reject(core.Denied, "the room is closed")
+		return kernel.Deny(wire.ReasonRoomClosed, "the room is closed")
 	}
 	if peer := s.missingPeer(me); peer != "" {
 		return s.openDirectRoom(peer)

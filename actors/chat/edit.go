@@ -31,7 +31,7 @@ func (s *Step) handleEdit(me *schema.Member, m *wire.Edit) kernel.Reply {
 	case !s.In.Backend && target.Message.From != s.In.User:
 		return kernel.Reject(core.Denied, "only the author can edit a message")
 	case target.Message.Deleted:
-		return kernel.Reject(core.Ended, "the message was deleted")
+		return kernel.Reject(core.Ended, "the message was deleted").Because(wire.ReasonMessageDeleted)
 	case target.IsPrivate() && s.forbidsPrivate():
 		return rejectPrivate()
 	}
@@ -54,7 +54,7 @@ func (s *Step) handleDelete(me *schema.Member, m *wire.Delete) kernel.Reply {
 	case target == nil:
 		return s.deleteMove(m.Offset)
 	case !s.HasRole(me, schema.Moderator) && target.Message.From != s.In.User:
-		return kernel.Reject(core.Denied, "only the author or a moderator can delete a message")
+		return kernel.Deny(wire.ReasonModeratorRequired, "only the author or a moderator can delete a message")
 	case target.Message.Deleted:
 		return s.replyWithEntry("", target.Changed, int64(target.Message.EditedAt))
 	}

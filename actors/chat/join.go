@@ -28,11 +28,12 @@ func (s *Step) handleJoin(me *schema.Member, m *wire.RoomJoin) (r kernel.Reply) 
 	case me.IsMember() && m.Party == "":
 		r = s.admit(nil, m) // a lobby still applies the seat data
 	case client && me.BannedUntil > s.Now && s.extended():
-		return kernel.Reject(core.Banned, "banned from the lobby")
+		return kernel.Reject(core.Banned, "banned from the lobby").Because(wire.ReasonRoomBanned).
+			EndingAt(me.BannedUntil)
 	case client && me.BannedUntil > s.Now:
-		return kernel.Reject(core.Denied, "the user is banned from the room")
+		return kernel.Deny(wire.ReasonRoomBanned, "the user is banned from the room").EndingAt(me.BannedUntil)
 	case client && s.room.settings.GetClosed():
-		return kernel.Reject(core.Denied, "the room is closed")
+		return kernel.Deny(wire.ReasonRoomClosed, "the room is closed")
 	case s.LacksConsent(s.In.User):
 		return RejectFullList()
 	case client && s.room.settings.Join == "ask" && !s.isExpected(s.In.User):

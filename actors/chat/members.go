@@ -73,7 +73,8 @@ func (s *Step) CheckAdmission(users []string) kernel.Reply {
 		}
 	}
 	if len(users) > s.room.vacancies() && !s.room.isDirect() {
-		return kernel.Reject(core.Limit, "the room can have at most %d members", s.room.maxMembers())
+		return kernel.Reject(core.Limit, "the room can have at most %d members", s.room.maxMembers()).
+			Because(wire.ReasonRoomFull)
 	}
 	s.admitted = users
 	if !slices.IsSorted(users) {

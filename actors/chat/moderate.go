@@ -39,10 +39,13 @@ func outranksTargets(verb string) Rule {
 		if s.In.Backend || me.Role >= schema.Moderator && !slices.ContainsFunc(targets, isPeer) {
 			return kernel.Reply{}
 		}
-		return kernel.Reject(core.Denied, "only moderators can %s members, and only the owner can %[1]s moderators",
-			verb)
+		return kernel.Deny(outrankedReason(me),
+			"only moderators can %s members, and only the owner can %[1]s moderators", verb)
 	}
 }
+
+// outrankedReason names the next role above the caller's. It does not reveal the role of their target.
+func outrankedReason(me *schema.Member) string { return roleReasons[max(me.Role+1, schema.Moderator)] }
 
 // LacksConsent reports whether the caller must not make a user a member. A user who has asked to join has consented.
 // For the caller themselves, it means that their conversation list is full, which does not affect an ephemeral lobby.
@@ -66,7 +69,7 @@ func (s *Step) handleAdd(me *schema.Member, m *wire.RoomAdd) kernel.Reply {
 	}
 	switch {
 	case (role != schema.Ordinary || slices.ContainsFunc(users, isMember)) && !s.HasRole(me, schema.Owner):
-		return kernel.Reject(core.Denied, "only the owner can assign roles")
+		return kernel.Deny(wire.ReasonOwnerRequired, "only the owner can assign roles")
 	case role == schema.Owner && len(users) > 1:
 		return kernel.Reject(core.BadRequest, "room.add.users: a room can have only one owner")
 	case role != schema.Owner && owner != "" && slices.Contains(users, owner) && !s.In.Backend:
@@ -172,7 +175,7 @@ func (s *Step) handleMute(_ *schema.Member, m *wire.RoomMute) kernel.Reply {
 // handleMembers returns a page of members. Moderators can list bans and join requests instead.
 func (s *Step) handleMembers(me *schema.Member, m *wire.RoomMembers) kernel.Reply {
 	if (m.Banned || m.Asking) && !s.HasRole(me, schema.Moderator) {
-		return kernel.Reject(core.Denied, "only moderators can list bans and join requests")
+		return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can list bans and join requests")
 	}
 	page, limit, scanned, last := &wire.RoomMembersReply{}, int(cmp.Or(m.Limit, limits.MemberPage)), 0, ""
 	rows := schema.ScanMembers(s.Rows, m.After+"\x00")

@@ -31,7 +31,7 @@ func init() {
 // canChangePins is the Rule that the caller is a moderator, unless the room is a direct room, which has none.
 func canChangePins(s *Step, me *schema.Member) kernel.Reply {
 	if !s.room.isDirect() && !s.HasRole(me, schema.Moderator) {
-		return kernel.Reject(core.Denied, "only moderators can pin and unpin messages")
+		return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can pin and unpin messages")
 	}
 	return kernel.Reply{}
 }

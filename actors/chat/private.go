@@ -24,7 +24,7 @@ func (s *Step) selectRecipients(only *wire.Recipients) ([]string, kernel.Reply) 
 	case only.Type != "" && !s.extended():
 		return nil, kernel.Reject(core.BadRequest, "only.type: the room %s is not a lobby", s.room.id)
 	case !s.HasRole(s.Member(s.In.User), schema.Ordinary):
-		return nil, kernel.Reject(core.Denied, "only: the sender must be a member")
+		return nil, kernel.Deny(wire.ReasonMemberRequired, "only: the sender must be a member")
 	case only.Type != "":
 		team, r := s.ext.MembersOfType(only.Type)
 		if !r.OK() {

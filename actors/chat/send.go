@@ -50,8 +50,8 @@ func (s *Step) sendScheduled(m *schema.Scheduled, blockedBy []string) {
 	}
 	s.Out.Redeliver, s.Out.Wait = s.Out.Wait, false
 	if !r.OK() {
-		failed := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: m.Message.Send, Failed: r.Message}}
-		s.sendToList(user, &schema.Message{What: &schema.Message_Failed{Failed: failed}})
+		failed := &wire.ScheduledMessage{Send: m.Message.Send, Failed: r.Message, Reason: r.Reason}
+		s.sendToList(user, &schema.Message{What: &schema.Message_Failed{Failed: &schema.Scheduled{Message: failed}}})
 	}
 }
 
@@ -146,10 +146,11 @@ func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	case s.isHeldAndFull():
 		return kernel.Reject(core.Limit, "the log has reached keep_bytes, and cannot be trimmed until the game ends")
 	case s.head.Members > limits.MentionAll && !moderator && slices.Contains(m.Mentions, schema.MentionAll):
-		return kernel.Reject(core.Denied, "only moderators can mention everyone in a room of over %d members",
-			limits.MentionAll)
+		return kernel.Deny(wire.ReasonModeratorRequired,
+			"only moderators can mention everyone in a room of over %d members", limits.MentionAll)
 	case wait > 0 && !moderator:
-		r := kernel.Reject(core.Slow, "slow mode: wait %d ms before the next message", wait)
+		r := kernel.Reject(core.Slow, "slow mode: wait %d ms before the next message", wait).
+			Because(wire.ReasonSlowMode)
 		// Clients interpret a shorter wait as the connection's rate limit, which would delay all of their commands.
 		r.WaitMs = max(wait, 1000)
 		return r

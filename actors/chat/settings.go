@@ -25,7 +25,7 @@ func canChangeDocument(s *Step, me *schema.Member) kernel.Reply {
 	case proto.Size(m.Document) == 0:
 		return kernel.Reply{}
 	case !s.HasRole(me, schema.Moderator):
-		return kernel.Reject(core.Denied, "only moderators can change the document")
+		return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can change the document")
 	case m.Settings != nil && m.Settings.Closed != nil && !*m.Settings.Closed:
 		return NotMuted(s, me)
 	}
@@ -36,7 +36,7 @@ func canChangeDocument(s *Step, me *schema.Member) kernel.Reply {
 func (s *Step) handleSet(me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 	switch {
 	case m.Settings != nil && !s.HasRole(me, schema.Owner):
-		return kernel.Reject(core.Denied, "only the owner can change settings")
+		return kernel.Deny(wire.ReasonOwnerRequired, "only the owner can change settings")
 	case m.IfEpoch != "" && m.IfEpoch != wire.EpochWord(s.room.Epoch()):
 		r = s.ReplyWithState()
 		r.Code, r.Message = core.Conflict, "the room was restored or created again since if_epoch"

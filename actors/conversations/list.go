@@ -25,8 +25,8 @@ type Env struct {
 	Blocks func(other string) bool
 	// HidesReceipts reports whether a new room must hide the user's receipt from everyone. It may be nil.
 	HidesReceipts func() bool
-	// Standing returns whether the user is banned or muted in the whole app, and who has blocked them. It may be nil.
-	Standing func() (restricted bool, blockedBy []string)
+	// Standing returns wire.ReasonBanned, wire.ReasonMuted or "", and who has blocked the user. It may be nil.
+	Standing func() (restriction string, blockedBy []string)
 	// ErasedAt is when the user was erased, in Unix ms, if that was recently. Otherwise it is 0.
 	ErasedAt int64
 	// IsContact reports whether the user has approved another user. It is false while AwaitsContacts is true, which

@@ -232,19 +232,20 @@ func (s *schedule) cancelAll(room string) kernel.Reply {
 
 // sendDue sends the messages that are due to their rooms. They fail while the user is banned or muted.
 func (s *schedule) sendDue(env *Env) kernel.Reply {
-	restricted, blockedBy, n := false, []string(nil), 0
+	restriction, blockedBy, n := "", []string(nil), 0
 	if env.Standing != nil {
-		restricted, blockedBy = env.Standing()
+		restriction, blockedBy = env.Standing()
 	}
 	for _, m := range slices.Clone(s.messages) {
 		switch send := m.Message.Send; {
 		case m.Message.Failed != "" || send.Due > uint64(s.now):
 		case n == sendsPerStep || n*len(blockedBy) > blockersPerStep:
 			s.out.Timer.At = s.now + 1
-		case restricted:
+		case restriction != "":
 			n++
 			s.remove(m)
-			s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send, Failed: "the user is muted or banned"}})
+			failed := &wire.ScheduledMessage{Send: send, Failed: "the user is muted or banned", Reason: restriction}
+			s.add(&schema.Scheduled{Message: failed})
 		default:
 			n++
 			s.remove(m)

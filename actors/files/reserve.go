@@ -41,7 +41,7 @@ func (s *step) reserve() kernel.Reply {
 	}
 	if in.Resumed {
 		return kernel.Reject(core.Limit, "a user can store at most %d files with %d bytes in total",
-			env.Quotas.Files, env.Quotas.Bytes)
+			env.Quotas.Files, env.Quotas.Bytes).Because(wire.ReasonStorageQuota)
 	}
 	u := newUpload(in, s.now)
 	s.rows.Write(row, &kernel.DedupeRecord{At: s.now, Digest: in.Digest})

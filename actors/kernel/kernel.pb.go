@@ -134,6 +134,8 @@ type Outcome struct {
 	Room          string                 `protobuf:"bytes,4,opt,name=room,proto3" json:"room,omitempty"`
 	Device        uint32                 `protobuf:"fixed32,5,opt,name=device,proto3" json:"device,omitempty"` // with attempt: the connection that was rejected, if its client resends on purpose
 	Attempt       uint64                 `protobuf:"varint,6,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	Reason        string                 `protobuf:"bytes,600,opt,name=reason,proto3" json:"reason,omitempty"` // with until: as in v1.Error
+	Until         uint64                 `protobuf:"varint,601,opt,name=until,proto3" json:"until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -210,6 +212,20 @@ func (x *Outcome) GetAttempt() uint64 {
 	return 0
 }
 
+func (x *Outcome) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Outcome) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 // Outcomes holds the latest outcomes of one caller in one shard, for the client IDs of one hour.
 type Outcomes struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -276,14 +292,16 @@ const file_actors_kernel_kernel_proto_rawDesc = "" +
 	"\aexisted\x18\x05 \x01(\bR\aexisted\x12\x1a\n" +
 	"\brejected\x182 \x01(\bR\brejected\x12\x1b\n" +
 	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\x12\x13\n" +
-	"\x04room\x18\xe3\x04 \x01(\tR\x04room\"\x95\x01\n" +
+	"\x04room\x18\xe3\x04 \x01(\tR\x04room\"\xc5\x01\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\x06R\vfingerprint\x12\x12\n" +
 	"\x04code\x18\x03 \x01(\rR\x04code\x12\x12\n" +
 	"\x04room\x18\x04 \x01(\tR\x04room\x12\x16\n" +
 	"\x06device\x18\x05 \x01(\aR\x06device\x12\x18\n" +
-	"\aattempt\x18\x06 \x01(\x04R\aattempt\"L\n" +
+	"\aattempt\x18\x06 \x01(\x04R\aattempt\x12\x17\n" +
+	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\x12\x15\n" +
+	"\x05until\x18\xd9\x04 \x01(\x04R\x05until\"L\n" +
 	"\bOutcomes\x12*\n" +
 	"\x04list\x18\x01 \x03(\v2\x16.muster.kernel.OutcomeR\x04list\x12\x14\n" +
 	"\x05floor\x18\x02 \x01(\fR\x05floorB\x16Z\x14muster/actors/kernelb\x06proto3"

@@ -157,6 +157,8 @@ type Publish struct {
 type Reply struct {
 	Code    core.Code
 	Message string
+	Reason  string // with a rejection: as in wire.Error
+	Until   uint64 // likewise
 	WaitMs  int64  // with a rejection: how long to wait before a retry can succeed
 	Data    string // with a rejection: JSON for the client
 	Body    *wire.Reply
@@ -168,6 +170,23 @@ type Reply struct {
 // Reject returns a reply with an error code and a formatted message.
 func Reject(code core.Code, format string, args ...any) Reply {
 	return Reply{Code: code, Message: fmt.Sprintf(format, args...)}
+}
+
+// Deny returns a reply with the code Denied, one of wire.Reasons and a formatted message.
+func Deny(reason, format string, args ...any) Reply {
+	return Reject(core.Denied, format, args...).Because(reason)
+}
+
+// Because returns the rejection with one of wire.Reasons.
+func (r Reply) Because(reason string) Reply {
+	r.Reason = reason
+	return r
+}
+
+// EndingAt returns the rejection with the end of the caller's own mute or ban, in Unix ms or wire.NoEnd.
+func (r Reply) EndingAt(end int64) Reply {
+	r.Until = wire.Until(end)
+	return r
 }
 
 // OK reports whether the reply is a success.

@@ -1573,6 +1573,8 @@ type Attached struct {
 	Outbox        *OutboxBatch           `protobuf:"bytes,11,opt,name=outbox,proto3" json:"outbox,omitempty"`                      // set if Attach had an outbox position
 	ActiveAt      int64                  `protobuf:"varint,12,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"` // the effective time of the last user input, in Unix ms
 	Away          bool                   `protobuf:"varint,13,opt,name=away,proto3" json:"away,omitempty"`
+	Reason        string                 `protobuf:"bytes,600,opt,name=reason,proto3" json:"reason,omitempty"` // with until: as in v1.Error
+	Until         uint64                 `protobuf:"varint,601,opt,name=until,proto3" json:"until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1696,6 +1698,20 @@ func (x *Attached) GetAway() bool {
 		return x.Away
 	}
 	return false
+}
+
+func (x *Attached) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Attached) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
 }
 
 type Detach struct {
@@ -2819,6 +2835,9 @@ type Veto struct {
 	Command       *wire.Command          `protobuf:"bytes,1,opt,name=command,proto3" json:"command,omitempty"`
 	Code          Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
 	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	Reason        string                 `protobuf:"bytes,600,opt,name=reason,proto3" json:"reason,omitempty"` // with until and data: as in v1.Error
+	Until         uint64                 `protobuf:"varint,601,opt,name=until,proto3" json:"until,omitempty"`
+	Data          string                 `protobuf:"bytes,602,opt,name=data,proto3" json:"data,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2870,6 +2889,27 @@ func (x *Veto) GetCode() Code {
 func (x *Veto) GetMessage() string {
 	if x != nil {
 		return x.Message
+	}
+	return ""
+}
+
+func (x *Veto) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Veto) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *Veto) GetData() string {
+	if x != nil {
+		return x.Data
 	}
 	return ""
 }
@@ -3142,6 +3182,8 @@ type Result struct {
 	Work          uint32                 `protobuf:"varint,40,opt,name=work,proto3" json:"work,omitempty"`                  // what the command has cost the shard; see work.go
 	Ignored       []string               `protobuf:"bytes,50,rep,name=ignored,proto3" json:"ignored,omitempty"`             // the fields of Act.command that had no effect, each as "path: reason"
 	Entered       *RoomReply             `protobuf:"bytes,210,opt,name=entered,proto3" json:"entered,omitempty"`            // Act.enter was applied, and every change after the state in reply follows this message
+	Reason        string                 `protobuf:"bytes,600,opt,name=reason,proto3" json:"reason,omitempty"`              // with until: as in v1.Error
+	Until         uint64                 `protobuf:"varint,601,opt,name=until,proto3" json:"until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3272,6 +3314,20 @@ func (x *Result) GetEntered() *RoomReply {
 		return x.Entered
 	}
 	return nil
+}
+
+func (x *Result) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Result) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
 }
 
 type ContactAct struct {
@@ -12042,6 +12098,8 @@ type Answer struct {
 	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"`                                   // census of a shard: the edge nodes with which it has links
 	FirstUsedAt        int64                  `protobuf:"varint,477,opt,name=first_used_at,json=firstUsedAt,proto3" json:"first_used_at,omitempty"` // first_use: Unix ms
 	Finished           bool                   `protobuf:"varint,610,opt,name=finished,proto3" json:"finished,omitempty"`                            // first_use: see KeyUse.finish
+	Reason             string                 `protobuf:"bytes,600,opt,name=reason,proto3" json:"reason,omitempty"`                                 // with until: as in v1.Error
+	Until              uint64                 `protobuf:"varint,601,opt,name=until,proto3" json:"until,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -12349,6 +12407,20 @@ func (x *Answer) GetFinished() bool {
 	return false
 }
 
+func (x *Answer) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Answer) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 // Export asks for a page of an archive. Answer.json is an archive.Page. Without room, user and erased, the page has the
 // shard's profiles.
 type Export struct {
@@ -12535,7 +12607,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"attributes\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xf3\x02\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xa3\x03\n" +
 	"\bAttached\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -12550,7 +12622,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	" \x01(\v2\x15.muster.link.SelfViewR\x04self\x120\n" +
 	"\x06outbox\x18\v \x01(\v2\x18.muster.link.OutboxBatchR\x06outbox\x12\x1b\n" +
 	"\tactive_at\x18\f \x01(\x03R\bactiveAt\x12\x12\n" +
-	"\x04away\x18\r \x01(\bR\x04away\"\xed\x01\n" +
+	"\x04away\x18\r \x01(\bR\x04away\x12\x17\n" +
+	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\x12\x15\n" +
+	"\x05until\x18\xd9\x04 \x01(\x04R\x05until\"\xed\x01\n" +
 	"\x06Detach\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -12661,11 +12735,14 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"blocked_by\x18\xe8\x01 \x03(\tR\tblockedBy\x12/\n" +
 	"\x05enter\x18\xd2\x01 \x01(\v2\x18.muster.link.RoomCommandR\x05enterB\x06\n" +
 	"\x04whatB\a\n" +
-	"\x05_hide\"u\n" +
+	"\x05_hide\"\xba\x01\n" +
 	"\x04Veto\x12,\n" +
 	"\acommand\x18\x01 \x01(\v2\x12.muster.v1.CommandR\acommand\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"H\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\x12\x17\n" +
+	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\x12\x15\n" +
+	"\x05until\x18\xd9\x04 \x01(\x04R\x05until\x12\x13\n" +
+	"\x04data\x18\xda\x04 \x01(\tR\x04data\"H\n" +
 	"\bBotRooms\x12\x10\n" +
 	"\x03bot\x18\x01 \x01(\tR\x03bot\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x14\n" +
@@ -12683,7 +12760,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\t_approved\"<\n" +
 	"\bResender\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\aR\x06device\x12\x18\n" +
-	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xc2\x03\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xf2\x03\n" +
 	"\x06Result\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -12698,7 +12775,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06inside\x18\x15 \x03(\aR\x06inside\x12\x12\n" +
 	"\x04work\x18( \x01(\rR\x04work\x12\x18\n" +
 	"\aignored\x182 \x03(\tR\aignored\x121\n" +
-	"\aentered\x18\xd2\x01 \x01(\v2\x16.muster.link.RoomReplyR\aentered\"8\n" +
+	"\aentered\x18\xd2\x01 \x01(\v2\x16.muster.link.RoomReplyR\aentered\x12\x17\n" +
+	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\x12\x15\n" +
+	"\x05until\x18\xd9\x04 \x01(\x04R\x05until\"8\n" +
 	"\n" +
 	"ContactAct\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
@@ -13413,7 +13492,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xd6\v\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x86\f\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -13458,7 +13537,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\acounted\x18o \x03(\v2\x14.muster.link.CountedR\acounted\x12\x14\n" +
 	"\x05edges\x18p \x03(\tR\x05edges\x12#\n" +
 	"\rfirst_used_at\x18\xdd\x03 \x01(\x03R\vfirstUsedAt\x12\x1b\n" +
-	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\x1a9\n" +
+	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\x12\x17\n" +
+	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\x12\x15\n" +
+	"\x05until\x18\xd9\x04 \x01(\x04R\x05until\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"^\n" +

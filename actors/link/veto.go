@@ -11,10 +11,13 @@ func (a *Act) Request() *wire.Command {
 }
 
 // Vetoed returns a message like m that asks the owner of its command to record a rejection instead of executing it.
-func (m *Up) Vetoed(code Code, message string) *Up {
+func (m *Up) Vetoed(code Code, err *wire.Error) *Up {
 	a := m.GetAct()
+	veto := &Veto{
+		Command: a.Request(), Code: code, Message: err.Message, Reason: err.Reason, Until: err.Until, Data: err.Data,
+	}
 	return &Up{Shard: m.Shard, Body: &Up_Act{Act: &Act{
 		App: a.App, User: a.User, Session: a.Session, Conn: a.Conn, Id: a.Id, List: a.List, Room: a.Room,
-		Resender: a.Resender, What: &Act_Veto{Veto: &Veto{Command: a.Request(), Code: code, Message: message}},
+		Resender: a.Resender, What: &Act_Veto{Veto: veto},
 	}}}
 }

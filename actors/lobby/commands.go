@@ -80,7 +80,7 @@ func (s *step) checkTerm() kernel.Reply {
 		return kernel.Reject(core.Conflict, "term %d is outdated: the lobby is in term %d", m.GetTerm(), term)
 	}
 	if hosts && !s.callerHas(schema.Owner) {
-		return kernel.Reject(core.Denied, "term: only the owner of the lobby can send or cast as its host")
+		return kernel.Deny(wire.ReasonOwnerRequired, "term: only the owner of the lobby can send or cast as its host")
 	}
 	return kernel.Reply{}
 }
@@ -97,13 +97,13 @@ func (s *step) handleSeat(m *wire.LobbySeat) kernel.Reply {
 		switch {
 		case moderator:
 		case want.User != s.caller():
-			return kernel.Reject(core.Denied, "only moderators can move other users")
+			return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can move other users")
 		case seats.Running() && !seats.CanSitDown(want.User): // otherwise a spectator could bypass the backfill limit
 			return kernel.Reject(core.Locked, "only moderators can move users while the game is running")
 		case seats.PoolForbidsMove(want):
 			return kernel.Reject(core.Denied, "players cannot change the teams of a match")
 		case !seats.CanMoveSelf(want):
-			return kernel.Reject(core.Denied, "only moderators can assign or vacate seats of this type")
+			return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can assign or vacate seats of this type")
 		}
 		wants = append(wants, want)
 	}

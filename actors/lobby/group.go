@@ -100,7 +100,7 @@ func (s *step) requestGroupSeats(wants []seating.Want) kernel.Reply {
 	// Pending seats become memberships without another check, so they count towards max_members already.
 	limit := int(s.room.Settings().GetMaxMembers())
 	if limit != 0 && len(wants) > 0 && seats.CountMembers()+seats.CountPending()+len(wants) > limit {
-		return kernel.Reject(core.Limit, "the room can have at most %d members", limit)
+		return kernel.Reject(core.Limit, "the room can have at most %d members", limit).Because(wire.ReasonRoomFull)
 	}
 	join, create := in.Command.GetRoomJoin(), in.Command.GetRoomCreate()
 	request := &seating.GroupReservation{First: s.room.Head().Offset == 0, Party: join.GetParty()}

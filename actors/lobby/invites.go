@@ -48,7 +48,7 @@ func (s *step) handleInvite(m *wire.LobbyInvite) kernel.Reply {
 	seats, join := s.seats(), s.room.Settings().Join
 	open := join == "everyone" || join == "friends"
 	if !s.callerHas(schema.Moderator) && (!open || m.Hold || m.End || seats.IsAssigned(m.Type)) {
-		return kernel.Reject(core.Denied, "only moderators can send or end this kind of invite")
+		return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can send or end this kind of invite")
 	}
 	if m.End {
 		for _, user := range chat.SortedSet(m.Users) {
@@ -97,7 +97,7 @@ func (s *step) eligibleGuests(users []string) ([]string, kernel.Reply) {
 }
 
 func rejectBanned(user string) kernel.Reply {
-	return kernel.Reject(core.Banned, "%s is banned from the lobby", user)
+	return kernel.Reject(core.Banned, "%s is banned from the lobby", user).Because(wire.ReasonInviteeBanned)
 }
 
 // Notice is an entry for a user's outbox. It replaces an unacknowledged one from the same room and sender.

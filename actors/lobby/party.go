@@ -23,7 +23,7 @@ func PartyMembers(id string, rows core.Rows, caller kernel.Caller) (members []se
 	case seats.Settings.Group == "": // without a group, the owner could have added anyone
 		return nil, kernel.Reject(core.BadRequest, "party: must be a lobby that has a group")
 	case !s.callerHas(schema.Owner):
-		return nil, kernel.Reject(core.Denied, "only the party's owner can bring the party")
+		return nil, kernel.Deny(wire.ReasonOwnerRequired, "only the party's owner can bring the party")
 	case s.room.Head().Members > wire.MaxParty:
 		return nil, kernel.Reject(core.Limit, "a party can have at most %d members", wire.MaxParty)
 	}

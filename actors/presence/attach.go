@@ -23,7 +23,7 @@ func (u *User) checkAttach(now int64, a *Attach) (int, Reply) {
 		return -1, badRequest("conn, session, device or class: missing or invalid")
 	}
 	if u.isBanned(now) {
-		return -1, banned
+		return -1, u.rejectBanned()
 	}
 	if u.isRevoked(a.IssuedAt, a.JTI) {
 		return -1, Reply{Code: RevokedToken, Message: "the token was revoked"}

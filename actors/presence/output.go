@@ -21,6 +21,8 @@ type Output struct {
 type Reply struct {
 	Code    Code
 	Message string // a human-readable reason for a rejection
+	Reason  string // with Until: as in wire.Error
+	Until   uint64
 	Session string
 	Resumed bool // the session was resumed and kept its claims
 	Hidden  Mask // the fields that the user hides from everyone

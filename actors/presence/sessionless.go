@@ -7,7 +7,7 @@ import "muster/actors/core"
 func (u *User) CheckToken(now, iat int64, jti string, guest bool) (_ Reply, invisible bool) {
 	switch {
 	case u.isBanned(now):
-		return banned, false
+		return u.rejectBanned(), false
 	case u.isRevoked(iat, jti):
 		return Reply{Code: RevokedToken, Message: "the token was revoked"}, false
 	case guest && u.guest().Stay == 0: // without a GuestSet, the guest's data would never be erased

@@ -41,7 +41,13 @@ func (r Restrictions) activeAt(now int64) Restrictions {
 	return r
 }
 
-var banned = Reply{Code: core.Banned, Message: "the user is banned"}
+var banned = Reply{Code: core.Banned, Message: "the user is banned", Reason: wire.ReasonBanned}
+
+func (u *User) rejectBanned() Reply {
+	r := banned
+	r.Until = wire.Until(u.restrictions().BannedUntil)
+	return r
+}
 
 func (u *User) restrictions() Restrictions { return findRecord(u, Restrictions{}) }
 
@@ -57,7 +63,7 @@ func (u *User) restrict(now int64, in *Restrict, out *Output) {
 	}
 	u.storeRecord(r.activeAt(now), out)
 	if u.isBanned(now) {
-		u.endSessions(now, Kicked, CloseConn{Code: CloseRevoked, Reason: "banned"}, out,
+		u.endSessions(now, Kicked, CloseConn{Code: CloseRevoked, Reason: wire.ReasonBanned}, out,
 			func(*session) bool { return true })
 	}
 	u.dirty = dirtySelf

@@ -9,6 +9,7 @@ import (
 	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/actors/link"
+	"muster/clients/wire"
 )
 
 // Limit is the number of bytes that one user's clients can store, or 0 if nothing is counted.
@@ -56,7 +57,7 @@ func (g Gate) Check(user string, at Threshold) kernel.Reply {
 		return kernel.Reply{}
 	}
 	return kernel.Reject(core.Limit, "a user can store at most %d bytes in all rooms (max-user-message-bytes); "+
-		"delete messages or wait until they expire", g.Limit)
+		"delete messages or wait until they expire", g.Limit).Because(wire.ReasonStorageQuota)
 }
 
 // OfTally is the key prefix of a Tally, by the ID of its account.

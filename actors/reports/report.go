@@ -85,7 +85,8 @@ func (s *step) checkMessage(offset uint64) kernel.Reply {
 		return kernel.Reject(core.NotFound, "report.offset: the message does not exist")
 	case m.Deleted, m.Move.GetDeleted(),
 		s.env.Tombstone(m.From).CoversMessage(int64(m.At)): // the room may not have the erasure yet
-		return kernel.Reject(core.Ended, "the message was deleted; report its author instead")
+		return kernel.Reject(core.Ended, "the message was deleted; report its author instead").
+			Because(wire.ReasonMessageDeleted)
 	}
 	return kernel.Reply{}
 }

@@ -67,7 +67,10 @@ func (k *DurableKind) admit(key core.Key, in *kernel.Input) (link.Code, string) 
 func (s *Shard) decodeCommand(act *link.Act, in *kernel.Input) bool {
 	in.User, in.Backend, in.Command = act.User, act.Session == "", act.Request()
 	if veto := act.GetVeto(); veto != nil {
-		in.Veto = kernel.Reply{Code: core.Code(cmp.Or(veto.Code, link.Code_DENIED)), Message: veto.Message}
+		in.Veto = kernel.Reply{
+			Code: core.Code(cmp.Or(veto.Code, link.Code_DENIED)), Message: veto.Message,
+			Reason: veto.Reason, Until: veto.Until, Data: veto.Data,
+		}
 	}
 	if in.Command == nil {
 		in.Command = &wire.Command{} // which every actor rejects as unknown
@@ -129,5 +132,6 @@ func commandReply(act *link.Act, r *kernel.Reply, work int) *link.Down {
 	return &link.Down{Body: &link.Down_Result{Result: &link.Result{
 		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
 		Refused: r.Refused, Data: r.Data, Reply: r.Body, Work: uint32(work), Ignored: r.Ignored,
+		Reason: r.Reason, Until: r.Until,
 	}}}
 }

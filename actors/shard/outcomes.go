@@ -77,14 +77,18 @@ func StaleID() kernel.Reply {
 }
 
 // Cancelled is the reply to a request that its caller has cancelled before any copy was applied.
-func Cancelled() kernel.Reply { return kernel.Reject(core.Conflict, "the request was cancelled") }
+func Cancelled() kernel.Reply {
+	return kernel.Reject(core.Conflict, "the request was cancelled").Because(wire.ReasonCancelled)
+}
 
 // Replay returns the rejection in an outcome.
 func (oc *Outcomes) Replay(o *kernel.Outcome) kernel.Reply {
-	if r, ok := oc.details[o.Fingerprint]; ok {
-		return r
+	r, ok := oc.details[o.Fingerprint]
+	if !ok {
+		r = kernel.Reject(core.Code(o.Code), "a request with this client_id was already rejected; use a new client_id")
 	}
-	return kernel.Reject(core.Code(o.Code), "a request with this client_id was already rejected; use a new client_id")
+	r.Reason, r.Until = o.Reason, o.Until
+	return r
 }
 
 // RecordRejection returns the writes that record a reply if it is a final rejection. Send the reply only after they
@@ -93,7 +97,10 @@ func (oc *Outcomes) RecordRejection(r *Request, reply *kernel.Reply, now time.Ti
 	if !isFinal(link.Code(reply.Code)) || reply.Recurs {
 		return nil
 	}
-	o := &kernel.Outcome{Code: uint32(reply.Code), Device: r.Resender.GetDevice(), Attempt: r.Resender.GetAttempt()}
+	o := &kernel.Outcome{
+		Code: uint32(reply.Code), Reason: reply.Reason, Until: reply.Until,
+		Device: r.Resender.GetDevice(), Attempt: r.Resender.GetAttempt(),
+	}
 	writes := oc.Record(r, o, now)
 	if writes != nil {
 		if oc.details == nil || len(oc.details) >= maxDetails {
@@ -162,7 +169,7 @@ func (oc *Outcomes) newestOfHour(id kernel.ClientID) []byte {
 	return newest
 }
 
-// ForgetUser drops the details of the rejections that may name a user. Their codes remain.
+// ForgetUser drops the details of the rejections that may name a user. Their codes and reasons remain.
 func (oc *Outcomes) ForgetUser(id string) {
 	quoted, _ := json.Marshal(id) // cannot fail for a string
 	maps.DeleteFunc(oc.details, func(_ uint64, r kernel.Reply) bool {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
 )
 
@@ -25,6 +26,12 @@ func (q *Query) Key(id string) core.Key { return core.Key{App: q.Ask.GetApp(), I
 
 // SetCode sets the answer's result.
 func (q *Query) SetCode(code link.Code, why string) { q.Answer.Code, q.Answer.Message = code, why }
+
+// SetReply sets the answer's result to that of a state machine.
+func (q *Query) SetReply(r kernel.Reply) {
+	q.SetCode(link.Code(r.Code), r.Message)
+	q.Answer.Reason, q.Answer.Until = r.Reason, r.Until
+}
 
 // SetJSON sets the answer's document.
 func (q *Query) SetJSON(v any) {

@@ -41,7 +41,9 @@ type Error struct {
 	Message    string // for developers
 	Retryable  bool   // whether the same request may succeed later
 	RetryAfter time.Duration
-	Users      []string // the users for whom Block, Watch or AddMembers failed; the others succeeded
+	Reason     string    // distinguishes errors with the same code, such as wire.ReasonRoomClosed; often empty
+	Until      time.Time // when the mute or ban that caused the error ends; zero if it has no end
+	Users      []string  // the users for whom Block, Watch or AddMembers failed; the others succeeded
 	// Data holds details as JSON: the current room for CONFLICT, the waitlist length for FULL, and the user's existing
 	// seat for ELSEWHERE.
 	Data string
@@ -65,10 +67,15 @@ func (e *Error) Is(target error) bool {
 }
 
 func serverError(e *wire.Error) *Error {
-	return &Error{
+	err := &Error{
 		Code: wire.Code(e.GetCode()), Name: e.GetName(), Message: e.GetMessage(), Retryable: e.GetRetryable(),
 		RetryAfter: millis(e.GetRetryAfterMs()), Users: e.GetUsers(), Data: e.GetData(), Lobbies: e.GetLobbies(),
+		Reason: e.GetReason(),
 	}
+	if until := e.GetUntil(); until != 0 {
+		err.Until = time.UnixMilli(int64(until))
+	}
+	return err
 }
 
 // CloseError reports that the server closed the connection, and with which code.

@@ -8426,6 +8426,7 @@ func (x *ScheduledMessage) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putMessage(b, start, `"send":`, x.Send)
 	b = putString(b, start, `"failed":`, x.Failed)
+	b = putString(b, start, `"reason":`, x.Reason)
 	return append(b, '}')
 }
 
@@ -8440,6 +8441,8 @@ func (x *ScheduledMessage) decodeJSON(d *decoder) error {
 			}
 		case "failed":
 			f.str(1, "failed", &x.Failed)
+		case "reason":
+			f.str(2, "reason", &x.Reason)
 		default:
 			f.unknown()
 		}

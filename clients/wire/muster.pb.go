@@ -19950,7 +19950,9 @@ type ScheduledMessage struct {
 	// The message, in the format of the `send` command.
 	Send *Send `protobuf:"bytes,1,opt,name=send,proto3" json:"send,omitempty"`
 	// Why the room rejected the message when it was due. Absent unless the message failed.
-	Failed        string `protobuf:"bytes,2,opt,name=failed,proto3" json:"failed,omitempty"`
+	Failed string `protobuf:"bytes,2,opt,name=failed,proto3" json:"failed,omitempty"`
+	// With `failed`, the `reason` of the error, if it has one.
+	Reason        string `protobuf:"bytes,600,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -19995,6 +19997,13 @@ func (x *ScheduledMessage) GetSend() *Send {
 func (x *ScheduledMessage) GetFailed() string {
 	if x != nil {
 		return x.Failed
+	}
+	return ""
+}
+
+func (x *ScheduledMessage) GetReason() string {
+	if x != nil {
+		return x.Reason
 	}
 	return ""
 }
@@ -26910,10 +26919,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\tchange_id\x18\x8c\x01 \x01(\tR\bchangeId\"]\n" +
 	"\x0eScheduledReply\x127\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1b.muster.v1.ScheduledMessageR\bmessages\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\tR\x04next\"U\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"n\n" +
 	"\x10ScheduledMessage\x12)\n" +
 	"\x04send\x18\x01 \x01(\v2\x0f.muster.v1.SendB\x04\xa8\xb5\x18\x01R\x04send\x12\x16\n" +
-	"\x06failed\x18\x02 \x01(\tR\x06failed\"\xc5\x01\n" +
+	"\x06failed\x18\x02 \x01(\tR\x06failed\x12\x17\n" +
+	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\"\xc5\x01\n" +
 	"\x04Cast\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x03key\x18\x02 \x01(\tB\x04\xc0\xb7\x18\n" +

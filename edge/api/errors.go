@@ -28,6 +28,8 @@ type Error struct {
 	Retryable    bool       `json:"retryable" doc:"Whether the same request can succeed if you send it again later."`
 	RetryAfterMs uint64     `json:"retry_after_ms,omitempty" doc:"The minimum time to wait before retrying, in milliseconds."`
 	Data         Document   `json:"data,omitempty" doc:"Details of the error. For CONFLICT, the current state, in the format of the operation's normal response."`
+	Reason       string     `json:"reason,omitempty" doc:"Distinguishes errors that have the same name, for example room_closed. A reason never changes its meaning."`
+	Until        uint64     `json:"until,omitempty" doc:"When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end."`
 	Lobbies      []Document `json:"lobbies,omitempty" doc:"For a failed join that set others, up to 3 alternative lobbies." nullable:"false"`
 
 	status int
@@ -61,7 +63,7 @@ func errorOf(e *wire.Error) *Error {
 	info, _ := wire.Code(e.Code).Info()
 	out := &Error{
 		Code: e.Code, Name: e.Name, Message: e.Message, Retryable: e.Retryable, RetryAfterMs: e.RetryAfterMs,
-		status: info.HTTP,
+		Reason: e.Reason, Until: e.Until, status: info.HTTP,
 	}
 	out.Data = append(out.Data, e.Data...)
 	for _, l := range e.Lobbies {

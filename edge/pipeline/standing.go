@@ -70,7 +70,7 @@ func (p *Pipeline) ban(s *link.Standing, subject string) *wire.Error {
 	if s == nil || s.BannedUntil <= p.Now() {
 		return nil
 	}
-	return wire.CodeBanned.Error("the "+subject+" is banned", 0)
+	return wire.BannedError(subject, s.BannedUntil)
 }
 
 // Mute returns the error for a user or bot who is muted in the whole app, or nil.
@@ -78,7 +78,7 @@ func (p *Pipeline) Mute(s *link.Standing, subject string) *wire.Error {
 	if s == nil || s.MutedUntil <= p.Now() {
 		return nil
 	}
-	return wire.CodePermissionDenied.Error("the "+subject+" is muted", 0)
+	return wire.MutedError(subject, s.MutedUntil)
 }
 
 // enforceStanding answers a command that a ban or mute in the whole app forbids, and reports whether it did.

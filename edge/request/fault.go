@@ -12,6 +12,7 @@ type Fault struct {
 	Code    wire.Code
 	Message string // starts with the command's name and the invalid field
 	Retry   time.Duration
+	Reason  string // one of wire.Reasons, or ""
 }
 
 // Bad returns the fault for a missing or invalid field.
@@ -27,6 +28,12 @@ func (f *Fault) In(field string) *Fault {
 	return f
 }
 
+// because sets the fault's reason, and returns the fault.
+func (f *Fault) because(reason string) *Fault {
+	f.Reason = reason
+	return f
+}
+
 // Over returns the fault for a request that exceeds a limit.
 func Over(format string, args ...any) *Fault {
 	return &Fault{Code: wire.CodeLimitExceeded, Message: fmt.Sprintf(format, args...)}
@@ -34,6 +41,11 @@ func Over(format string, args ...any) *Fault {
 
 // Denied returns the fault for a request that the caller may not make.
 func Denied(why string) *Fault { return &Fault{Code: wire.CodePermissionDenied, Message: why} }
+
+// WrongDevice returns the fault for a token that is bound to another device.
+func WrongDevice() *Fault {
+	return Denied("the token is for another device").because(wire.ReasonWrongDevice)
+}
 
 // User validates a user ID.
 func User(id string) *Fault {

@@ -17,7 +17,7 @@ func (from Caller) Require(need release.Level, what string) *Fault {
 		return nil
 	}
 	if err := from.Level().Require(need, what); err != nil {
-		return &Fault{wire.CodeNotReady, err.Error(), release.RetryAfter}
+		return &Fault{Code: wire.CodeNotReady, Message: err.Error(), Retry: release.RetryAfter}
 	}
 	return nil
 }

@@ -234,6 +234,8 @@ func Refusal(d *link.Down, convert func(link.Code, string) *wire.Error) *wire.Er
 		return nil
 	}
 	err := convert(code, cmp.Or(acted.GetMessage(), answer.GetMessage()))
+	err.Reason = cmp.Or(acted.GetReason(), answer.GetReason())
+	err.Until = cmp.Or(acted.GetUntil(), answer.GetUntil())
 	err.Data = acted.GetData()
 	err.RetryAfterMs = cmp.Or(acted.GetWaitMs(), answer.GetFound().GetWaitMs(), err.RetryAfterMs)
 	if current := acted.GetReply().GetRoomSet(); current != nil && code == link.Code_CONFLICT {

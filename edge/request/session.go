@@ -19,9 +19,9 @@ func anyRoom(id string) bool { return wire.ValidID(id) || wire.ValidRoom(id) }
 func checkConnect(from Caller, m *wire.Connect) *Fault {
 	switch {
 	case !wire.ValidID(m.DeviceId):
-		return Bad("connect.device_id: " + wantID)
+		return Bad("connect.device_id: " + wantID).because(wire.ReasonInvalidDeviceID)
 	case m.SessionId != "" && !sessionID(m.SessionId):
-		return Bad("connect.session_id: must be 32 hex digits")
+		return Bad("connect.session_id: must be 32 hex digits").because(wire.ReasonInvalidSessionID)
 	case len(m.Client) > wire.MaxClient:
 		return &Fault{Code: wire.CodeTooLarge, Message: "connect.client: must be at most 64 bytes"}
 	case len(m.Watch) > wire.MaxWatch:
@@ -41,9 +41,9 @@ func checkConnect(from Caller, m *wire.Connect) *Fault {
 	}
 	switch e, ok := wire.ParseEpoch(m.GetOutbox().GetEpoch()); {
 	case !ok:
-		return Bad("connect.outbox.epoch: " + wantEpoch)
+		return Bad("connect.outbox.epoch: " + wantEpoch).because(wire.ReasonInvalidOutbox)
 	case e == 0 && m.GetOutbox().GetOffset() != 0:
-		return Bad("connect.outbox.offset: requires epoch")
+		return Bad("connect.outbox.offset: requires epoch").because(wire.ReasonInvalidOutbox)
 	}
 	return nil
 }

@@ -42,4 +42,4 @@ func SocketError(c link.Code, message string) *wire.Error {
 }
 
 // Wire returns the fault as an error of the client protocol.
-func (f *Fault) Wire() *wire.Error { return f.Code.Error(f.Message, f.Retry) }
+func (f *Fault) Wire() *wire.Error { return f.Code.Error(f.Message, f.Retry).WithReason(f.Reason, 0) }

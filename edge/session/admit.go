@@ -100,7 +100,7 @@ func (sv *Service) queueConnect(o *opener) {
 	o.admission.Reject = func(retryAfter time.Duration) {
 		sv.hub.Group.Count.Shed.Add(1)
 		why := conn.CloseReason{Code: wire.CloseRateLimited, Retry: retryAfter}
-		sv.rejectConnect(o, wire.CodeBusy, admission.Overloaded, why)
+		sv.rejectConnect(o, wire.CodeBusy.Error(admission.Overloaded, 0), why)
 	}
 	sv.markQueued(o, true)
 	sv.hub.Gate.QueueConnect(&o.admission)

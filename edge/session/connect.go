@@ -131,7 +131,7 @@ func (d *Dispatcher) checkConnect(c *wire.Command, unknown []wire.UnknownField, 
 	case m.Conversations && !claims.Allows("conversations", false):
 		return request.Denied("the token does not allow conversations")
 	case claims.Device != "" && !wire.OfDevice(m.DeviceId, claims.Device):
-		return request.Denied("the token is for another device")
+		return request.WrongDevice()
 	case (len(m.Watch) > 0 || m.Contacts) && !claims.Allows("watch", false),
 		len(m.Rooms) > 0 && !claims.Allows("room.enter", false):
 		return request.Denied("the token does not allow watching users or entering rooms")
@@ -190,13 +190,13 @@ func (sv *Service) attach(o *opener) {
 		case s.Closing():
 		case d == nil:
 			why := conn.CloseReason{Code: wire.CloseCutOff, Cause: link.Cause_SILENCE, Retry: request.RetryDelay}
-			sv.rejectConnect(o, wire.CodeMoving, "the session could not be attached in time", why)
+			sv.rejectConnect(o, wire.CodeMoving.Error("the session could not be attached in time", 0), why)
 		case a.Code != link.Code_OK:
 			why := conn.CloseReason{Code: attachFailures[a.Code]}
 			if why.Code == 0 {
 				why = conn.CloseReason{Code: wire.CloseInternal, Retry: request.RetryDelay}
 			}
-			sv.rejectConnect(o, publish.Refusal(a.Code), a.Message, why)
+			sv.rejectConnect(o, publish.Refusal(a.Code).Error(a.Message, 0).WithReason(a.Reason, a.Until), why)
 		default:
 			o.attached = d
 			sv.startSession(o)
@@ -213,13 +213,12 @@ var attachFailures = map[link.Code]wire.CloseCode{
 	link.Code_DENIED:        wire.CloseNotPermitted,
 }
 
-func (sv *Service) rejectConnect(o *opener, code wire.Code, message string, why conn.CloseReason) {
-	sv.removeOpener(o, code.String())
-	retry := why.Retry
-	if info, _ := code.Info(); !info.Retryable {
-		retry = 0
+func (sv *Service) rejectConnect(o *opener, err *wire.Error, why conn.CloseReason) {
+	sv.removeOpener(o, err.Name)
+	if err.Retryable {
+		err.RetryAfterMs = uint64(why.Retry.Milliseconds())
 	}
-	r := &wire.Reply{Id: o.command.Id, Body: &wire.Reply_Error{Error: code.Error(message, retry)}}
+	r := &wire.Reply{Id: o.command.Id, Body: &wire.Reply_Error{Error: err}}
 	o.socket.Resume(conn.ReplyFrame(r))
 	sv.hub.Conns.Count.Refused.Add(1)
 	o.socket.Close(why)

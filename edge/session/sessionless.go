@@ -72,7 +72,7 @@ func checkSessionless(claims *auth.Claims, device string) *request.Fault {
 	case device != "" && !wire.ValidID(device):
 		return request.Bad("device_id: must match [A-Za-z0-9._@+=-]{1,128}")
 	case claims.Device != "" && !wire.OfDevice(device, claims.Device):
-		return request.Denied("the token is for another device")
+		return request.WrongDevice()
 	}
 	return request.User(claims.User).In("token")
 }

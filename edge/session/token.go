@@ -119,7 +119,7 @@ func (d *Dispatcher) refreshCommand(s *conn.Socket, c *wire.Command) (toHub bool
 	case s.User.Key != conn.UserKey{App: claims.App, ID: claims.User}:
 		s.Reject(c.Id, wire.CodePermissionDenied.Error("the token is for another user", 0))
 	case claims.Device != "" && !wire.OfDevice(s.Session.Device, claims.Device):
-		s.Reject(c.Id, wire.CodePermissionDenied.Error("the token is for another device", 0))
+		s.Reject(c.Id, request.WrongDevice().Wire())
 	case (claims.Only == nil) != (only == nil) || !slices.Equal(claims.Only, only):
 		s.Reject(c.Id, wire.CodeTokenExpired.Error("the token is restricted to different rooms; reconnect with it", 0))
 		s.Fail(wire.CloseTokenExpired) // the session's rooms and watches were allowed by the old token
@@ -154,7 +154,7 @@ func (sv *Service) replyToRefresh(s *conn.Socket, id uint64, claims *auth.Claims
 	case a == nil:
 		s.Reject(id, wire.CodeMoving.Error("", request.RetryDelay))
 	case a.Code == link.Code_REVOKED || a.Code == link.Code_BANNED:
-		s.Reject(id, publish.Refusal(a.Code).Error(a.Message, 0))
+		s.Reject(id, publish.Refusal(a.Code).Error(a.Message, 0).WithReason(a.Reason, a.Until))
 		s.Close(conn.CloseReason{Code: wire.CloseRevoked, Cause: link.Cause_REVOKED_TOKEN})
 	case a.Code != link.Code_OK:
 		s.Reject(id, publish.Refusal(a.Code).Error(a.Message, request.RetryDelay))

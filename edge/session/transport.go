@@ -152,7 +152,7 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 		switch cached := sv.joins.Cached(act); {
 		case cached != nil && len(act.Id) > 0:
 			answered()
-			x.sendVeto(sv, up.Vetoed(link.Code_FULL, cached.GetResult().Message), cached)
+			x.sendVeto(sv, up.Vetoed(link.Code_FULL, request.SocketRefusal(cached)), cached)
 		case cached != nil:
 			sv.hub.CallCached(up.Shard, up, span, cached, receive)
 		case act.GetCommand() != nil && act.GetCommand().GetCast() == nil, act.GetPublish() != nil:

@@ -74,7 +74,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/quota": {
-		module:     []string{"actors/core", "actors/files", "actors/kernel", "actors/link"},
+		module:     []string{"actors/core", "actors/files", "actors/kernel", "actors/link", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/notify": {

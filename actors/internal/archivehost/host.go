@@ -51,7 +51,7 @@ func (h host) answerQuery(q *shard.Query, now time.Time) bool {
 		rows := chat.RetainedRows(now, h.shard.Storage.Rows(core.Actor{Kind: chat.RoomKind, Key: q.Key(m.Room)}))
 		exported, r := archive.Export(rows, m.Room, m.User, m.After, now.UnixMilli(), h.bots.Of(q.Ask.App)...)
 		page = exported
-		q.SetCode(link.Code(r.Code), r.Message)
+		q.SetReply(r)
 	case m.User != "":
 		h.addUserData(page, q.Key(m.User), m.After)
 	case len(m.Erased) > 0:

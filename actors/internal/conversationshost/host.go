@@ -74,7 +74,7 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	step.In.Env = &conversations.Env{
 		ErasedAt:       h.users.Erasures().Tombstones.Find(step.Key).GetAt(),
-		Standing:       func() (bool, []string) { return h.standingOf(step.Key, now) },
+		Standing:       func() (string, []string) { return h.standingOf(step.Key, now) },
 		Quotas:         h.quotas,
 		Bot:            h.bots.Has(step.Key.App, step.Key.ID),
 		Stored:         h.stored.Gate(step.Key.App),
@@ -92,12 +92,17 @@ func (h *host) countScheduled(step *shard.DurableStep, p *shard.Proposal, now ti
 	}
 }
 
-func (h *host) standingOf(k core.Key, now time.Time) (restricted bool, blockedBy []string) {
+func (h *host) standingOf(k core.Key, now time.Time) (restriction string, blockedBy []string) {
 	s := h.users.Peek(k, now).Standing()
-	if s == nil {
-		return false, nil
+	switch {
+	case s == nil:
+		return "", nil
+	case s.BannedUntil > now.UnixMilli():
+		restriction = wire.ReasonBanned
+	case s.MutedUntil > now.UnixMilli():
+		restriction = wire.ReasonMuted
 	}
-	return max(s.BannedUntil, s.MutedUntil) > now.UnixMilli(), s.BlockedBy
+	return restriction, s.BlockedBy
 }
 
 func (h *host) finish(step *shard.DurableStep, _ *link.Result) func() {

@@ -102,7 +102,7 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 	}
 	if room := q.Key(m.Room); q.Holds(room, link.KindRoom) {
 		found, r := files.Unsent{Actors: h.uploads, Room: room}.Find(now.UnixMilli(), m.User, m.ClientId, m.Files)
-		q.SetCode(link.Code(r.Code), r.Message)
+		q.SetReply(r)
 		q.Answer.Files = files.Attachments(found)
 	}
 	return true

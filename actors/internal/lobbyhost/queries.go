@@ -28,7 +28,7 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 		if k := q.Key(w.Party.GetRoom()); q.Holds(k, link.KindRoom) {
 			caller := kernel.Caller{User: w.Party.User, Backend: w.Party.Backend}
 			members, r := lobby.PartyMembers(k.ID, h.rooms.Rows(k), caller)
-			q.SetCode(link.Code(r.Code), r.Message)
+			q.SetReply(r)
 			q.Answer.Party = shard.MapList(members, func(to *link.Companion, c *seating.Companion) {
 				to.User, to.Attributes, to.Preferences = c.User, c.Attributes, c.Preferences
 			})
@@ -43,7 +43,7 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 
 func (h *host) explain(q *shard.Query, k core.Key, now time.Time) {
 	x, r := h.rooms.Peek(k).Explain(now, h.rooms.Rows(k))
-	q.SetCode(link.Code(r.Code), r.Message)
+	q.SetReply(r)
 	if x == nil {
 		return
 	}

@@ -119,14 +119,15 @@ func encodeReply(k core.Key, up *link.Up, r *presence.Reply) *link.Down {
 		}
 		return &link.Down{Body: &link.Down_Attached{Attached: &link.Attached{
 			Call: b.Attach.Call, App: k.App, User: k.ID, Conn: b.Attach.Conn, Code: link.Code(r.Code),
-			Message: r.Message, Session: r.Session, Resumed: r.Resumed, Hidden: uint32(r.Hidden),
+			Message: r.Message, Reason: r.Reason, Until: r.Until,
+			Session: r.Session, Resumed: r.Resumed, Hidden: uint32(r.Hidden),
 			Self: encodeSelf(k, 0, r.Self), ActiveAt: core.Millis(r.ActiveAt), Away: r.Away}}}
 	case *link.Up_Act:
 		if b.Act.GetCall() == 0 {
 			return nil
 		}
 		out := &link.Result{Call: b.Act.Call, Code: link.Code(r.Code), Message: r.Message, Conn: b.Act.Conn,
-			Refused: r.Refused}
+			Reason: r.Reason, Refused: r.Refused}
 		if p := r.Published; p != nil {
 			out.Published = &link.Published{Epoch: p.Epoch, Offset: p.Offset, At: core.Millis(p.At),
 				Duplicate: p.Duplicate}

@@ -75,6 +75,7 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 		h.readUser(q, q.Key(w.Bearer.GetUser()), now, func(u *presence.User) {
 			r, invisible := u.CheckToken(now.UnixMilli(), w.Bearer.GetIat(), w.Bearer.GetJti(), w.Bearer.GetGuest())
 			q.SetCode(link.Code(r.Code), r.Message)
+			q.Answer.Reason, q.Answer.Until = r.Reason, r.Until
 			q.Answer.Self = &link.SelfView{Hidden: uint32(r.Hidden), Invisible: invisible}
 			q.Answer.Self.Standing = encodeStanding(u.Standing())
 		})

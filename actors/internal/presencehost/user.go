@@ -320,13 +320,13 @@ func (u *user) execute(
 	if spreads(act) && out.Reply.Code == presence.OK {
 		return out, extras{writes: outcomes.Record(&request, &kernel.Outcome{}, now), job: jobOf(act)}
 	}
-	reply := &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message}
+	reply := &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message, Reason: out.Reply.Reason}
 	return out, extras{writes: outcomes.RecordRejection(&request, reply, now)}
 }
 
 // skip answers an input without applying it. The user still takes a step, because the shard counts one for each input.
 func (u *user) skip(r kernel.Reply, now time.Time) presence.Output {
 	out := u.state.Step(now, presence.Wake{})
-	out.Reply = presence.Reply{Code: r.Code, Message: r.Message}
+	out.Reply = presence.Reply{Code: r.Code, Message: r.Message, Reason: r.Reason}
 	return out
 }

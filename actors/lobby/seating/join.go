@@ -53,5 +53,5 @@ func (s *Step) ChooseSeat(user string, m *wire.RoomJoin, backend bool) (Want, ke
 
 // RejectAssignedType is the reply to a user who chooses a type for which IsAssigned is true.
 func RejectAssignedType(seatType string) kernel.Reply {
-	return kernel.Reject(core.Denied, "only moderators can assign seats of the type %s", seatType)
+	return kernel.Deny(wire.ReasonModeratorRequired, "only moderators can assign seats of the type %s", seatType)
 }

@@ -6596,15 +6596,19 @@ namespace Muster {
 		public Send Send;
 		/// <summary>Why the room rejected the message when it was due. Absent unless the message failed.</summary>
 		public string Failed = "";
+		/// <summary>With `failed`, the `reason` of the error, if it has one.</summary>
+		public string Reason = "";
 
 		public static ScheduledMessage FromJson(JsonValue json) => !Codec.Has(json) ? null : new ScheduledMessage {
 			Send = Muster.Send.FromJson(json["send"]),
 			Failed = Codec.String(json["failed"]),
+			Reason = Codec.String(json["reason"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "send", Send);
 			Codec.Put(json, "failed", Failed);
+			Codec.Put(json, "reason", Reason);
 			return json;
 		}
 	}

@@ -4585,6 +4585,8 @@ type SafeToStopRequest struct {
 type ScheduledMessage struct {
 	// Why the room rejected the message when it was due. Absent unless the message failed.
 	Failed string `json:"failed,omitzero"`
+	// With `failed`, the `reason` of the error, if it has one.
+	Reason string `json:"reason,omitzero"`
 	// The message, in the format of the `send` command.
 	Send Send `json:"send"`
 }

@@ -17,6 +17,8 @@ type Error struct {
 	RetryAfterMs int64           `json:"retry_after_ms,omitzero"`
 	Data         json.RawMessage `json:"data,omitzero"`    // for CONFLICT, the current state
 	Lobbies      []ListedLobby   `json:"lobbies,omitzero"` // alternatives, if a join with Others was rejected
+	Reason       string          `json:"reason,omitzero"`  // distinguishes errors with the same name, such as "muted"
+	Until        int64           `json:"until,omitzero"`   // when the mute or ban ends, in Unix ms; 0 if it has no end
 
 	// ClientID is the request's client ID, if it has one. Reuse it to retry the request safely.
 	ClientID string `json:"-"`

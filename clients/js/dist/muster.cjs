@@ -11,6 +11,8 @@ var MusterError = class extends Error {
 		this.retryable = e.retryable || false;
 		this.retryAfterMs = e.retry_after_ms || 0;
 		if (e.data) this.data = e.data;
+		if (e.reason) this.reason = e.reason;
+		if (e.until) this.until = e.until;
 		if (e.lobbies) this.lobbies = e.lobbies;
 		if (e.users) this.users = e.users;
 	}

@@ -2648,6 +2648,8 @@ interface ScheduledMessage {
   send: Send;
   /** Why the room rejected the message when it was due. Absent unless the message failed. */
   failed?: string;
+  /** With `failed`, the `reason` of the error, if it has one. */
+  reason?: string;
 }
 /** Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant. Casts have their own rate limit, so they never use up that of other commands. */
 interface Cast {
@@ -3434,6 +3436,10 @@ export declare class MusterError extends Error {
   retryable: boolean;
   /** The minimum time to wait before retrying, in milliseconds. */
   retryAfterMs: number;
+  /** Distinguishes errors that have the same name, for example `room_closed`. */
+  reason?: string;
+  /** When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end. */
+  until?: number;
   /** The ID of the failed request, which may have been applied. Pass it as `client_id` to retry safely. */
   clientId?: string;
   /** The client has closed, but the change has not failed: it stays queued for this user's next connection. */

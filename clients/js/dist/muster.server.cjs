@@ -45,6 +45,8 @@ var ApiError = class extends Error {
 		this.retryable = e.retryable ?? false;
 		this.retryAfterMs = e.retry_after_ms ?? 0;
 		if (e.data !== void 0) this.data = e.data;
+		if (e.reason) this.reason = e.reason;
+		if (e.until) this.until = e.until;
 		if (e.lobbies) this.lobbies = e.lobbies;
 	}
 };

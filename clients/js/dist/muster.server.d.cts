@@ -69,6 +69,8 @@ interface Refusal {
   retry_after_ms?: number;
   data?: unknown;
   lobbies?: ListedLobby[];
+  reason?: string;
+  until?: number;
 }
 /** The names of the errors that the server can return. */
 type ErrorName = "INTERNAL" | "UNAUTHORIZED" | "UNKNOWN_TARGET" | "PERMISSION_DENIED" | "METHOD_NOT_FOUND" | "ALREADY" | "LIMIT_EXCEEDED" | "BAD_REQUEST" | "NOT_AVAILABLE" | "TOKEN_EXPIRED" | "EXPIRED" | "RATE_LIMITED" | "UNRECOVERABLE_POSITION" | "CONFLICT" | "ID_REUSED" | "CUT_OFF" | "MOVING" | "NOT_READY" | "TOO_LARGE" | "ID_EXPIRED" | "OUTBOX_FULL" | "BUSY" | "BLOCKED" | "FULL" | "LOCKED" | "BANNED" | "NOT_MEMBER" | "ELSEWHERE" | "WRONG_BUILD" | "IGNORED_FIELD";
@@ -4117,6 +4119,8 @@ interface SafeToStopRequest {
 interface ScheduledMessage {
   /** Why the room rejected the message when it was due. Absent unless the message failed. */
   failed?: string;
+  /** With `failed`, the `reason` of the error, if it has one. */
+  reason?: string;
   /** The message, in the format of the `send` command. */
   send: Send;
 }
@@ -5165,6 +5169,10 @@ export declare class ApiError extends Error {
   /** Whether the same request may succeed later. If so, this attempt may also have been applied. */
   retryable: boolean;
   retryAfterMs: number;
+  /** Distinguishes errors that have the same name, for example `room_closed`. */
+  reason?: string;
+  /** When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end. */
+  until?: number;
   /** For CONFLICT, the current state. */
   data?: unknown;
   /** Other lobbies to try, if a join with `others` was rejected. */

@@ -8,6 +8,10 @@ export class MusterError extends Error {
   retryable: boolean;
   /** The minimum time to wait before retrying, in milliseconds. */
   retryAfterMs: number;
+  /** Distinguishes errors that have the same name, for example `room_closed`. */
+  declare reason?: string;
+  /** When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end. */
+  declare until?: number;
   /** The ID of the failed request, which may have been applied. Pass it as `client_id` to retry safely. */
   declare clientId?: string;
   /** The client has closed, but the change has not failed: it stays queued for this user's next connection. */
@@ -26,6 +30,8 @@ export class MusterError extends Error {
     this.retryable = e.retryable || false;
     this.retryAfterMs = e.retry_after_ms || 0;
     if (e.data) this.data = e.data;
+    if (e.reason) this.reason = e.reason;
+    if (e.until) this.until = e.until;
     if (e.lobbies) this.lobbies = e.lobbies;
     if (e.users) this.users = e.users;
   }

@@ -2814,6 +2814,8 @@ export interface ScheduledMessage {
   send: Send;
   /** Why the room rejected the message when it was due. Absent unless the message failed. */
   failed?: string;
+  /** With `failed`, the `reason` of the error, if it has one. */
+  reason?: string;
 }
 
 /** Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant. Casts have their own rate limit, so they never use up that of other commands. */

@@ -24,6 +24,10 @@ class ApiError(Exception):
         self.retryable: bool = error.get("retryable", False)
         """Whether the same request may succeed later. If so, this attempt may also have been applied."""
         self.retry_after_ms: int = error.get("retry_after_ms", 0)
+        self.reason: str | None = error.get("reason")
+        """Distinguishes errors that have the same name, for example `room_closed`."""
+        self.until: int | None = error.get("until")
+        """When the mute or ban that caused the error ends, in Unix milliseconds. None if it has no end."""
         self.data: Any = error.get("data")
         self.client_id: str | None = None
         """The request's client_id, if it has one. Reuse it to retry the request safely."""

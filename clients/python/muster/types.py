@@ -3849,6 +3849,10 @@ class ScheduledMessage(TypedDict):
     """
     Why the room rejected the message when it was due. Absent unless the message failed.
     """
+    reason: NotRequired[str]
+    """
+    With `failed`, the `reason` of the error, if it has one.
+    """
     send: Send
     """
     The message, in the format of the `send` command.

@@ -73,7 +73,7 @@ func wholeMove(c *wire.Command) []contentItem {
 func (check *ContentCheck) Ask() *wire.Error {
 	v, err := check.hook.ask(check, check.Room, check.failOpen)
 	if err == nil && v.Rewrites() { // the hook does not want the original shown
-		return wire.CodePermissionDenied.Error(cmp.Or(v.Reason, rejectedByHook), 0)
+		return wire.ModeratedError(v.Reason)
 	}
 	return err
 }

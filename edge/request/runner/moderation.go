@@ -93,8 +93,6 @@ func (m *Moderation) moderate(r *Run, w *wire.Written, failOpen bool) *wire.Erro
 	return m.rewrite(act, w, v)
 }
 
-const rejectedByHook = "rejected by the moderation hook"
-
 // ask posts a request to the hook. It returns an error unless the hook approves, or fails while failOpen is set.
 func (m *Moderation) ask(fields any, room string, failOpen bool) (hooks.Verdict, *wire.Error) {
 	question, _ := json.Marshal(fields) // cannot fail: the JSON values have been validated
@@ -103,7 +101,7 @@ func (m *Moderation) ask(fields any, room string, failOpen bool) (hooks.Verdict,
 	case err == nil && *v.Allow:
 		return v, nil
 	case err == nil:
-		return v, wire.CodePermissionDenied.Error(cmp.Or(v.Reason, rejectedByHook), 0)
+		return v, wire.ModeratedError(v.Reason)
 	}
 	m.Log.Warn("check-hook: a message could not be checked", "room", room, "stored", failOpen, "error", err)
 	if failOpen {

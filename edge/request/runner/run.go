@@ -134,7 +134,7 @@ func (r *Run) veto(code link.Code, err *wire.Error) bool {
 	if err.Retryable || len(r.Messages[0].GetAct().GetId()) == 0 {
 		return false
 	}
-	r.Messages[0], r.vetoed = r.Messages[0].Vetoed(code, err.Message), err
+	r.Messages[0], r.vetoed = r.Messages[0].Vetoed(code, err), err
 	return true
 }
 
@@ -178,7 +178,8 @@ func (r *Run) Receive(response *link.Down) bool {
 	r.Response = response
 	if err := r.Transport.Refusal(response); err != nil {
 		r.pending = 0
-		if r.vetoed != nil && !err.Retryable && wire.Code(err.Code) != wire.CodeIDReused {
+		rejectedEarlier := err.Reason != "" && err.Reason != r.vetoed.GetReason()
+		if r.vetoed != nil && !rejectedEarlier && !err.Retryable && wire.Code(err.Code) != wire.CodeIDReused {
 			err = r.vetoed // the owner's answer lacks the details
 		}
 		r.conclude(nil, err)

@@ -11096,11 +11096,13 @@ final class ScheduledMessage extends Message {
   const ScheduledMessage({
     this.send,
     this.failed = '',
+    this.reason = '',
   });
 
   factory ScheduledMessage.fromJson(Json json) => ScheduledMessage(
     send: json['send'] == null ? null : Send.fromJson(readObject(json['send'])),
     failed: readString(json['failed']),
+    reason: readString(json['reason']),
   );
 
   /// The message, in the format of the `send` command.
@@ -11109,19 +11111,25 @@ final class ScheduledMessage extends Message {
   /// Why the room rejected the message when it was due. Absent unless the message failed.
   final String failed;
 
+  /// With `failed`, the `reason` of the error, if it has one.
+  final String reason;
+
   /// Returns a copy in which the given fields are replaced.
   ScheduledMessage copyWith({
     Send? send,
     String? failed,
+    String? reason,
   }) => ScheduledMessage(
     send: send ?? this.send,
     failed: failed ?? this.failed,
+    reason: reason ?? this.reason,
   );
 
   @override
   Json toJson() => {
     'send': ?send?.toJson(),
     if (failed != '') 'failed': failed,
+    if (reason != '') 'reason': reason,
   };
 }
 

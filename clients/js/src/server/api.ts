@@ -11,6 +11,8 @@ export interface Refusal {
   retry_after_ms?: number;
   data?: unknown;
   lobbies?: ListedLobby[];
+  reason?: string;
+  until?: number;
 }
 
 /** The names of the errors that the server can return. */
@@ -4678,6 +4680,8 @@ export interface SafeToStopRequest {
 export interface ScheduledMessage {
   /** Why the room rejected the message when it was due. Absent unless the message failed. */
   failed?: string;
+  /** With `failed`, the `reason` of the error, if it has one. */
+  reason?: string;
   /** The message, in the format of the `send` command. */
   send: Send;
 }

@@ -12,6 +12,10 @@ export class ApiError extends Error {
   /** Whether the same request may succeed later. If so, this attempt may also have been applied. */
   retryable: boolean;
   retryAfterMs: number;
+  /** Distinguishes errors that have the same name, for example `room_closed`. */
+  declare reason?: string;
+  /** When the mute or ban that caused the error ends, in Unix milliseconds. Absent if it has no end. */
+  declare until?: number;
   /** For CONFLICT, the current state. */
   declare data?: unknown;
   /** Other lobbies to try, if a join with `others` was rejected. */
@@ -28,6 +32,8 @@ export class ApiError extends Error {
     this.retryable = e.retryable ?? false;
     this.retryAfterMs = e.retry_after_ms ?? 0;
     if (e.data !== undefined) this.data = e.data;
+    if (e.reason) this.reason = e.reason;
+    if (e.until) this.until = e.until;
     if (e.lobbies) this.lobbies = e.lobbies;
   }
 }

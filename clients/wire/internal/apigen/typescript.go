@@ -20,6 +20,8 @@ export interface Refusal {
   retry_after_ms?: number;
   data?: unknown;
   lobbies?: ListedLobby[];
+  reason?: string;
+  until?: number;
 }
 `
 
