@@ -46,7 +46,7 @@ func (s *seatsStep) applyDodge(d *seating.Dodge, env *SeatsEnv) {
 	}
 	until := max(int64(last.Until), s.now+d.CooldownMs<<min(last.Count, maxDoublings))
 	next := &wire.Cooldown{Pool: d.Pool, Room: d.Room, Until: uint64(until), Count: last.Count + 1}
-	s.out.Writes = append(s.out.Writes, core.Put{Row: cooldownRow(d.Group), Value: next})
+	s.rows.Write(cooldownRow(d.Group), next)
 	s.out.Timer.At, s.effects.Cooldown = until+forgetDodgesMs, next
 	for _, h := range s.all {
 		if h.HeedsCooldown && h.Group == d.Group {
@@ -84,7 +84,7 @@ func (s *seatsStep) listCooldowns() (list []*wire.Cooldown) {
 func (s *seatsStep) deleteCooldowns(through int64) {
 	for at, c := range s.cooldowns() {
 		if int64(c.Until) <= through {
-			s.out.Writes = append(s.out.Writes, core.Put{Row: at})
+			s.rows.Write(at, nil)
 		}
 	}
 }

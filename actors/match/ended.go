@@ -32,20 +32,10 @@ func (s *seatsStep) recordEnded(t *wire.Ticket, reason string) {
 	t.State, t.Reason, t.Users, t.Paused = ended, reason, nil, ""
 	t.Seats = slices.DeleteFunc(t.Seats, func(seat *wire.SeatAssignment) bool { return seat.User != s.user })
 	t.DeclinedBy = slices.DeleteFunc(t.DeclinedBy, func(user string) bool { return user != s.user })
-	if s.ended == nil {
-		s.ended = core.Read[Ended](s.rows, endedRow(s.now))
-		s.out.Writes = append(s.out.Writes, core.Put{Row: endedRow(s.now), Value: s.ended})
-		s.out.Timer.At = (s.now/hourMs + 2) * hourMs
-	}
-	s.ended.At, s.ended.Tickets = s.now, withTicket(s.ended.Tickets, t)
-}
-
-// deleteEnded deletes the rows of the hours up to a time.
-func (s *seatsStep) deleteEnded(through int64) {
-	s.rows.Each(endedRow(0), endedRow(through), func(at core.Row, _ func(proto.Message)) bool {
-		s.out.Writes = append(s.out.Writes, core.Put{Row: at})
-		return true
-	})
+	hour := core.Read[Ended](s.rows, endedRow(s.now))
+	hour.At, hour.Tickets = s.now, withTicket(hour.Tickets, t)
+	s.rows.Write(endedRow(s.now), hour)
+	s.out.Timer.At = (s.now/hourMs + 2) * hourMs
 }
 
 // listEnded returns the last ticket of each pool that has ended in this hour or the previous one, except for the pools

@@ -90,7 +90,8 @@ func listHolds(rows core.Rows) *wire.LobbyMineReply {
 func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
 	u.Touch(now, in)
 	m, _ := in.Message.(*seating.Message)
-	s := &seatsStep{user: u.user, now: now.UnixMilli(), rows: rows, all: holdsOf(rows), out: &out}
+	s := &seatsStep{user: u.user, now: now.UnixMilli(), all: holdsOf(rows), out: &out}
+	s.rows = new(kernel.Tx).Begin(rows, &out)
 	update, seated := hold{m.GetHold(), in.From}, s.lobbies()
 	out.Effects, s.blocks = &s.effects, kernel.EnvOf[SeatsEnv](in).Blocks
 	switch {
@@ -100,7 +101,7 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 		mine.Ended, mine.Cooldowns = s.listEnded(mine.Tickets), s.listCooldowns()
 		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: mine}}
 	case in.Timer:
-		s.deleteEnded(s.now - 2*hourMs)
+		s.rows.DeleteRows(endedRow(0), endedRow(s.now-2*hourMs))
 		s.deleteCooldowns(s.now - forgetDodgesMs)
 	case m.GetDodge() != nil:
 		s.applyDodge(m.GetDodge(), kernel.EnvOf[SeatsEnv](in))
@@ -132,9 +133,8 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 type seatsStep struct {
 	user    string
 	now     int64 // Unix ms
-	rows    core.Rows
-	all     []hold
-	ended   *Ended // the row of this hour, once the step has changed it
+	rows    *kernel.Tx
+	all     []hold // the current holds; the step does not read their rows again
 	out     *kernel.Output
 	effects Effects
 	blocks  func() (blocked, blockedBy []string) // may be nil
@@ -279,7 +279,8 @@ func (s *seatsStep) forwardAttributes(m *seating.Message) {
 
 // eraseUser deletes all holds and ends the user's tickets. Lobbies learn of the erasure like any other room.
 func (s *seatsStep) eraseUser() {
-	s.deleteEnded(math.MaxInt64) // a ticket may have ended since the erasure deleted these rows
+	// A ticket may have ended since the erasure deleted these rows.
+	s.rows.DeleteRows(endedRow(0), endedRow(math.MaxInt64))
 	s.deleteCooldowns(math.MaxInt64)
 	for _, h := range slices.Clone(s.all) {
 		s.deleteHold(h)
