@@ -111,7 +111,7 @@ func (w *Step) dropWork(s *chat.Step, bot *schema.Bot, through uint64, reason st
 		w.stopTask(s, bot, reason)
 	}
 	if bot.Next != 0 && covered(bot.Next) {
-		s.DeleteQuestions(bot, through)
+		s.Rows.DeleteRows(schema.QuestionRow(bot.Number, bot.Next), schema.QuestionRow(bot.Number, through))
 		skipQuestions(s, bot, through)
 		w.turnsChanged = true
 		s.PublishStale("room.get", "")

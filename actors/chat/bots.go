@@ -125,11 +125,6 @@ func (s *Step) Questions(bot *schema.Bot, n int) []*schema.Question {
 	return core.ReadRange[schema.Question](s.Rows, from, to, n)
 }
 
-// DeleteQuestions deletes a bot's Question rows up to an offset.
-func (s *Step) DeleteQuestions(bot *schema.Bot, through uint64) {
-	s.Rows.DeleteRows(schema.QuestionRow(bot.Number, bot.Next), schema.QuestionRow(bot.Number, through))
-}
-
 // deleteAllQuestions deletes the Question rows of a room that ends.
 func (s *Step) deleteAllQuestions() {
 	if slices.ContainsFunc(s.head.Bots.GetList(), func(b *schema.Bot) bool { return b.Next != 0 }) {

@@ -51,13 +51,7 @@ func (s *Step) handleOpen(me *schema.Member, _ *wire.RoomOpen) kernel.Reply {
 	if peer := s.missingPeer(me); peer != "" {
 		return s.openDirectRoom(peer)
 	}
-	blocked, known := s.isBlocked(me)
-	s.Out.Wait = !known
-	if !known {
-		return kernel.Reply{}
-	}
-	if wait, r := s.relistDirectRoom(me, blocked); wait || !r.OK() {
-		s.Out.Wait = wait
+	if _, r := s.relistDirectRoom(me); s.Out.Wait || !r.OK() {
 		return r
 	}
 	return s.ReplyWithState()
@@ -112,10 +106,14 @@ func (r *Room) isConcealed(m *schema.Member) bool { return m.IsConcealedBy(&r.he
 // relistDirectRoom adds a direct room to the lists that lack it, for the users who will see the caller's next message.
 // A command must wait for those lists, and is rejected if one of them is full. A scheduled message must not wait,
 // because the answer of its author's list is delivered only after it. A full list then stays without the room.
-func (s *Step) relistDirectRoom(me *schema.Member, blocked bool) (wait bool, _ kernel.Reply) {
-	if !s.room.isDirect() {
-		return false, kernel.Reply{}
+// It sets Out.Wait, also while the room does not know whether the caller is blocked.
+func (s *Step) relistDirectRoom(me *schema.Member) (blocked bool, _ kernel.Reply) {
+	blocked, known := s.isBlocked(me)
+	s.Out.Wait = !known
+	if !known || !s.room.isDirect() {
+		return blocked, kernel.Reply{}
 	}
+	wait := false
 	rejected := s.In.Resumed && s.Now-s.room.rejectedAt < 5000
 	users := []string{s.In.User, me.Peer}
 	if s.In.User == "" {
@@ -131,7 +129,8 @@ func (s *Step) relistDirectRoom(me *schema.Member, blocked bool) (wait bool, _ k
 			s.updateList(user, m)
 		}
 	}
-	return s.In.Command != nil && (wait || me.Peer != "" && !me.BlocksKnown), kernel.Reply{}
+	s.Out.Wait = s.In.Command != nil && (wait || me.Peer != "" && !me.BlocksKnown)
+	return blocked, kernel.Reply{}
 }
 
 // unlistDirectRoom removes a direct room from the caller's conversation list, until the next message. They remain a

@@ -5,7 +5,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
 	"muster/actors/files"
 	"muster/actors/kernel"
@@ -76,21 +75,7 @@ func (t importTarget) ShowInRoom(e *schema.Entry) {
 }
 
 func (t importTarget) CountReaction(e *schema.Entry, key string, change int) {
-	add := func(counts []*wire.Reaction) []*wire.Reaction {
-		counts, key := history.MarkOwn(counts, nil), storedKey(key, nil, counts)
-		i := slices.IndexFunc(counts, func(r *wire.Reaction) bool { return r.Key == key })
-		if i < 0 {
-			i, counts = len(counts), append(counts, &wire.Reaction{Key: key})
-		}
-		counts[i].Count = uint32(max(int(counts[i].Count)+change, 0))
-		return slices.DeleteFunc(counts, func(r *wire.Reaction) bool { return r.Count == 0 })
-	}
-	e.Message.Reactions = add(e.Message.Reactions)
-	for _, v := range e.Views {
-		if v.Reactions != nil {
-			v.Reactions.Counts = add(v.Reactions.Counts)
-		}
-	}
+	countForAll(e, key, change, 0)
 }
 
 func (t importTarget) IndexLate(id, offset uint64) {

@@ -42,7 +42,7 @@ func (s *Step) handleReact(me *schema.Member, m *wire.React) kernel.Reply {
 	m = inStoredForm(m, keys, counts)
 	if slices.Contains(keys, m.Key) == m.End {
 		before := len(counts)
-		counts, keys = countReaction(counts, m), toggleKey(keys, m)
+		counts, keys = countReaction(counts, m.Key, changeOf(m)), toggleKey(keys, m)
 		switch {
 		case !m.End && len(counts) > limits.ReactionKeys:
 			return kernel.Reject(core.Limit, "a message can have at most %d different reactions", limits.ReactionKeys)
@@ -90,22 +90,33 @@ func (s *Step) retryReact(me *schema.Member, m *wire.React, _ *kernel.DedupeReco
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
 }
 
-// countReaction returns a copy of a message's reactions with one added or removed.
-func countReaction(reactions []*wire.Reaction, m *wire.React) []*wire.Reaction {
-	reactions = history.MarkOwn(reactions, nil)
-	i := slices.IndexFunc(reactions, func(r *wire.Reaction) bool { return r.Key == m.Key })
-	switch {
-	case i < 0 && m.End: // a view lacks a reaction that a release without views has added
-	case i < 0:
-		return append(reactions, &wire.Reaction{Key: m.Key, Count: 1})
-	case !m.End:
-		reactions[i].Count++
-	case reactions[i].Count == 1:
-		return slices.Delete(reactions, i, i+1)
-	default:
-		reactions[i].Count--
+// countReaction returns a copy of a message's reactions with a change of one key's count. A count never falls below 0,
+// although a view lacks a reaction that a release without views has added.
+func countReaction(counts []*wire.Reaction, key string, change int) []*wire.Reaction {
+	counts, key = history.MarkOwn(counts, nil), storedKey(key, nil, counts)
+	i := slices.IndexFunc(counts, func(r *wire.Reaction) bool { return r.Key == key })
+	if i < 0 {
+		i, counts = len(counts), append(counts, &wire.Reaction{Key: key})
 	}
-	return reactions
+	counts[i].Count = uint32(max(int(counts[i].Count)+change, 0))
+	return slices.DeleteFunc(counts, func(r *wire.Reaction) bool { return r.Count == 0 })
+}
+
+// countForAll changes a count in a message's shared reactions, and in the private ones except for one member's.
+func countForAll(e *schema.Entry, key string, change int, except uint32) {
+	e.Message.Reactions = countReaction(e.Message.Reactions, key, change)
+	for _, v := range e.Views {
+		if v.Member != except && v.Reactions != nil {
+			v.Reactions.Counts = countReaction(v.Reactions.Counts, key, change)
+		}
+	}
+}
+
+func changeOf(m *wire.React) int {
+	if m.End {
+		return -1
+	}
+	return 1
 }
 
 // toggleKey returns a member's keys with one added or removed.
@@ -129,13 +140,18 @@ func (s *Step) storeReaction(
 		target.EnsureView(number).Reactions = &schema.PrivateReactions{Counts: counts, Keys: keys}
 		keys = core.Read[schema.ReactionKeys](s.Rows, keysRow).Keys
 		m = inStoredForm(m, keys, target.Message.Reactions)
-		if shared = shared && slices.Contains(keys, m.Key) == m.End; shared {
-			counts, keys = countReaction(target.Message.Reactions, m), toggleKey(keys, m)
-		}
+		shared = shared && slices.Contains(keys, m.Key) == m.End
+		keys = toggleKey(keys, m)
 	}
 	switch {
 	case shared:
-		s.storeSharedReaction(target, m, counts, keys)
+		s.indexReactor(s.In.User)
+		countForAll(target, m.Key, changeOf(m), number)
+		if len(keys) > 0 {
+			s.Write(keysRow, &schema.ReactionKeys{Keys: keys})
+		} else {
+			s.Write(keysRow, nil)
+		}
 	case s.room.isDirect():
 		batch = &s.privateLog(s.In.User).Reacted
 	default: // only direct rooms have private logs, so the push to the caller's devices must do
@@ -147,22 +163,6 @@ func (s *Step) storeReaction(
 		s.WriteHead()
 	}
 	s.announceReactions(false)
-}
-
-// storeSharedReaction sets a message's shared counts and the caller's keys, and counts the reaction in the peer's view.
-func (s *Step) storeSharedReaction(target *schema.Entry, m *wire.React, counts []*wire.Reaction, keys []string) {
-	number := s.indexReactor(s.In.User)
-	if at := schema.ReactionsRow(m.Offset, number); len(keys) > 0 {
-		s.Write(at, &schema.ReactionKeys{Keys: keys})
-	} else {
-		s.Write(at, nil)
-	}
-	target.Message.Reactions = counts
-	for _, v := range target.Views {
-		if v.Member != number && v.Reactions != nil {
-			v.Reactions.Counts = countReaction(v.Reactions.Counts, inStoredForm(m, nil, v.Reactions.Counts))
-		}
-	}
 }
 
 // indexReactor stores the row that leads from a member's number to their ID, and returns the number.
@@ -250,15 +250,7 @@ func (s *Step) removeReactions(e *schema.Entry, member uint32) bool {
 	at := schema.ReactionsRow(e.Message.Offset, member)
 	keys := core.Read[schema.ReactionKeys](s.Rows, at).Keys
 	for _, key := range keys {
-		undo := &wire.React{Key: key, End: true}
-		e.Message.Reactions = countReaction(e.Message.Reactions, undo)
-		for _, view := range e.Views {
-			if view.Reactions != nil {
-				view.Reactions.Counts = countReaction(view.Reactions.Counts, undo)
-			}
-		}
-	}
-	if len(keys) > 0 {
+		countForAll(e, key, -1, 0)
 		s.Write(at, nil)
 	}
 	return len(keys) > 0

@@ -68,13 +68,8 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	if !r.OK() {
 		return r
 	}
-	blocked, known := s.isBlocked(me)
-	if !known {
-		s.Out.Wait = true
-		return kernel.Reply{}
-	}
-	if wait, r := s.relistDirectRoom(me, blocked); wait || !r.OK() {
-		s.Out.Wait = wait
+	blocked, r := s.relistDirectRoom(me)
+	if s.Out.Wait || !r.OK() {
 		return r
 	}
 	s.threads.Start()
