@@ -32,19 +32,17 @@ func (rs relations) find(other string) (int, bool) {
 // bits removes the relation.
 func (rs relations) with(rows []relation) relations {
 	all := make(relations, 0, len(rs)+len(rows))
-	i := 0
 	for _, r := range rows {
-		for ; i < len(rs) && rs[i].other < r.other; i++ {
-			all = append(all, rs[i])
-		}
-		if i < len(rs) && rs[i].other == r.other {
-			i++
+		i, found := rs.find(r.other)
+		all, rs = append(all, rs[:i]...), rs[i:]
+		if found {
+			rs = rs[1:]
 		}
 		if r.bits != 0 {
 			all = append(all, r)
 		}
 	}
-	if all = append(all, rs[i:]...); len(all) == 0 {
+	if all = append(all, rs...); len(all) == 0 {
 		return nil
 	}
 	return slices.Clip(all)
@@ -185,16 +183,16 @@ func (u *User) dropOverLimit(order []string, changed map[string]relation) (refus
 // changeRelations applies a set of changed relations if they fit the limits, and sends a transfer to each user who is
 // blocked or unblocked. A block also drops the outbox entries that the blocked user has already sent.
 func (u *User) changeRelations(changed map[string]relation, out *Output) Reply {
-	var rows []relation
+	var rows, replaced relations
 	for _, r := range changed {
-		if r != u.relations().of(r.other) {
-			rows = append(rows, r)
+		if was := u.relations().of(r.other); r != was {
+			rows, replaced = append(rows, r), append(replaced, was)
 		}
 	}
 	slices.SortFunc(rows, func(a, b relation) int { return strings.Compare(a.other, b.other) })
-	after := u.relations().with(rows)
 	for _, l := range relationLimits {
-		if n := after.count(l.bits); n > u.cfg.Relations && n > u.relations().count(l.bits) {
+		added := rows.count(l.bits) - replaced.count(l.bits)
+		if added > 0 && u.relations().count(l.bits)+added > u.cfg.Relations {
 			return Reply{Code: Limit, Message: l.name}
 		}
 	}

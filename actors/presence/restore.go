@@ -23,7 +23,6 @@ func (u *User) Restore(records ...Record) {
 	}
 	m := u.ensureOptional()
 	slices.SortStableFunc(m.claims, func(a, b claim) int { return cmp.Compare(a.at, b.at) })
-	slices.SortFunc(m.relations, func(a, b relation) int { return strings.Compare(a.other, b.other) })
 	slices.SortFunc(m.waiters, func(a, b waiter) int { return strings.Compare(a.asker, b.asker) })
 	if m.outbox != nil {
 		m.outbox.finishRestore(records)
@@ -86,9 +85,12 @@ func (r RulesSet) restore(u *User) {
 
 func (r RelationSet) restore(u *User) {
 	m := u.ensureOptional()
-	m.relations = slices.DeleteFunc(m.relations, func(old relation) bool { return old.other == r.Other })
+	i, found := m.relations.find(r.Other)
+	if found {
+		m.relations = slices.Delete(m.relations, i, i+1)
+	}
 	if r.Relation != 0 {
-		m.relations = append(m.relations, relation{r.Other, r.Asked, r.Heard, r.Relation})
+		m.relations = slices.Insert(m.relations, i, relation{r.Other, r.Asked, r.Heard, r.Relation})
 		m.serial = max(m.serial, r.Asked)
 	}
 }

@@ -5,9 +5,11 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/publish"
 )
 
 // pair is two users. The one with the lower ID owns the backend's changes to their relationship, so that both users
@@ -76,7 +78,7 @@ func (a *API) applyRelations(ctx context.Context, rows []ImportResult, direction
 	for _, ends := range []bool{true, false} { // the relationships that end make room for the others
 		parallel(len(changes), func(i int) {
 			if c := changes[i]; c.err == nil && c.ends() == ends {
-				c.err = a.setContact(ctx, c, id)
+				c.err = a.setContactPatiently(ctx, c, id)
 			}
 		})
 	}
@@ -131,6 +133,19 @@ func (a *API) dryRunContacts(ctx context.Context, user string, changes []*contac
 		return nil, err
 	}
 	return result.Refused, coreError(result.Code, result.Message)
+}
+
+// contactRetries is how often a change is repeated after BUSY.
+const contactRetries = 2
+
+// setContactPatiently slows down after BUSY, which the request's own changes can cause if they all have one owner.
+func (a *API) setContactPatiently(ctx context.Context, c *contactChange, id []byte) error {
+	err := a.setContact(ctx, c, id)
+	for retry := 1; isBusy(err) && retry <= contactRetries; retry++ {
+		time.Sleep(publish.RetryDelay(retry))
+		err = a.setContact(ctx, c, id)
+	}
+	return err
 }
 
 // setContact commits a change to its owner. All changes of a request share its ID, because a shard records each

@@ -135,10 +135,12 @@ func coreRefusal(code link.Code, message string) *wire.Error {
 	return publish.Refusal(code).Error(message, wait)
 }
 
+func isBusy(err error) bool { return err != nil && callError(err).Code == uint32(wire.CodeBusy) }
+
 // afterWrite converts the error, which may be nil, of a call that followed a write. BUSY would mean that the request
 // had no effect.
 func afterWrite(err error) error {
-	if err != nil && callError(err).Code == uint32(wire.CodeBusy) {
+	if isBusy(err) {
 		return unknownOutcome()
 	}
 	return err

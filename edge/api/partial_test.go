@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"muster/actors/link"
 	"muster/internal/release"
@@ -47,4 +48,18 @@ func TestBusyMeansNoEffect(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestContactIsRepeatedAfterBusy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		codes := []link.Code{link.Code_BUSY, link.Code_UNKNOWN_OUTCOME, link.Code_OK}
+		a := newAPI(t, callerFunc(func(context.Context, *link.Up) (*link.Down, error) {
+			result := &link.Result{Code: codes[0]}
+			codes = codes[1:]
+			return &link.Down{Body: &link.Down_Result{Result: result}}, nil
+		}))
+		if w := do(a, newRequest("DELETE", "/v1/users/alice/contacts/bob", "")); w.Code != 200 {
+			t.Errorf("got %d %s", w.Code, w.Body)
+		}
+	})
 }
