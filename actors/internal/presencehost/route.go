@@ -77,19 +77,6 @@ func (h *Host) Route(m *link.Up, app, id string, in presence.Input, now time.Tim
 	h.step(presence.Deliver{Key: k, Edge: shard.Sender(m), In: in}, m, now)
 }
 
-// predatesErasure reports whether an input may be a retry whose dedupe row an erasure has deleted. A session's command
-// cannot be a delayed one, because an erasure ends all sessions. act may be nil.
-func (h *Host) predatesErasure(k core.Key, in presence.Input, act *link.Act, now time.Time) bool {
-	if p, ok := in.(presence.Publish); ok {
-		sender := core.Key{App: k.App, ID: p.Sender}
-		return h.shard.Forgotten(sender, p.ID) || h.erasures.ErasedSince(k, p.ID.Time(), now)
-	}
-	if act.GetSession() != "" || len(act.GetId()) != len(presence.ID{}) {
-		return false
-	}
-	return h.erasures.ErasedSince(k, presence.ID(act.Id).Time(), now)
-}
-
 // LocalUsers returns those of some users who belong to this shard, and counts a list with others as malformed.
 func (h *Host) LocalUsers(app string, users []string) []string {
 	foreign := func(u string) bool { return !h.shard.Holds(core.Key{App: app, ID: u}, link.KindUser) }

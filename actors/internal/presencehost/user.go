@@ -287,7 +287,7 @@ func (u *user) linger(now time.Time) bool {
 // of a command that it rejects or that spreads. act and attempt may be nil.
 func (u *user) execute(
 	in presence.Input, act *link.Act, attempt *presence.Attempt, now time.Time,
-) (out presence.Output, _ extras) {
+) (out presence.Output, extra extras) {
 	if _, publishes := in.(presence.Publish); act == nil && !publishes { // most inputs have no client ID
 		return u.state.Step(now, in), extras{}
 	}
@@ -317,11 +317,18 @@ func (u *user) execute(
 	default:
 		out = u.state.StepOnce(now, in, attempt)
 	}
-	if spreads(act) && out.Reply.Code == presence.OK {
-		return out, extras{writes: outcomes.Record(&request, &kernel.Outcome{}, now), job: jobOf(act)}
+	if out.Reply.Code != presence.OK {
+		reply := &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message, Reason: out.Reply.Reason}
+		return out, extras{writes: outcomes.RecordRejection(&request, reply, now)}
 	}
-	reply := &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message, Reason: out.Reply.Reason}
-	return out, extras{writes: outcomes.RecordRejection(&request, reply, now)}
+	if slices.ContainsFunc(out.Records, is[presence.Erased]) {
+		extra.writes = u.retireIDs(now)
+	}
+	if spreads(act) {
+		extra.writes = append(extra.writes, outcomes.Record(&request, &kernel.Outcome{}, now)...)
+		extra.job = jobOf(act)
+	}
+	return out, extra
 }
 
 // skip answers an input without applying it. The user still takes a step, because the shard counts one for each input.
