@@ -33,6 +33,9 @@ func asks(acts []*link.Act) string {
 		if i, ok := a.What.(*link.Act_Invisible); ok && !i.Invisible {
 			continue
 		}
+		if a.GetHide() { // a backend's status is one act
+			list = append(list, compact(&link.Act{What: &link.Act_Invisible{Invisible: true}}))
+		}
 		if c := a.GetClaim(); c != nil {
 			c.Durable = false
 		}
