@@ -209,17 +209,15 @@ func TestBackendWritesAreWhole(t *testing.T) {
 
 func TestRemovalIsPendingUntilItHasSpread(t *testing.T) {
 	withFaultyBackend(t, func(b *faultyBackend) {
-		room := link.ShardOf(app, link.KindRoom, "team:a")
-		b.shut(room, b.home[room])
-		b.expect("DELETE users/ann/content?room=team:a", "may or may not")
-		check := &link.Ask_Removal{Removal: &link.Removal{User: "ann", Room: "team:a", Check: true}}
+		b.loseShardOf("bob")
+		b.expect("DELETE users/ann/content", "may or may not")
+		check := &link.Ask_Removal{Removal: &link.Removal{User: "ann", Check: true}}
 		ask := &link.Up_Ask{Ask: &link.Ask{App: app, What: check}}
 		down, err := b.edge.Call(b.t.Context(), &link.Up{Shard: shardOf("ann"), Body: ask})
 		if !down.GetAnswer().GetMore() {
 			b.t.Errorf("the owner reports no removal: %v, %v", down, err)
 		}
-		b.move(room, b.other(room))
-		time.Sleep(10 * time.Second)
+		b.failOver("bob")
 		b.expect("GET users/ann/content/removal", `"pending":false`)
 	})
 }
