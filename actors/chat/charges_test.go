@@ -165,3 +165,14 @@ func TestScheduledMessageFailsAtTheLimit(t *testing.T) {
 		t.Errorf("at the limit, the room sends %v", out.Messages)
 	}
 }
+
+func TestFailedScheduledMessageHasTheReason(t *testing.T) {
+	m := newMetered(t)
+	m.reach("bob", testLimit)
+	scheduled := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: &wire.Send{Body: `"later"`}}}
+	due := &schema.Message{What: &schema.Message_Scheduled{Scheduled: scheduled}}
+	out := m.run(&kernel.Input{From: "bob", Message: due})
+	if !strings.Contains(fmt.Sprint(out.Messages), wire.ReasonStorageQuota) {
+		t.Errorf("the room sends %v", out.Messages)
+	}
+}

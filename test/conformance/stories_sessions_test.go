@@ -16,7 +16,7 @@ var sessionStories = storiesOf(sharedServers,
 	lastingErrorIsReported, reconnectsAfterTemporaryCodes, refusalFailsCallsForGood, replacedSessionKeepsCalls,
 	revocationClearsEveryTab, revocationDiscardsCalls, revokedWhileOffline, revokedBeforeStart, backendEndsSession,
 	byeWhileOffline, byeReachesOtherTabs, closeKeepsCalls, otherUsersTokenAtReconnect, otherUsersTokenAtRefresh,
-	tokenProblemsAreReported, deniedSubscriptionIsReported,
+	tokenProblemsAreReported, deniedSubscriptionIsReported, errorsHaveReasons,
 )
 
 // revoke revokes the user's token. The run has a new one afterwards.
@@ -142,6 +142,38 @@ func backendEndsSession(r *run) {
 		ann.connectAgain()
 		ann.flushQueue()
 	}
+}
+
+// The application learns why, and until when: for a call, for a write from the stored queue, and for a connect.
+func errorsHaveReasons(r *run) {
+	cat := r.open("cat", team)
+	has := func(err object, reason string) bool { return err.str("reason") == reason && err.num("until") == farFuture }
+	awaitReason := func(reason string) {
+		cat.awaitView("report the reason "+reason, func(view object) string {
+			found := slices.ContainsFunc(view.list("errors"), func(err object) bool { return has(err, reason) })
+			return when(!found, "its errors are %s", encode(view["errors"]))
+		})
+	}
+	r.as("ann", "room.mute", object{"room": team, "users": []string{"cat"}, "until": farFuture})
+	if err := r.awaitFailure(cat.send(team)); !has(err, wire.ReasonRoomMuted) {
+		r.fail("the error should have the mute and its end, but is %s", encode(err))
+	}
+
+	r.backend("PUT /users/cat/mute", object{"until": farFuture})
+	cat.goOffline()
+	queued := cat.send(team)
+	queued.cancelled, queued.failed = true, true
+	cat.reload()
+	cat.goOnline()
+	awaitReason(wire.ReasonMuted)
+
+	cat.goOffline()
+	r.backend("PUT /users/cat/ban", object{"until": farFuture})
+	cat.setFault(healthy)
+	awaitReason(wire.ReasonBanned)
+	cat.awaitClosed()
+	r.backend("DELETE /users/cat/ban", nil)
+	cat.connectAgain()
 }
 
 func (t *tab) bye() {

@@ -149,8 +149,10 @@ namespace Muster {
 		}
 
 		/// <summary>Ends the session because the server does not let it continue.</summary>
-		internal void Refused(int code, string reason) {
+		internal void Refused(int code, string reason, MusterException rejection) {
 			var error = new MusterException("REFUSED", reason != "" ? reason : "closed with code " + code, code: code);
+			error.Reply.Reason = rejection?.Reason ?? "";
+			error.Reply.Until = rejection?.Until ?? 0;
 			Report(error);
 			if (code == Codes.Revoked) SignOut(error);
 			else if (code == Codes.Replaced) Session.End(error, Queued.Keep, resumable: false);

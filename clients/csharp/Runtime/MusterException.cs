@@ -8,6 +8,10 @@ namespace Muster {
 		/// <summary>The error's name, such as FULL. <see cref="ErrorNames"/> has constants.</summary>
 		public string Name => Reply.Name;
 		public int Code => (int)Reply.Code;
+		/// <summary>Distinguishes errors that have the same name, for example room_closed. It is often empty.</summary>
+		public string Reason => Reply.Reason;
+		/// <summary>When the mute or ban that caused the error ends, in Unix ms, or 0 if it has no end.</summary>
+		public ulong Until => Reply.Until;
 		/// <summary>Whether the same request may succeed later.</summary>
 		public bool Retryable => Reply.Retryable;
 

@@ -2,6 +2,7 @@
 import { Muster } from "muster-client";
 import { Chat, ChatProvider, Conversation, JoinLobby, LobbyPanel, Message, MessageContent } from "muster-client/ui";
 import "muster-client/ui.css";
+import { strings as german } from "muster-client/ui/locales/de";
 import { useState } from "react";
 import { createRoot, hydrateRoot } from "react-dom/client";
 
@@ -35,6 +36,7 @@ const [props, screen] = {
     { components: custom, dir: "rtl", locale: "ar-EG", theme: "dark", strings: { message: "رسالة" } },
     <Chat key="" defaultRoom={room} />,
   ],
+  german: [{ locale: "de", strings: german }, <Chat key="" defaultRoom={room} />],
   lobby: [{}, <Lobby key="" />],
 }[query.get("screen")];
 document.body.style.margin = "0";

@@ -531,3 +531,17 @@ test("messages and drafts survive going offline, a reload and a restart, in two 
   await until(() => first.locator(".mu-chat").textContent(), "You are signed out.");
   assert.doesNotMatch(await first.evaluate(() => JSON.stringify(sessionStorage)), /a secret/);
 });
+
+test("a translation explains a mute and a ban, with their ends", async (t) => {
+  const room = "team:german";
+  const end = { until: Date.now() + 3 * 3_600_000 };
+  await site.api("rooms?user=uwe", { room });
+  await site.api("users/uwe/mute", end, "PUT");
+  const uwe = await screen(t, "german", "uwe", room);
+  await uwe.locator("textarea").fill("Hallo");
+  await uwe.keyboard.press("Enter");
+  await see(uwe.getByText("Du bist stummgeschaltet. Du kannst in 3 Stunden wieder schreiben."));
+  await site.api("users/uwe/ban", end, "PUT");
+  await uwe.reload();
+  await see(uwe.getByText("Du bist gesperrt. Die Sperre endet in 3 Stunden."));
+});

@@ -57,7 +57,7 @@ export class App {
   /** @type {string | undefined} */
   #tokenError;
   #stopped = false;
-  /** @type {{ name: string, message: string }[]} */
+  /** @type {object[]} */
   #errors = [];
   /** @type {Map<string, [number, number][]>} runs of offsets, by room */
   #heard = new Map();
@@ -101,8 +101,8 @@ export class App {
       if (state === "connected") this.#askForTickets();
       if (state === "closed" && !muster.me) this.#forgetUser();
     });
-    muster.addEventListener("error", ({ detail: { name, message } }) => {
-      this.#errors.push({ name, message });
+    muster.addEventListener("error", ({ detail: { name, message, reason, until } }) => {
+      this.#errors.push({ name, message, reason, until });
       if (name === "WRONG_USER") this.#forgetUser();
     });
     if (listen) muster.addEventListener("message", ({ detail }) => this.#hear(detail));
@@ -187,8 +187,8 @@ export class App {
         if (result instanceof EventTarget && !this.#stopped) this.#showLobby(/** @type {Lobby} */ (result));
         end(method in QUERIES ? { result } : {});
       },
-      (/** @type {MusterError} */ { code, name, message, retryable, kept }) =>
-        end({ error: { code: code >= 100 ? code : 0, name, message, retryable, kept } }),
+      (/** @type {MusterError} */ { code, name, message, retryable, kept, reason, until }) =>
+        end({ error: { code: code >= 100 ? code : 0, name, message, retryable, kept, reason, until } }),
     );
   }
   /** @param {Lobby} lobby */

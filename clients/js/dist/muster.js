@@ -275,6 +275,15 @@ function guessReload(entry) {
 		to: entry.offset
 	} : void 0;
 }
+const CLIENT_REASONS = [
+	["message_lost", /^epoch:/],
+	["wrong_device", /^the token is for another device$/],
+	["invalid_device_id", /^connect\.device_id\b/],
+	["invalid_session_id", /^connect\.session_id\b/],
+	["invalid_outbox", /^connect\.outbox\b/]
+];
+/** @internal Returns an error's reason. Of an older node's, it knows only those that the client acts on. */
+const reasonOf$1 = ({ reason, message }) => reason ?? CLIENT_REASONS.find(([, wording]) => wording.test(message))?.[0];
 // src/entries.ts
 const PLACEHOLDER_FIELDS = [
 	"room",
@@ -4536,7 +4545,7 @@ var Unsent = class {
 			...this.#messageOf(write),
 			...result
 		};
-		if (result.error?.message.startsWith("epoch:")) {
+		if (result.error && reasonOf$1(result.error) === "message_lost") {
 			delete message.reply_to;
 			delete message.in_room;
 		}
@@ -5213,7 +5222,7 @@ var Device = class {
 	}
 	/** Handles a rejected `connect`. */
 	refused(reason) {
-		if (reason === "the token is for another device") this.#bound = true;
+		if (reason === "wrong_device") this.#bound = true;
 	}
 	/**
 	* Handles another client taking over the session. Returns when to start a new session: "later" means when the page
@@ -5459,6 +5468,8 @@ var Conn = class {
 	cause = "";
 	/** The protocol revision of the server. It is 0 for servers that predate the field. */
 	revision = 0;
+	/** The error with which the server has answered `connect`. */
+	rejection;
 	/** The limits that the server has announced. Servers before 0.4 announce none. */
 	limits;
 	/** The token has been denied a subscription on this socket, so a new token may restore it. */
@@ -5689,7 +5700,10 @@ var Conn = class {
 			call.timer = setTimeout(() => this.#queue(id, call), ms);
 			return;
 		}
-		if (error && call.method === "connect") this.cause = error.message;
+		if (error && call.method === "connect") {
+			this.rejection = new MusterError(error);
+			this.cause = error.message;
+		}
 		if (error?.code === BAD_REQUEST$2 && call.method === "connect") {
 			this.#settle(id, (c) => c.reject(new MusterError(error)));
 			this.closeNotice = {
@@ -5699,7 +5713,11 @@ var Conn = class {
 			};
 			return this.end(error.code);
 		}
-		if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
+		if (error) {
+			const failure = new MusterError(error);
+			if (this.revision) failure.serverRevision = this.revision;
+			return this.#settle(id, (c) => c.reject(failure));
+		}
 		const body = m[call.method] ?? {};
 		call.onPart?.(body);
 		if (!call.onPart || body.done || SYNC_REPLIES.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
@@ -5845,6 +5863,8 @@ const STEADY_MS = 1e4;
 * @internal Keeps the client connected. It opens sockets, and decides whether and when to reconnect after losing one.
 */
 var Session = class {
+	/** The error that has ended the session. While it is waiting, that of the token function, if that is the cause. */
+	failure;
 	#owner;
 	#socket;
 	#url;
@@ -5935,6 +5955,7 @@ var Session = class {
 				reason: error.message
 			});
 			this.#owner.error(error);
+			this.failure = asError(error);
 			this.#retry(0, String(asError(error).message), 0);
 		}
 	}
@@ -6062,6 +6083,7 @@ var Session = class {
 			if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
 			this.#owner.lost();
 		} else return;
+		this.failure = void 0;
 		const part = conn.closeNotice;
 		const answered = !!part?.code || code >= 4e3 && code !== 4012;
 		const cause = conn.cause || part?.reason || reason;
@@ -6072,7 +6094,7 @@ var Session = class {
 		const causes = [...this.#causes].filter(Boolean).join("; ");
 		if (opening && !answered) reason = this.#explainUnreachable(causes || "the connection failed");
 		this.#causes.clear();
-		if (opening && this.#owner.discardInvalid?.(reason)) return this.#retry(code, reason);
+		if (opening && conn.rejection && this.#owner.discardInvalid?.(conn.rejection)) return this.#retry(code, reason);
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
 		if (code === 4008 && !opening) this.pace.slowDown();
@@ -6094,7 +6116,8 @@ var Session = class {
 			code,
 			reason
 		});
-		if (what === "final") return opening && this.conn && code !== 4505 ? void 0 : this.#final(code, reason);
+		if (what === "final" && opening && this.conn && code !== 4505) return;
+		if (what === "final") return this.#final(code, reason, conn.rejection);
 		this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
 	}
 	/** Returns why an attempt reached no server, and reports that once for each outage. */
@@ -6128,8 +6151,10 @@ var Session = class {
 			ordered: !!retryAfterMs
 		});
 	}
-	#final(code, reason) {
+	#final(code, reason, rejection) {
 		const error = closeError(code, reason, "REFUSED");
+		if (rejection?.reason) error.reason = rejection.reason;
+		if (rejection?.until) error.until = rejection.until;
 		this.end(error, {
 			state: "closed",
 			code,
@@ -6140,6 +6165,7 @@ var Session = class {
 	end(error, connection, code) {
 		this.#token.current = null;
 		this.#ends++;
+		this.failure = error;
 		this.drop(code);
 		this.#rejectWaiting(error);
 		this.connection = connection;
@@ -7407,9 +7433,9 @@ var Client = class {
 		this.typists.endAll();
 		this.view.lose(Date.now());
 	}
-	connectFailed({ message }) {
+	connectFailed(error) {
 		this.claims.lose();
-		this.device.refused(message);
+		this.device.refused(reasonOf$1(error));
 	}
 	replaced() {
 		return this.device.replaced();
@@ -10488,16 +10514,16 @@ var FullClient = class extends Client {
 		this.#cache?.flush();
 		this.reader.check();
 	}
-	discardInvalid(reason) {
-		const field = /^connect\.(\w+)/.exec(reason)?.[1];
+	discardInvalid(rejection) {
+		const reason = reasonOf$1(rejection);
 		const { deviceId } = this.#options;
-		if (field === "outbox" && this.#outbox) this.#outbox.forget();
-		else if (field === "session_id" && this.#facade.sessionId) this.device.keep("");
-		else if (field === "device_id" && this.device.id !== deviceId) this.device.become(deviceId || void 0);
+		if (reason === "invalid_outbox" && this.#outbox) this.#outbox.forget();
+		else if (reason === "invalid_session_id" && this.#facade.sessionId) this.device.keep("");
+		else if (reason === "invalid_device_id" && this.device.id !== deviceId) this.device.become(deviceId || void 0);
 		else return false;
 		this.error(new MusterError({
 			name: "SPOILED",
-			message: `discarded invalid saved data: ${reason}`
+			message: `discarded invalid saved data: ${rejection.message}`
 		}));
 		return true;
 	}
@@ -10971,6 +10997,10 @@ var Muster = class extends PresenceClient {
 	/** The transport in use. */
 	get transport() {
 		return this.#client.session.transport;
+	}
+	/** @internal See `Session.failure`. */
+	get sessionFailure() {
+		return this.#client.session.failure;
 	}
 	/** @internal The `caps` claim of the token in use. */
 	get caps() {

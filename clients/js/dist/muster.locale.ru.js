@@ -1,11 +1,37 @@
-// src/ui/strings/errors.ts
-const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
-const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
-const TECHNICAL_REFUSALS = [
-	/^(room|lobby|send|settings)\.\S+: |\bonly the backend can |^rejected by the moderation hook$/,
-	/(^|: )the token (does not allow|is restricted to) /,
-	/^\S+ is not invited$|^users cannot be added to a lobby |^no member owns this lobby/
+// src/legacy.ts
+const ROOM_MUTED = /^the user is muted for another (\d+) ms$/;
+const DENIALS = [
+	["muted", /^the user is muted$/],
+	["room_banned", /^the user is banned from the room$/],
+	["room_closed", /^the room is closed$/],
+	["member_required", /^only members can send to this room$|^only: the sender must be a member$/],
+	["moderator_required", /^only moderators can (send to this room|add members|pin and unpin|list bans|reserve seats)/],
+	["moderator_required", /^only moderators can (change the document|mention everyone in|move other|send or end this)/],
+	["moderator_required", /^only moderators can assign (or vacate )?seats |^only the author or a moderator can delete /],
+	["owner_required", /^only the (owner can (assign roles|change settings|end a room)$|owner of the lobby |party's )/],
+	["", /^((room|lobby|send|settings)\.\S+|term|cast|typing): |\bonly the (game server or the )?backend can /],
+	["", /(^|: )the token (does not allow|is restricted to|is for another) |^rejected by the moderation hook$/],
+	["", /^\S+ is not invited$|^users cannot (be added to a lobby|list rooms of) |^no member owns this lobby/],
+	["", /^only moderators can .+, and only the owner |^only the author can edit a message$|^make another member the /],
+	["", /^not allowed in a direct room$|^the room does not allow private messages$|^a request with this client_id /],
+	["", /^only players can be ready$|^players cannot change the teams |^the user does not play in this game/]
 ];
+function detailsOf(name, message, given = {}) {
+	if (given.reason || name !== "PERMISSION_DENIED") return given;
+	const mutedMs = ROOM_MUTED.exec(message)?.[1];
+	if (mutedMs) return {
+		reason: "room_muted",
+		until: Date.now() + Number(mutedMs)
+	};
+	const denial = DENIALS.find(([, wording]) => wording.test(message));
+	if (denial) return { reason: denial[0] };
+	return (given.serverRevision ?? 0) < 3 ? {
+		reason: "moderated",
+		data: { text: message }
+	} : given;
+}
+// src/ui/strings/errors.ts
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -22,14 +48,27 @@ function formatWait(ms, locale) {
 	const hours = Math.ceil(minutes / 60);
 	return hours < 48 ? format.format(hours, "hour") : format.format(Math.ceil(hours / 24), "day");
 }
-function describeError(texts, name, message = "") {
-	const known = texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
+function describeReason(texts, { reason = "", until = 0, data }) {
+	const left = until - Date.now();
+	const when = left > 0 && formatWait(left, texts.locale);
+	switch (reason) {
+		case "muted":
+		case "room_muted": return when ? texts.mutedUntil(when, reason) : texts.muted;
+		case "banned":
+		case "room_banned": return when ? texts.bannedUntil(when) : texts.byName.BANNED;
+		case "room_full": return texts.byName.FULL;
+		case "moderated": {
+			const { text } = Object(data);
+			return text ? `${texts.notAllowed}: ${text}` : void 0;
+		}
+		default: return texts.byReason[reason];
+	}
+}
+function describeError(texts, name, message = "", details) {
+	const known = describeReason(texts, detailsOf(name, message, details)) ?? texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
 	if (known) return known;
-	const muted = MUTED.exec(message);
-	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
 	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
-	const hasReason = message && !TECHNICAL_REFUSALS.some((pattern) => pattern.test(message));
-	if (name === "PERMISSION_DENIED") return hasReason ? `${texts.notAllowed}: ${message}` : texts.notAllowed;
+	if (name === "PERMISSION_DENIED") return texts.notAllowed;
 	return !TECHNICAL.test(name) && !INTERNALS.test(message) && message || texts.unknown;
 }
 // src/ui/strings/translation.ts
@@ -70,14 +109,24 @@ const errors = {
 		BLOCKED: "Вы заблокировали этого пользователя.",
 		CLOSED: "Нет соединения."
 	},
+	byReason: {
+		room_closed: "Этот чат закрыт.",
+		member_required: "Это доступно только участникам.",
+		moderator_required: "Это доступно только модераторам.",
+		owner_required: "Это доступно только владельцу.",
+		invitee_banned: "Этому пользователю закрыт доступ.",
+		storage_quota: "Ваше хранилище заполнено.",
+		message_deleted: "Сообщение удалено."
+	},
 	unknown: "Что-то пошло не так.",
 	notAllowed: "Запрещено",
 	limitReached: "Достигнут лимит",
+	bannedUntil: (when) => `Вам закрыт доступ. Вы сможете вернуться ${when}.`,
 	mutedUntil: (when) => `Вам запрещено писать. Вы снова сможете писать ${when}.`,
 	muted: "Вам запрещено писать здесь."
 };
 const strings = {
-	error: (name, message) => describeError(errors, name, message),
+	error: (name, message, details) => describeError(errors, name, message, details),
 	back: "Назад",
 	cancel: "Отмена",
 	close: "Закрыть",

@@ -245,9 +245,10 @@ const READY = {
 	error: void 0
 };
 const endings = /* @__PURE__ */ new WeakMap();
-function endedError({ connection }) {
+function endedError({ connection, sessionFailure }) {
 	const { state, code = 0, reason } = connection;
 	if (state !== "closed") return void 0;
+	if (sessionFailure?.reason) return sessionFailure;
 	const fields = {
 		name: code ? "REFUSED" : "CLOSED",
 		code,

@@ -246,14 +246,41 @@ const conversations = {
 	remove: "Remove",
 	confirmRemove: (name) => `Remove ${name}?`
 };
-// src/ui/strings/errors.ts
-const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
-const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
-const TECHNICAL_REFUSALS = [
-	/^(room|lobby|send|settings)\.\S+: |\bonly the backend can |^rejected by the moderation hook$/,
-	/(^|: )the token (does not allow|is restricted to) /,
-	/^\S+ is not invited$|^users cannot be added to a lobby |^no member owns this lobby/
+// src/legacy.ts
+const canSearchMembers = (revision) => revision >= 2;
+const ROOM_MUTED = /^the user is muted for another (\d+) ms$/;
+const DENIALS = [
+	["muted", /^the user is muted$/],
+	["room_banned", /^the user is banned from the room$/],
+	["room_closed", /^the room is closed$/],
+	["member_required", /^only members can send to this room$|^only: the sender must be a member$/],
+	["moderator_required", /^only moderators can (send to this room|add members|pin and unpin|list bans|reserve seats)/],
+	["moderator_required", /^only moderators can (change the document|mention everyone in|move other|send or end this)/],
+	["moderator_required", /^only moderators can assign (or vacate )?seats |^only the author or a moderator can delete /],
+	["owner_required", /^only the (owner can (assign roles|change settings|end a room)$|owner of the lobby |party's )/],
+	["", /^((room|lobby|send|settings)\.\S+|term|cast|typing): |\bonly the (game server or the )?backend can /],
+	["", /(^|: )the token (does not allow|is restricted to|is for another) |^rejected by the moderation hook$/],
+	["", /^\S+ is not invited$|^users cannot (be added to a lobby|list rooms of) |^no member owns this lobby/],
+	["", /^only moderators can .+, and only the owner |^only the author can edit a message$|^make another member the /],
+	["", /^not allowed in a direct room$|^the room does not allow private messages$|^a request with this client_id /],
+	["", /^only players can be ready$|^players cannot change the teams |^the user does not play in this game/]
 ];
+function detailsOf(name, message, given = {}) {
+	if (given.reason || name !== "PERMISSION_DENIED") return given;
+	const mutedMs = ROOM_MUTED.exec(message)?.[1];
+	if (mutedMs) return {
+		reason: "room_muted",
+		until: Date.now() + Number(mutedMs)
+	};
+	const denial = DENIALS.find(([, wording]) => wording.test(message));
+	if (denial) return { reason: denial[0] };
+	return (given.serverRevision ?? 0) < 3 ? {
+		reason: "moderated",
+		data: { text: message }
+	} : given;
+}
+// src/ui/strings/errors.ts
+const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 const SYNONYMS = {
 	REFUSED: "CLOSED",
@@ -270,14 +297,27 @@ function formatWait(ms, locale) {
 	const hours = Math.ceil(minutes / 60);
 	return hours < 48 ? format.format(hours, "hour") : format.format(Math.ceil(hours / 24), "day");
 }
-function describeError(texts, name, message = "") {
-	const known = texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
+function describeReason(texts, { reason = "", until = 0, data }) {
+	const left = until - Date.now();
+	const when = left > 0 && formatWait(left, texts.locale);
+	switch (reason) {
+		case "muted":
+		case "room_muted": return when ? texts.mutedUntil(when, reason) : texts.muted;
+		case "banned":
+		case "room_banned": return when ? texts.bannedUntil(when) : texts.byName.BANNED;
+		case "room_full": return texts.byName.FULL;
+		case "moderated": {
+			const { text } = Object(data);
+			return text ? `${texts.notAllowed}: ${text}` : void 0;
+		}
+		default: return texts.byReason[reason];
+	}
+}
+function describeError(texts, name, message = "", details) {
+	const known = describeReason(texts, detailsOf(name, message, details)) ?? texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
 	if (known) return known;
-	const muted = MUTED.exec(message);
-	if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
 	if (name === "LIMIT_EXCEEDED") return texts.limitReached;
-	const hasReason = message && !TECHNICAL_REFUSALS.some((pattern) => pattern.test(message));
-	if (name === "PERMISSION_DENIED") return hasReason ? `${texts.notAllowed}: ${message}` : texts.notAllowed;
+	if (name === "PERMISSION_DENIED") return texts.notAllowed;
 	return !TECHNICAL.test(name) && !INTERNALS.test(message) && message || texts.unknown;
 }
 // src/ui/strings/general.ts
@@ -307,11 +347,21 @@ const ERROR_TEXTS = {
 		TOO_MANY_FILES: "A message can have at most 10 files.",
 		TOO_LONG: "The message is too long."
 	},
+	byReason: {
+		room_closed: "The chat has been closed.",
+		member_required: "Only members can do that.",
+		moderator_required: "Only moderators can do that.",
+		owner_required: "Only the owner can do that.",
+		invitee_banned: "That user is banned here.",
+		storage_quota: "Your storage is full.",
+		message_deleted: "The message was deleted."
+	},
 	unknown: "Something went wrong.",
 	notAllowed: "Not allowed",
 	limitReached: "Limit reached",
 	muted: "Not allowed: the user is muted",
-	mutedUntil: (when) => `You are muted. You can write again ${when}.`
+	bannedUntil: (when) => `You are banned. The ban ends ${when}.`,
+	mutedUntil: (when, reason) => reason === "muted" ? `Not allowed: the user is muted. The mute ends ${when}.` : `You are muted. You can write again ${when}.`
 };
 const general = {
 	back: "Back",
@@ -329,7 +379,7 @@ const general = {
 	connecting: "Connecting…",
 	disconnected: "You are disconnected.",
 	signedOut: "You are signed out.",
-	error: (name, message) => describeError(ERROR_TEXTS, name, message),
+	error: (name, message, details) => describeError(ERROR_TEXTS, name, message, details),
 	online: "Online",
 	away: "Away",
 	dnd: "Busy",
@@ -481,6 +531,14 @@ const USER_EVENTS = [
 ];
 const REVOKED = 4505;
 const DEVICE_LIMIT = 4506;
+const TOKEN_CODES = [
+	101,
+	103,
+	109,
+	4013,
+	4504,
+	4507
+];
 const BLOCK_EVENTS = ["stale", "conversations"];
 const KitContext = /* @__PURE__ */ (0, react.createContext)(void 0);
 const Replacements = /* @__PURE__ */ (0, react.createContext)({});
@@ -561,19 +619,20 @@ function useCurrent(message, onDeleted) {
 }
 function useEnding() {
 	const { state, code, reason = "" } = (0, __muster_react_cjs.useConnection)();
-	const { me } = (0, __muster_react_cjs.useMuster)();
+	const { me, sessionFailure: failure } = (0, __muster_react_cjs.useMuster)();
 	const { strings } = useKit();
 	if (state !== "closed" || me) return void 0;
-	if (reason === "banned") return strings.error("BANNED", reason);
+	if ((failure?.reason ?? reason) === "banned") return strings.error("BANNED", reason, failure);
 	if (code === DEVICE_LIMIT) return strings.error("DEVICE_LIMIT", reason);
-	return code === REVOKED || /^(signed out|$)/.test(reason) ? strings.signedOut : strings.disconnected;
+	return code === REVOKED || failure?.name === "CLOSED" ? strings.signedOut : strings.disconnected;
 }
 function useConnectionProblem() {
-	const { reason } = (0, __muster_react_cjs.useConnection)();
-	const { me } = (0, __muster_react_cjs.useMuster)();
+	const { code = 0, reason } = (0, __muster_react_cjs.useConnection)();
+	const { me, sessionFailure: failure } = (0, __muster_react_cjs.useMuster)();
 	const { strings } = useKit();
 	if (me || !reason) return void 0;
-	return strings.error(/token|unauthorized/i.test(reason) ? "UNAUTHORIZED" : "UNREACHABLE", reason);
+	const hasNoToken = failure && failure.name !== "TypeError";
+	return strings.error(hasNoToken || TOKEN_CODES.includes(code) ? "UNAUTHORIZED" : "UNREACHABLE", reason);
 }
 function useNaming() {
 	const muster = (0, __muster_react_cjs.useMuster)();
@@ -684,7 +743,8 @@ function Badges({ unread = 0, mentions = 0 }) {
 function Placeholder({ view, empty }) {
 	const { strings } = useKit();
 	const { status, error } = view;
-	const text = error ? strings.error(error.name, error.message) : status === "loading" ? strings.loading : empty;
+	const placeholder = status === "loading" ? strings.loading : empty;
+	const text = error ? strings.error(error.name, error.message, error) : placeholder;
 	return /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", {
 		className: "mu-placeholder",
 		role: "status",
@@ -3480,7 +3540,7 @@ function FormDialog({ title, action, disabled, onSubmit, children }) {
 			if (alert.current) showDialog(void 0);
 		} catch (error) {
 			const { name, message } = error;
-			if (alert.current) alert.current.textContent = strings.error(name, message);
+			if (alert.current) alert.current.textContent = strings.error(name, message, error);
 		}
 		busy.current = false;
 	};
@@ -3978,8 +4038,6 @@ function EmojiButton({ label, onPick }) {
 		onClick: (e) => open(e.currentTarget)
 	});
 }
-// src/legacy.ts
-const canSearchMembers = (revision) => revision >= 2;
 // src/ui/membersearch.ts
 const DEBOUNCE_MS$1 = 120;
 const MAX_RESULTS = 20;
@@ -4369,7 +4427,7 @@ function savedPlace(muster, room) {
 const onScreen = /* @__PURE__ */ new WeakSet();
 function NotSent({ room, error }) {
 	const { strings } = useKit();
-	return `${useTitle(conversationAt((0, __muster_react_cjs.useMuster)(), room) ?? (typeof room === "string" ? { room } : room))}: ${strings.notSent} ${strings.error(error.name, error.message)}`;
+	return `${useTitle(conversationAt((0, __muster_react_cjs.useMuster)(), room) ?? (typeof room === "string" ? { room } : room))}: ${strings.notSent} ${strings.error(error.name, error.message, error)}`;
 }
 function useFailureNotice(place) {
 	const muster = (0, __muster_react_cjs.useMuster)();
@@ -4946,7 +5004,7 @@ function Failure({ message }) {
 			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("span", { children: [
 				strings.notSent,
 				" ",
-				error && strings.error(error.name, error.message)
+				error && strings.error(error.name, error.message, error)
 			] }),
 			!isFileLost && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
 				onClick: () => void (0, __muster_stores_cjs.resend)(muster, message).catch(() => {}),
@@ -5251,7 +5309,7 @@ function PendingUpload({ upload, store }) {
 					error && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("small", {
 						className: "mu-error",
 						role: "alert",
-						children: strings.error(error.name, error.message)
+						children: strings.error(error.name, error.message, error)
 					}),
 					attachment && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("small", { children: format.bytes(file.size) }),
 					!attachment && !error && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("progress", {
@@ -7517,8 +7575,8 @@ function ChatProvider(props) {
 		return () => clearTimeout(timer);
 	}, [notice]);
 	const attempt = (0, react.useCallback)((action) => {
-		(async () => action())().catch(({ name, message }) => {
-			if (name !== "CANCELLED") setNotice({ text: latest.current.error(name, message) });
+		(async () => action())().catch((error) => {
+			if (error.name !== "CANCELLED") setNotice({ text: latest.current.error(error.name, error.message, error) });
 		});
 	}, []);
 	const kit = (0, react.useMemo)(() => ({

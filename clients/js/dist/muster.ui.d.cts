@@ -390,6 +390,12 @@ interface Formats {
 }
 /** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. It counts back from the last midnight in UTC. */
 type Bucket = "recently" | "week" | "month" | "long_ago";
+/** The fields of an error that say more than its name. */
+interface ErrorDetails extends Partial<Error> {
+  reason?: string | undefined;
+  until?: number | undefined;
+  data?: unknown;
+}
 declare const texts: {
   message: string;
   send: string;
@@ -503,7 +509,7 @@ declare const texts: {
   connecting: string;
   disconnected: string;
   signedOut: string;
-  error: (name: string, message: string) => string;
+  error: (name: string, message: string, details?: ErrorDetails) => string;
   online: string;
   away: string;
   dnd: string;

@@ -6,7 +6,7 @@ import type { MusterEvents } from "./events.js";
 import { compare } from "./frame.js";
 import { type Identity, changeBetween, isSameIdentity } from "./identity.js";
 import { Input } from "./input.js";
-import { declaredRevision } from "./legacy.js";
+import { declaredRevision, reasonOf } from "./legacy.js";
 import type { PresenceOptions } from "./options.js";
 import { hidden, listen } from "./page.js";
 import { backoff } from "./retry.js";
@@ -311,9 +311,9 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.typists.endAll();
     this.view.lose(Date.now());
   }
-  connectFailed({ message }: MusterError): void {
+  connectFailed(error: MusterError): void {
     this.claims.lose();
-    this.device.refused(message);
+    this.device.refused(reasonOf(error));
   }
   replaced(): "now" | "later" {
     return this.device.replaced();

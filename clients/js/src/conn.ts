@@ -131,6 +131,8 @@ export class Conn {
   cause = "";
   /** The protocol revision of the server. It is 0 for servers that predate the field. */
   revision = 0;
+  /** The error with which the server has answered `connect`. */
+  rejection: MusterError | undefined;
   /** The limits that the server has announced. Servers before 0.4 announce none. */
   limits: wire.SessionLimits | undefined;
   /** The token has been denied a subscription on this socket, so a new token may restore it. */
@@ -362,13 +364,20 @@ export class Conn {
       call.timer = setTimeout(() => this.#queue(id, call), ms);
       return;
     }
-    if (error && call.method === "connect") this.cause = error.message; // the close frame has only a name
+    if (error && call.method === "connect") {
+      this.rejection = new MusterError(error);
+      this.cause = error.message; // the close frame has only a name
+    }
     if (error?.code === BAD_REQUEST && call.method === "connect") { // the close code would ask for a retry
       this.#settle(id, (c) => c.reject(new MusterError(error)));
       this.closeNotice = { code: error.code, reason: error.message ?? "", reconnect: false };
       return this.end(error.code);
     }
-    if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
+    if (error) {
+      const failure = new MusterError(error);
+      if (this.revision) failure.serverRevision = this.revision;
+      return this.#settle(id, (c) => c.reject(failure));
+    }
     const body: object & { done?: boolean } = m[call.method] ?? {};
     call.onPart?.(body as never);
     if (!call.onPart || body.done || SYNC_REPLIES.includes(call.method)) this.#settle(id, (c) => c.resolve(body));

@@ -61,8 +61,8 @@ export class Device {
     return { device_id: this.id, session_id: this.#facade.sessionId || undefined, attempt: this.tab.attempt() };
   }
   /** Handles a rejected `connect`. */
-  refused(reason: string): void {
-    if (reason === "the token is for another device") this.#bound = true;
+  refused(reason: string | undefined): void {
+    if (reason === "wrong_device") this.#bound = true;
   }
   /**
    * Handles another client taking over the session. Returns when to start a new session: "later" means when the page

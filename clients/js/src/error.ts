@@ -22,6 +22,8 @@ export class MusterError extends Error {
   declare data?: unknown;
   /** Other lobbies with a free seat, if a join with `others` was rejected. */
   declare lobbies?: wire.ListedLobby[];
+  /** @internal The protocol revision of the server whose reply this is. */
+  declare serverRevision?: number;
 
   constructor(e: Partial<wire.Error>) {
     super(e.message || e.name || "error");
@@ -35,6 +37,15 @@ export class MusterError extends Error {
     if (e.lobbies) this.lobbies = e.lobbies;
     if (e.users) this.users = e.users;
   }
+}
+
+/** The fields of an error that say more than its name. */
+export interface ErrorDetails extends Partial<Error> {
+  reason?: string | undefined;
+  until?: number | undefined;
+  data?: unknown;
+  /** @internal */
+  serverRevision?: number;
 }
 
 /** @internal Casts a thrown value to an error. It is unchecked: an application callback may throw anything. */

@@ -8,6 +8,7 @@ import { MusterError, asError } from "./error.js";
 import type { Host, LobbyChat } from "./host.js";
 import { DEFAULT_APP, type Identity, NOBODY, changeBetween } from "./identity.js";
 import { IdentityStore } from "./identitystore.js";
+import { reasonOf } from "./legacy.js";
 import { Lobbies } from "./lobbies.js";
 import type { FileWatch } from "./media.js";
 import { loadOccupants } from "./occupants.js";
@@ -447,14 +448,14 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     this.#cache?.flush();
     this.reader.check();
   }
-  discardInvalid(reason: string): boolean {
-    const field = /^connect\.(\w+)/.exec(reason)?.[1];
+  discardInvalid(rejection: MusterError): boolean {
+    const reason = reasonOf(rejection);
     const { deviceId } = this.#options;
-    if (field === "outbox" && this.#outbox) this.#outbox.forget();
-    else if (field === "session_id" && this.#facade.sessionId) this.device.keep("");
-    else if (field === "device_id" && this.device.id !== deviceId) this.device.become(deviceId || undefined);
+    if (reason === "invalid_outbox" && this.#outbox) this.#outbox.forget();
+    else if (reason === "invalid_session_id" && this.#facade.sessionId) this.device.keep("");
+    else if (reason === "invalid_device_id" && this.device.id !== deviceId) this.device.become(deviceId || undefined);
     else return false;
-    this.error(new MusterError({ name: "SPOILED", message: `discarded invalid saved data: ${reason}` }));
+    this.error(new MusterError({ name: "SPOILED", message: `discarded invalid saved data: ${rejection.message}` }));
     return true;
   }
   override ended(error: MusterError): void {

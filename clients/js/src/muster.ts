@@ -74,6 +74,10 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   get transport(): Transport {
     return this.#client.session.transport;
   }
+  /** @internal See `Session.failure`. */
+  get sessionFailure(): MusterError | undefined {
+    return this.#client.session.failure;
+  }
   /** @internal The `caps` claim of the token in use. */
   get caps(): readonly string[] | undefined {
     return this.#client.session.caps;

@@ -59,7 +59,7 @@ export interface Owner extends Pick<Listener, "answered"> {
   /**
    * Discards saved data that caused a rejected `connect`. Returns whether it did, in which case a retry may succeed.
    */
-  discardInvalid?(reason: string): boolean;
+  discardInvalid?(rejection: MusterError): boolean;
   /** Another client has taken over the session. Returns whether to start a new one now, or when the page is visible. */
   replaced(): "now" | "later";
   /** The session has ended with an error, which is `CLOSED` if the application has closed it. */
@@ -72,6 +72,8 @@ export interface Owner extends Pick<Listener, "answered"> {
  * @internal Keeps the client connected. It opens sockets, and decides whether and when to reconnect after losing one.
  */
 export class Session {
+  /** The error that has ended the session. While it is waiting, that of the token function, if that is the cause. */
+  failure: MusterError | undefined;
   #owner: Owner;
   #socket: SocketClass | undefined;
   #url: string | undefined;
@@ -161,6 +163,7 @@ export class Session {
       this.#next = null;
       if (error instanceof FatalError) return this.end(error, { state: "closed", reason: error.message });
       this.#owner.error(error);
+      this.failure = asError(error);
       this.#retry(0, String(asError(error).message), 0);
     }
   }
@@ -281,6 +284,7 @@ export class Session {
       if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
       this.#owner.lost();
     } else return;
+    this.failure = undefined;
     const part = conn.closeNotice;
     const answered = !!part?.code || (code >= 4000 && code !== 4012); // the client reports silence as 4012
     const cause = conn.cause || part?.reason || reason;
@@ -291,7 +295,7 @@ export class Session {
     const causes = [...this.#causes].filter(Boolean).join("; ");
     if (opening && !answered) reason = this.#explainUnreachable(causes || "the connection failed");
     this.#causes.clear();
-    if (opening && this.#owner.discardInvalid?.(reason)) return this.#retry(code, reason);
+    if (opening && conn.rejection && this.#owner.discardInvalid?.(conn.rejection)) return this.#retry(code, reason);
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
     if (code === TOO_FAST && !opening) this.pace.slowDown(); // while connecting, this code can also mean BUSY
@@ -312,7 +316,8 @@ export class Session {
     // With "later", `check` reconnects when the page becomes visible.
     if (what === "renew" && this.#owner.replaced() === "later")
       return this.setConnection({ state: "waiting", code, reason });
-    if (what === "final") return opening && this.conn && code !== REVOKED ? undefined : this.#final(code, reason);
+    if (what === "final" && opening && this.conn && code !== REVOKED) return;
+    if (what === "final") return this.#final(code, reason, conn.rejection);
     this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
   }
 
@@ -345,14 +350,17 @@ export class Session {
       this.setConnection({ state: "waiting", code, reason, retry_at: Date.now() + delay, ordered: !!retryAfterMs });
   }
 
-  #final(code: number, reason: string): void {
+  #final(code: number, reason: string, rejection?: MusterError): void {
     const error = closeError(code, reason, "REFUSED");
+    if (rejection?.reason) error.reason = rejection.reason;
+    if (rejection?.until) error.until = rejection.until;
     this.end(error, { state: "closed", code, reason });
     this.#owner.error(error);
   }
   end(error: MusterError, connection: Connection, code?: number): void {
     this.#token.current = null; // the next connect may be another user's
     this.#ends++;
+    this.failure = error;
     this.drop(code);
     this.#rejectWaiting(error);
     this.connection = connection; // listeners that the owner calls must find the client closed

@@ -108,6 +108,21 @@ test("what was stored and is refused is dropped, each said once", async () => {
   assert.equal(m.events("error").length, 3);
 });
 
+test("the reason of a rejected connect names the stored value to drop", async () => {
+  const storage = new Store();
+  for (const [key, value] of Object.entries({ device: "a b", free: "1" })) storage.setItem(`muster.${key}`, value);
+  const m = reader({ storage });
+  m.connect().catch(() => {});
+  await turn();
+  const s = Socket.all.at(-1);
+  s.open();
+  await turn();
+  const error = { code: 107, name: "BAD_REQUEST", message: "a new wording", reason: "invalid_device_id" };
+  s.say({ id: s.of("connect")[0].id, error });
+  await turn();
+  assert.deepEqual([m.connection.state, m.events("error")[0].name], ["waiting", "SPOILED"]);
+});
+
 test("a device id of the application's that is refused is not replaced", async () => {
   const m = client({ deviceId: "a b" });
   m.connect().catch(() => {});

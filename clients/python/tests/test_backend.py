@@ -45,6 +45,11 @@ def test_a_call_can_have_a_users_rights(api):
     assert caught.value.name == "PERMISSION_DENIED"
 
 
+def test_an_error_has_its_reason_and_end():
+    error = ApiError({"name": "BANNED", "reason": "banned", "until": 9_000_000_000_000})
+    assert (error.reason, error.until) == ("banned", 9_000_000_000_000)
+
+
 def test_a_mistake_never_acts_with_the_backends_rights(api):
     for mistake in (lambda: api.as_user(None), lambda: api.history(".."), lambda: api.as_user(7).events()):
         with pytest.raises(ValueError):

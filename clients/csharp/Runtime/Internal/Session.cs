@@ -279,7 +279,7 @@ namespace Muster.Internal {
 			var again = cause.Reconnect || Codes.EndsToken(code) || (code == Codes.Replaced && link.Followed);
 			if (plain) Dial(); // the subscriptions then follow as commands, and fail individually
 			else if (again) Retry(opening, code, reason, cause.RetryAfterMs);
-			else if (!opening || Link == null) client.Refused(code, reason);
+			else if (!opening || Link == null) client.Refused(code, reason, link.Rejection);
 		}
 
 		/// <summary>Combines the error reply to connect, the disconnect push and the socket's own close.</summary>

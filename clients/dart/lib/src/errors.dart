@@ -24,6 +24,12 @@ final class MusterException implements Exception {
   /// The server's error code, or 0 for an error of the client.
   int get code => reply.code;
 
+  /// Distinguishes errors that have the same [name], for example `room_closed`. It is often empty.
+  String get reason => reply.reason;
+
+  /// When the mute or ban that caused the error ends, in Unix milliseconds, or 0 if it has no end.
+  int get until => reply.until;
+
   /// An explanation for developers.
   String get message => reply.message;
 

@@ -16,9 +16,10 @@ const READY: ViewState = { status: "ready", error: undefined };
 const endings = new WeakMap<Connection, MusterError>();
 
 /** Returns why the client is closed, if it is. The hooks import no code, so it only has the shape of a MusterError. */
-export function endedError({ connection }: Muster): MusterError | undefined {
+export function endedError({ connection, sessionFailure }: Muster): MusterError | undefined {
   const { state, code = 0, reason } = connection;
   if (state !== "closed") return undefined;
+  if (sessionFailure?.reason) return sessionFailure;
   const fields = { name: code ? "REFUSED" : "CLOSED", code, retryable: false, retryAfterMs: 0 };
   const error = endings.get(connection) ?? Object.assign(new Error(reason || "the client was closed"), fields);
   endings.set(connection, error);

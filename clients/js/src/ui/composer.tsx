@@ -65,7 +65,7 @@ function PendingUpload({ upload, store }: { upload: Upload; store: ComposerStore
       {thumbnail ? <img src={thumbnail} alt="" /> : <Icon name="file" />}
       <span className="mu-stack">
         <b>{name}</b>
-        {error && <small className="mu-error" role="alert">{strings.error(error.name, error.message)}</small>}
+        {error && <small className="mu-error" role="alert">{strings.error(error.name, error.message, error)}</small>}
         {attachment && <small>{format.bytes(file.size)}</small>}
         {!attachment && !error && <progress value={progress} aria-label={name} />}
       </span>

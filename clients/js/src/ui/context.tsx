@@ -11,6 +11,7 @@ import { type AllStrings, type Strings, english } from "./strings.js";
 const USER_EVENTS = ["state", "status", "departure"];
 const REVOKED = 4505;
 const DEVICE_LIMIT = 4506;
+const TOKEN_CODES = [101, 103, 109, 4013, 4504, 4507]; // the token is invalid, has expired or allows too little
 const BLOCK_EVENTS = ["stale", "conversations"];
 
 /** What {@link ChatProvider} gives to the components. */
@@ -127,21 +128,22 @@ export function useCurrent(message: Message | undefined, onDeleted: () => void):
 /** Returns what to tell a user whose client has closed without them: they were signed out, or never got in. */
 export function useEnding(): string | undefined {
   const { state, code, reason = "" } = useConnection();
-  const { me } = useMuster();
+  const { me, sessionFailure: failure } = useMuster();
   const { strings } = useKit();
   if (state !== "closed" || me) return undefined;
-  if (reason === "banned") return strings.error("BANNED", reason);
+  if ((failure?.reason ?? reason) === "banned") return strings.error("BANNED", reason, failure);
   if (code === DEVICE_LIMIT) return strings.error("DEVICE_LIMIT", reason);
-  return code === REVOKED || /^(signed out|$)/.test(reason) ? strings.signedOut : strings.disconnected;
+  return code === REVOKED || failure?.name === "CLOSED" ? strings.signedOut : strings.disconnected;
 }
 
 /** Returns why the client has not connected yet, in a user's words. The provider logs the technical reason. */
 export function useConnectionProblem(): string | undefined {
-  const { reason } = useConnection();
-  const { me } = useMuster();
+  const { code = 0, reason } = useConnection();
+  const { me, sessionFailure: failure } = useMuster();
   const { strings } = useKit();
   if (me || !reason) return undefined;
-  return strings.error(/token|unauthorized/i.test(reason) ? "UNAUTHORIZED" : "UNREACHABLE", reason);
+  const hasNoToken = failure && failure.name !== "TypeError"; // with which `fetch` reports a network failure
+  return strings.error(hasNoToken || TOKEN_CODES.includes(code) ? "UNAUTHORIZED" : "UNREACHABLE", reason);
 }
 
 /** Returns a function that names a user. Unlike the components, it works without a {@link ChatProvider}. */

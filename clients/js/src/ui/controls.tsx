@@ -73,7 +73,8 @@ export function Badges({ unread = 0, mentions = 0 }: { unread?: number; mentions
 export function Placeholder({ view, empty }: { view: ViewState; empty: string }): ReactNode {
   const { strings } = useKit();
   const { status, error } = view;
-  const text = error ? strings.error(error.name, error.message) : status === "loading" ? strings.loading : empty;
+  const placeholder = status === "loading" ? strings.loading : empty;
+  const text = error ? strings.error(error.name, error.message, error) : placeholder;
   return <p className="mu-placeholder" role="status">{text}</p>;
 }
 

@@ -101,7 +101,7 @@ export function FormDialog({ title, action, disabled, onSubmit, children }: {
       if (alert.current) showDialog(undefined); // otherwise the user has closed it, and may have opened another
     } catch (error) {
       const { name, message } = error as Error;
-      if (alert.current) alert.current.textContent = strings.error(name, message);
+      if (alert.current) alert.current.textContent = strings.error(name, message, error as Error);
     }
     busy.current = false;
   };

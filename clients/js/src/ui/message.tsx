@@ -149,7 +149,7 @@ function Failure({ message }: { message: MessageData }) {
   const edit = () => composerOf(muster, message).takeBack(message);
   return (
     <div className="mu-failure" role="alert">
-      <span>{strings.notSent} {error && strings.error(error.name, error.message)}</span>
+      <span>{strings.notSent} {error && strings.error(error.name, error.message, error)}</span>
       {!isFileLost && <Button onClick={() => void resend(muster, message).catch(() => {})}>{strings.retry}</Button>}
       {isFileLost && !only && <Button onClick={edit}>{strings.edit}</Button>}
       <Button onClick={() => muster.cancel(message)}>{strings.discard}</Button>

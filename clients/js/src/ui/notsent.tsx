@@ -12,7 +12,7 @@ export const onScreen: WeakSet<ComposerStore> = /* @__PURE__ */ new WeakSet();
 export function NotSent({ room, error }: { room: Place; error: Error }): ReactNode {
   const { strings } = useKit();
   const title = useTitle(conversationAt(useMuster(), room) ?? (typeof room === "string" ? { room } : room));
-  return `${title}: ${strings.notSent} ${strings.error(error.name, error.message)}`;
+  return `${title}: ${strings.notSent} ${strings.error(error.name, error.message, error)}`;
 }
 
 /**

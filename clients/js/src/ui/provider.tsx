@@ -76,8 +76,8 @@ export function ChatProvider(props: ChatProviderProps): ReactNode {
     return () => clearTimeout(timer);
   }, [notice]);
   const attempt = useCallback((action: () => unknown) => {
-    (async () => action())().catch(({ name, message }: Error) => {
-      if (name !== "CANCELLED") setNotice({ text: latest.current.error(name, message) });
+    (async () => action())().catch((error: Error) => {
+      if (error.name !== "CANCELLED") setNotice({ text: latest.current.error(error.name, error.message, error) });
     });
   }, []);
   const kit = useMemo((): ReturnType<typeof useKit> => ({

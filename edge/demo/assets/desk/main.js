@@ -18,7 +18,7 @@ const chosenRole = new URLSearchParams(location.search).get("role") === "agent" 
 
 export const muster = createClient();
 /** @type {typeof english.error} */
-const error = (name, message) => ERRORS[name] ?? english.error(name, message);
+const error = (name, message, details) => ERRORS[name] ?? english.error(name, message, details);
 renderPage("Support desk", { client: muster, strings: { error } }, h(Desk));
 
 function Desk() {

@@ -196,6 +196,7 @@ func errorView(err error) object {
 	view := object{"code": 0, "message": err.Error(), "kept": errors.Is(err, muster.ErrKept)}
 	if e, ok := errors.AsType[*muster.Error](err); ok {
 		view["code"], view["name"] = uint32(e.Code), e.Name
+		view["reason"], view["until"] = e.Reason, max(e.Until.UnixMilli(), 0)
 	} else if errors.Is(err, muster.ErrUserChanged) {
 		view["name"] = "WRONG_USER"
 	} else if errors.Is(err, muster.ErrCastDropped) {

@@ -252,6 +252,7 @@ final class Link implements SocketListener {
   }
 
   void _reject(Call call, MusterException error) {
+    if (call._spec.method == 'connect') rejection = error.reply; // the close can arrive before the call's callback runs
     if (error.code != Codes.rateLimited || !isAccepted || call._spec.method == 'cast') return _fail(call, error);
     final delay = error.reply.retryAfterMs > 0 ? error.reply.retryAfterMs : 1000;
     if (call._subject == null) {

@@ -257,7 +257,6 @@ final class Session {
       onReply: (reply) => _accepted(opened, connect, reply, jumps),
       onError: (error) {
         engine.claims.lose(); // the session may have restarted, and only the reply was lost
-        if (error.code != 0) opened.rejection = error.reply;
         error.code == 0 || error.retryable ? opened.onClose(error.code, error.message) : opened.awaitClose();
       },
     );
@@ -336,7 +335,7 @@ final class Session {
       if (lost.isOpen) _reportLoss(lost, code, reason, wasOpening: wasOpening);
       _retry(code, reason, farewell.retryAfterMs);
     } else if (link == null || code == Codes.revoked) {
-      _refused(code, reason);
+      _refused(code, reason, lost.rejection);
     }
   }
 
@@ -360,10 +359,14 @@ final class Session {
     );
   }
 
-  void _refused(int code, String reason) {
-    final error = _announce(
-      clientError('REFUSED', '${reason.isEmpty ? 'the session has ended' : reason} (code $code)'),
+  void _refused(int code, String reason, ErrorReply? rejection) {
+    final reply = ErrorReply(
+      name: 'REFUSED',
+      message: '${reason.isEmpty ? 'the session has ended' : reason} (code $code)',
+      reason: rejection?.reason ?? '',
+      until: rejection?.until ?? 0,
     );
+    final error = _announce(MusterException(reply));
     final ending = switch (code) {
       Codes.revoked => Ending.signOut,
       Codes.replaced => Ending.close,

@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "لقد حظرت هذا المستخدم.",
     CLOSED: "انقطع الاتصال.",
   },
+  byReason: {
+    room_closed: "هذه الدردشة مغلقة.",
+    member_required: "هذا متاح للأعضاء فقط.",
+    moderator_required: "هذا متاح للمشرفين فقط.",
+    owner_required: "هذا متاح للمالك فقط.",
+    invitee_banned: "هذا المستخدم محظور هنا.",
+    storage_quota: "مساحة التخزين لديك ممتلئة.",
+    message_deleted: "تم حذف الرسالة.",
+  },
   unknown: "حدث خطأ ما.",
   notAllowed: "غير مسموح",
   limitReached: "تم بلوغ الحد",
+  bannedUntil: (when) => `أنت محظور. ينتهي الحظر ${when}.`,
   mutedUntil: (when: string) => `تم كتمك. يمكنك الكتابة مجددًا ${when}.`,
   muted: "تم كتمك هنا.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "رجوع",
   cancel: "إلغاء",
   close: "إغلاق",

@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "Du hast diese Person blockiert.",
     CLOSED: "Die Verbindung ist getrennt.",
   },
+  byReason: {
+    room_closed: "Dieser Chat ist geschlossen.",
+    member_required: "Das können nur Mitglieder.",
+    moderator_required: "Das können nur Moderatoren.",
+    owner_required: "Das kann nur der Inhaber.",
+    invitee_banned: "Diese Person ist hier gesperrt.",
+    storage_quota: "Dein Speicher ist voll.",
+    message_deleted: "Die Nachricht wurde gelöscht.",
+  },
   unknown: "Etwas ist schiefgelaufen.",
   notAllowed: "Nicht erlaubt",
   limitReached: "Limit erreicht",
+  bannedUntil: (when) => `Du bist gesperrt. Die Sperre endet ${when}.`,
   mutedUntil: (when: string) => `Du bist stummgeschaltet. Du kannst ${when} wieder schreiben.`,
   muted: "Du bist hier stummgeschaltet.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "Zurück",
   cancel: "Abbrechen",
   close: "Schließen",

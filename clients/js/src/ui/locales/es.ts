@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "Has bloqueado a este usuario.",
     CLOSED: "No hay conexión.",
   },
+  byReason: {
+    room_closed: "Este chat está cerrado.",
+    member_required: "Solo los miembros pueden hacerlo.",
+    moderator_required: "Solo los moderadores pueden hacerlo.",
+    owner_required: "Solo el propietario puede hacerlo.",
+    invitee_banned: "Ese usuario tiene prohibido el acceso aquí.",
+    storage_quota: "Tu almacenamiento está lleno.",
+    message_deleted: "El mensaje se ha eliminado.",
+  },
   unknown: "Algo salió mal.",
   notAllowed: "No permitido",
   limitReached: "Límite alcanzado",
+  bannedUntil: (when) => `Se te ha prohibido el acceso. Podrás volver ${when}.`,
   mutedUntil: (when: string) => `Te han silenciado. Podrás volver a escribir ${when}.`,
   muted: "Te han silenciado aquí.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "Atrás",
   cancel: "Cancelar",
   close: "Cerrar",

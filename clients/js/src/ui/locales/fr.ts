@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "Vous avez bloqué cet utilisateur.",
     CLOSED: "La connexion est interrompue.",
   },
+  byReason: {
+    room_closed: "Cette discussion est fermée.",
+    member_required: "Seuls les membres peuvent le faire.",
+    moderator_required: "Seuls les modérateurs peuvent le faire.",
+    owner_required: "Seul le propriétaire peut le faire.",
+    invitee_banned: "L’accès est interdit à cet utilisateur.",
+    storage_quota: "Votre espace de stockage est plein.",
+    message_deleted: "Le message a été supprimé.",
+  },
   unknown: "Une erreur s’est produite.",
   notAllowed: "Non autorisé",
   limitReached: "Limite atteinte",
+  bannedUntil: (when) => `L’accès vous est interdit. Vous pourrez revenir ${when}.`,
   mutedUntil: (when: string) => `Vous êtes en sourdine. Vous pourrez de nouveau écrire ${when}.`,
   muted: "Vous êtes en sourdine ici.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "Retour",
   cancel: "Annuler",
   close: "Fermer",

@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "Hai bloccato questo utente.",
     CLOSED: "La connessione è interrotta.",
   },
+  byReason: {
+    room_closed: "Questa chat è chiusa.",
+    member_required: "Solo i membri possono farlo.",
+    moderator_required: "Solo i moderatori possono farlo.",
+    owner_required: "Solo il proprietario può farlo.",
+    invitee_banned: "A questo utente è vietato l’accesso.",
+    storage_quota: "Il tuo spazio di archiviazione è pieno.",
+    message_deleted: "Il messaggio è stato eliminato.",
+  },
   unknown: "Qualcosa è andato storto.",
   notAllowed: "Non consentito",
   limitReached: "Limite raggiunto",
+  bannedUntil: (when) => `Ti è stato vietato l’accesso. Potrai tornare ${when}.`,
   mutedUntil: (when: string) => `Ti hanno silenziato. Potrai scrivere di nuovo ${when}.`,
   muted: "Ti hanno silenziato qui.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "Indietro",
   cancel: "Annulla",
   close: "Chiudi",

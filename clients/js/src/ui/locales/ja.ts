@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "このユーザーをブロックしています。",
     CLOSED: "接続が切れています。",
   },
+  byReason: {
+    room_closed: "このチャットは終了しています。",
+    member_required: "この操作はメンバーのみ行えます。",
+    moderator_required: "この操作はモデレーターのみ行えます。",
+    owner_required: "この操作はオーナーのみ行えます。",
+    invitee_banned: "このユーザーは参加を禁止されています。",
+    storage_quota: "ストレージがいっぱいです。",
+    message_deleted: "メッセージは削除されました。",
+  },
   unknown: "問題が発生しました。",
   notAllowed: "許可されていません",
   limitReached: "上限に達しました",
+  bannedUntil: (when) => `利用が禁止されています。${when}に解除されます。`,
   mutedUntil: (when: string) => `ミュートされています。${when}に再び送信できます。`,
   muted: "ここではミュートされています。",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "戻る",
   cancel: "キャンセル",
   close: "閉じる",

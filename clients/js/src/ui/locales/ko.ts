@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "이 사용자를 차단했습니다.",
     CLOSED: "연결이 끊어졌습니다.",
   },
+  byReason: {
+    room_closed: "종료된 채팅입니다.",
+    member_required: "멤버만 할 수 있습니다.",
+    moderator_required: "운영자만 할 수 있습니다.",
+    owner_required: "소유자만 할 수 있습니다.",
+    invitee_banned: "참여가 금지된 사용자입니다.",
+    storage_quota: "저장 공간이 가득 찼습니다.",
+    message_deleted: "메시지가 삭제되었습니다.",
+  },
   unknown: "문제가 발생했습니다.",
   notAllowed: "허용되지 않음",
   limitReached: "한도 도달",
+  bannedUntil: (when) => `이용이 금지되었습니다. ${when}에 해제됩니다.`,
   mutedUntil: (when: string) => `채팅이 제한되었습니다. ${when}에 다시 보낼 수 있습니다.`,
   muted: "여기에서 채팅이 제한되었습니다.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "뒤로",
   cancel: "취소",
   close: "닫기",

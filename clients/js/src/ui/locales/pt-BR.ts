@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "Você bloqueou este usuário.",
     CLOSED: "Você está sem conexão.",
   },
+  byReason: {
+    room_closed: "Esta conversa está encerrada.",
+    member_required: "Só membros podem fazer isso.",
+    moderator_required: "Só moderadores podem fazer isso.",
+    owner_required: "Só o proprietário pode fazer isso.",
+    invitee_banned: "Esse usuário foi banido daqui.",
+    storage_quota: "Seu armazenamento está cheio.",
+    message_deleted: "A mensagem foi excluída.",
+  },
   unknown: "Algo deu errado.",
   notAllowed: "Não permitido",
   limitReached: "Limite atingido",
+  bannedUntil: (when) => `Seu acesso foi banido. Você poderá voltar ${when}.`,
   mutedUntil: (when: string) => `Silenciaram você. Você poderá escrever de novo ${when}.`,
   muted: "Silenciaram você aqui.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "Voltar",
   cancel: "Cancelar",
   close: "Fechar",

@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "Вы заблокировали этого пользователя.",
     CLOSED: "Нет соединения.",
   },
+  byReason: {
+    room_closed: "Этот чат закрыт.",
+    member_required: "Это доступно только участникам.",
+    moderator_required: "Это доступно только модераторам.",
+    owner_required: "Это доступно только владельцу.",
+    invitee_banned: "Этому пользователю закрыт доступ.",
+    storage_quota: "Ваше хранилище заполнено.",
+    message_deleted: "Сообщение удалено.",
+  },
   unknown: "Что-то пошло не так.",
   notAllowed: "Запрещено",
   limitReached: "Достигнут лимит",
+  bannedUntil: (when) => `Вам закрыт доступ. Вы сможете вернуться ${when}.`,
   mutedUntil: (when: string) => `Вам запрещено писать. Вы снова сможете писать ${when}.`,
   muted: "Вам запрещено писать здесь.",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "Назад",
   cancel: "Отмена",
   close: "Закрыть",

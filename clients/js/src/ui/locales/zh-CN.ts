@@ -32,15 +32,25 @@ const errors: ErrorTexts = {
     BLOCKED: "你已屏蔽该用户。",
     CLOSED: "连接已断开。",
   },
+  byReason: {
+    room_closed: "此聊天已关闭。",
+    member_required: "仅成员可执行此操作。",
+    moderator_required: "仅管理员可执行此操作。",
+    owner_required: "仅群主可执行此操作。",
+    invitee_banned: "该用户在此处已被封禁。",
+    storage_quota: "你的存储空间已满。",
+    message_deleted: "消息已被删除。",
+  },
   unknown: "出错了。",
   notAllowed: "不允许此操作",
   limitReached: "已达上限",
+  bannedUntil: (when) => `你已被封禁，${when}解除。`,
   mutedUntil: (when: string) => `你已被禁言，${when}可再次发言。`,
   muted: "你在此处已被禁言。",
 };
 
 export const strings: AllStrings = {
-  error: (name, message) => describeError(errors, name, message),
+  error: (name, message, details) => describeError(errors, name, message, details),
   back: "返回",
   cancel: "取消",
   close: "关闭",

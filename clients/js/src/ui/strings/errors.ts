@@ -1,15 +1,8 @@
-const MUTED = /^the user is muted(?: for another (\d+) ms)?$/;
+import type { ErrorDetails } from "../../error.js";
+import { detailsOf } from "../../legacy.js";
+
 /** Matches text for developers: a socket's URL, a duration or a UUID. */
 const INTERNALS = /wss?:\/\/|\d ms\b|[\da-f]{8}-[\da-f]{4}-/;
-/**
- * Matches those of the server's refusals that have internals. A moderation hook's reason has the same error name and
- * must be shown, so each pattern is narrow.
- */
-const TECHNICAL_REFUSALS = [
-  /^(room|lobby|send|settings)\.\S+: |\bonly the backend can |^rejected by the moderation hook$/,
-  /(^|: )the token (does not allow|is restricted to) /,
-  /^\S+ is not invited$|^users cannot be added to a lobby |^no member owns this lobby/,
-];
 /** The names of the errors of the server, the client and the runtime. An app's own `Error` is meant for its user. */
 const TECHNICAL = /^[A-Z_]+$|.Error$/;
 
@@ -22,17 +15,29 @@ const SYNONYMS: Record<string, string> = {
   TOKEN_EXPIRED: "UNAUTHORIZED",
 };
 
+/** The reasons that have a fixed text of their own. */
+type PlainReason =
+  | "room_closed"
+  | "member_required"
+  | "moderator_required"
+  | "owner_required"
+  | "invitee_banned"
+  | "storage_quota"
+  | "message_deleted";
+
 /** The text of errors in one language. */
 export interface ErrorTexts {
   locale: string;
   byName: Record<string, string>;
+  byReason: Record<PlainReason, string>;
   unknown: string;
-  /** It is followed by a moderation hook's reason. */
+  /** It is followed by a moderation hook's text. */
   notAllowed: string;
   limitReached: string;
   muted: string;
   /** `when` is such as "in 10 minutes". */
-  mutedUntil(when: string): string;
+  mutedUntil(when: string, reason: "muted" | "room_muted"): string;
+  bannedUntil(when: string): string;
 }
 
 function formatWait(ms: number, locale: string): string {
@@ -43,14 +48,34 @@ function formatWait(ms: number, locale: string): string {
   return hours < 48 ? format.format(hours, "hour") : format.format(Math.ceil(hours / 24), "day");
 }
 
-/** Returns what to tell a user about an error. It includes the error's own message only if that is fit for users. */
-export function describeError(texts: ErrorTexts, name: string, message = ""): string {
-  const known = texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
+/** Returns the text for an error's reason, if it has one. */
+function describeReason(texts: ErrorTexts, { reason = "", until = 0, data }: ErrorDetails): string | undefined {
+  const left = until - Date.now();
+  const when = left > 0 && formatWait(left, texts.locale);
+  switch (reason) {
+    case "muted":
+    case "room_muted":
+      return when ? texts.mutedUntil(when, reason) : texts.muted;
+    case "banned":
+    case "room_banned":
+      return when ? texts.bannedUntil(when) : texts.byName.BANNED;
+    case "room_full":
+      return texts.byName.FULL;
+    case "moderated": {
+      const { text } = Object(data);
+      return text ? `${texts.notAllowed}: ${text}` : undefined;
+    }
+    default:
+      return texts.byReason[reason as PlainReason];
+  }
+}
+
+/** Returns what to tell a user about an error. It repeats only the app's own text, and never Muster's English. */
+export function describeError(texts: ErrorTexts, name: string, message = "", details?: ErrorDetails): string {
+  const byReason = describeReason(texts, detailsOf(name, message, details));
+  const known = byReason ?? texts.byName[name] ?? texts.byName[SYNONYMS[name] ?? ""];
   if (known) return known;
-  const muted = MUTED.exec(message);
-  if (muted) return muted[1] ? texts.mutedUntil(formatWait(Number(muted[1]), texts.locale)) : texts.muted;
   if (name === "LIMIT_EXCEEDED") return texts.limitReached;
-  const hasReason = message && !TECHNICAL_REFUSALS.some((pattern) => pattern.test(message));
-  if (name === "PERMISSION_DENIED") return hasReason ? `${texts.notAllowed}: ${message}` : texts.notAllowed;
+  if (name === "PERMISSION_DENIED") return texts.notAllowed;
   return (!TECHNICAL.test(name) && !INTERNALS.test(message) && message) || texts.unknown;
 }

@@ -1,3 +1,4 @@
+import type { ErrorDetails } from "../../error.js";
 import type { wire } from "../../index.js";
 import { type ErrorTexts, describeError } from "./errors.js";
 
@@ -29,11 +30,24 @@ const ERRORS: Record<string, string> = {
 const ERROR_TEXTS: ErrorTexts = {
   locale: "en",
   byName: ERRORS,
+  byReason: {
+    room_closed: "The chat has been closed.",
+    member_required: "Only members can do that.",
+    moderator_required: "Only moderators can do that.",
+    owner_required: "Only the owner can do that.",
+    invitee_banned: "That user is banned here.",
+    storage_quota: "Your storage is full.",
+    message_deleted: "The message was deleted.",
+  },
   unknown: "Something went wrong.",
   notAllowed: "Not allowed",
   limitReached: "Limit reached",
   muted: "Not allowed: the user is muted",
-  mutedUntil: (when) => `You are muted. You can write again ${when}.`,
+  bannedUntil: (when) => `You are banned. The ban ends ${when}.`,
+  mutedUntil: (when, reason) =>
+    reason === "muted"
+      ? `Not allowed: the user is muted. The mute ends ${when}.`
+      : `You are muted. You can write again ${when}.`,
 };
 
 export const general = {
@@ -56,8 +70,9 @@ export const general = {
   connecting: "Connecting…",
   disconnected: "You are disconnected.",
   signedOut: "You are signed out.",
-  /** `name` is an error's stable name, and `message` is its English description. */
-  error: (name: string, message: string): string => describeError(ERROR_TEXTS, name, message),
+  /** `name` is an error's stable name, `message` its English description, and `details` has `reason` and `until`. */
+  error: (name: string, message: string, details?: ErrorDetails): string =>
+    describeError(ERROR_TEXTS, name, message, details),
 
   // Presence.
   online: "Online",

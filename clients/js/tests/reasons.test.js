@@ -1,0 +1,33 @@
+// The kit describes an error by its reason, whatever its wording.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { strings as german } from "muster-client/ui/locales/de";
+
+const denial = (message, details) => german.error("PERMISSION_DENIED", message, details);
+
+test("a translation describes an error by its reason", () => {
+  const until = Date.now() + 3 * 3_600_000;
+  for (const [details, want] of [
+    [{ reason: "room_closed" }, "Dieser Chat ist geschlossen."],
+    [{ reason: "muted", until }, "Du bist stummgeschaltet. Du kannst in 3 Stunden wieder schreiben."],
+    [{ reason: "room_muted" }, "Du bist hier stummgeschaltet."],
+    [{ reason: "room_muted", until: 1 }, "Du bist hier stummgeschaltet."],
+    [{ reason: "room_banned", until }, "Du bist gesperrt. Die Sperre endet in 3 Stunden."],
+    [{ reason: "moderated", data: { text: "Keine Links" } }, "Nicht erlaubt: Keine Links"],
+    [{ reason: "moderated" }, "Nicht erlaubt"],
+    [{ reason: "of_a_later_release" }, "Nicht erlaubt"],
+    [{ serverRevision: 3 }, "Nicht erlaubt"],
+  ])
+    assert.equal(denial("a new wording", details), want);
+  assert.equal(german.error("BANNED", "", { reason: "invitee_banned" }), "Diese Person ist hier gesperrt.");
+});
+
+test("a translation does not repeat the English of a server without reasons", () => {
+  for (const [message, want] of [
+    ["the room is closed", "Dieser Chat ist geschlossen."],
+    ["only moderators can pin and unpin messages", "Das können nur Moderatoren."],
+    ["not allowed in a direct room", "Nicht erlaubt"],
+    ["Keine Links", "Nicht erlaubt: Keine Links"],
+  ])
+    assert.equal(denial(message, { serverRevision: 2 }), want);
+});
