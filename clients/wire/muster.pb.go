@@ -25257,7 +25257,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xf1\xb2\x01\n" +
+	"\x04NONE\x10\x02\"ݲ\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -25414,9 +25414,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0ethreads_unread\x18\xa5\x01 \x01(\v2\x18.muster.v1.UnreadThreadsB\xd3\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x018\x01\xa2\xb5\x18\xba\x01\n" +
 	"\x0eunread-threads\x12\x1aGET /v1/users/{id}/threads\x1a2List a user's followed threads with unread replies\"QReturns them from all of the user's conversations, the latest unread reply first.J\x05rooms\xf0\xb6\x18\x04H\x00R\x0ethreads.unread\x12\xc6\x01\n" +
 	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.ThreadReadB\x89\x01\x9a\xb5\x18\x1c\b\x03\x10\x02\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\athreads\xa0\x01\x01\xa2\xb5\x18e\n" +
-	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userR\x05roomsH\x00R\vthread.read\x12\x83\x03\n" +
-	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\xd0\x02\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa0\x01\x02\xa2\xb5\x18\xaa\x02\n" +
-	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomR\rrooms lobbiesZ\n" +
+	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userR\x05roomsH\x00R\vthread.read\x12\xfa\x02\n" +
+	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\xc7\x02\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa0\x01\x02\xa2\xb5\x18\xa1\x02\n" +
+	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.R\rrooms lobbiesZ\n" +
 	"close-roomb\x04roomj\aas {as}r\x0fsettings.closedH\x00R\broom.set\x12\xe6\x02\n" +
 	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xb3\x02\x9a\xb5\x181\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x04\x10\x01Z\x1cmessages conversations stale\xa0\x01\x01\xa2\xb5\x18\xf9\x01\n" +
 	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomR\rrooms lobbiesZ\bend-roomb\x04roomj\aas {as}H\x00R\broom.end\x12\x82\x02\n" +
@@ -25469,9 +25469,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"lobby.move\x12\xb0\x01\n" +
 	"\vlobby_turns\x18\xad\x02 \x01(\v2\x15.muster.v1.LobbyTurnsBt\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x018\x01\xa2\xb5\x18\\\n" +
 	"\n" +
-	"user-turns\x12\x18GET /v1/users/{id}/turns\x1a+List the games in which it is a user's turnJ\alobbies\xf0\xb6\x18\x04H\x00R\vlobby.turns\x12\xe0\x01\n" +
-	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenB\xa4\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x93\x01\n" +
-	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenR\alobbiesH\x00R\vlobby.token\x12\xe8\x01\n" +
+	"user-turns\x12\x18GET /v1/users/{id}/turns\x1a+List the games in which it is a user's turnJ\alobbies\xf0\xb6\x18\x04H\x00R\vlobby.turns\x12\xd5\x01\n" +
+	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenB\x99\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x88\x01\n" +
+	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.R\alobbiesH\x00R\vlobby.token\x12\xe8\x01\n" +
 	"\n" +
 	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\xaf\x01\x9a\xb5\x18#\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x0emessages stale`\x01\xa0\x01\x02\xa2\xb5\x18\x83\x01\n" +
 	"\x04seat\x12\x1bPOST /v1/rooms/{room}/seats\x1a0Move members between teams or update member data\"#All changes are applied atomically.R\alobbiesH\x00R\n" +

@@ -56,19 +56,6 @@ func (a *API) endRoom(ctx context.Context, in *endRoomRequest) (empty, error) {
 	return empty{}, err
 }
 
-type setRequest struct {
-	RoomPath
-	Body inRoom[wire.RoomSet, *wire.RoomSet]
-}
-
-func (a *API) setRoom(ctx context.Context, in *setRequest) (out reply[wire.RoomState, *wire.RoomState], err error) {
-	m := in.Body.of
-	m.Room = in.Room
-	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}})
-	out.of = r.GetRoomSet()
-	return out, err
-}
-
 // listScheduled sends `scheduled` without fields, so that a GET cannot change a message.
 func (a *API) listScheduled(
 	ctx context.Context, in *UserPath,

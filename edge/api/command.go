@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -36,12 +37,6 @@ func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Co
 	}
 	*from = x.From.Caller
 	return x.err
-}
-
-// runForResponse runs a command and waits for its outcome. It returns the core node's last response.
-func (a *API) runForResponse(ctx context.Context, from request.Caller, c *wire.Command) (*link.Down, error) {
-	x := a.runCommand(ctx, from, c)
-	return x.Response, x.err
 }
 
 // sendCommand runs a command as a user or, if user is empty, as the backend itself, and returns its reply.
@@ -80,8 +75,9 @@ type httpCommand struct {
 	api *API
 	ctx context.Context
 
-	reply *wire.Reply
-	err   error
+	reply     *wire.Reply
+	err       error
+	rejection *wire.Error // err as the pipeline has reported it
 }
 
 func (x *httpCommand) Call(up *link.Up) (*link.Down, error) { return x.api.call(x.ctx, up) }
@@ -125,10 +121,28 @@ func (*httpCommand) Refusal(d *link.Down) *wire.Error {
 }
 
 func (x *httpCommand) Finish(reply *wire.Reply, err *wire.Error) {
-	x.reply = reply
+	x.reply, x.rejection = reply, err
 	if err != nil {
 		x.err = errorOf(err)
 	}
+}
+
+// markRefused sets an error on the rows of the users for whom the command has hit a limit. It has succeeded for all
+// others, unless the result is an error.
+func (x *httpCommand) markRefused(rows []Result) error {
+	limit := x.rejection
+	if x.Response != nil {
+		limit = request.SocketRefusal(x.Response)
+	}
+	if len(limit.GetUsers()) == 0 {
+		return x.err
+	}
+	for i := range rows {
+		if slices.Contains(limit.Users, rows[i].User) {
+			rows[i].Error = errorOf(limit)
+		}
+	}
+	return nil
 }
 
 // refusalOf returns the error in a core node's response, or nil if it reports success.

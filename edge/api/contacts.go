@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/base64"
 	"net/http"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -126,11 +125,11 @@ func (a *API) listContacts(ctx context.Context, in *contactsRequest) (contactsRe
 	}
 	from := request.Caller{User: in.ID, Linearizable: in.Linearizable}
 	m := &wire.Contacts{After: after, Limit: uint32(in.Limit)}
-	down, err := a.runForResponse(ctx, from, &wire.Command{Method: &wire.Command_Contacts{Contacts: m}})
-	if err != nil {
-		return contactsReply{}, err
+	x := a.runCommand(ctx, from, &wire.Command{Method: &wire.Command_Contacts{Contacts: m}})
+	if x.err != nil {
+		return contactsReply{}, x.err
 	}
-	answer := down.GetAnswer()
+	answer := x.Response.GetAnswer()
 	reply := contactsReply{Contacts: make([]ContactRow, 0, len(answer.Contacts))}
 	for _, r := range answer.Contacts {
 		row := contactRow(r)
@@ -259,23 +258,10 @@ func (a *API) setBlocks(ctx context.Context, in *relationRequest) (results, erro
 		}
 	}
 	if len(change.Add)+len(change.Remove) > 0 {
-		down, err := a.runForResponse(ctx, request.Caller{User: in.ID},
-			&wire.Command{Method: &wire.Command_Block{Block: change}})
-		if err != nil && len(down.GetResult().GetRefused()) == 0 {
-			return results{}, err
-		}
-		markRefused(out, down.GetResult())
+		c := &wire.Command{Method: &wire.Command_Block{Block: change}}
+		err = a.runCommand(ctx, request.Caller{User: in.ID}, c).markRefused(out)
 	}
-	return results{Results: out}, nil
-}
-
-// markRefused sets an error on the rows that the shard rejected because of a limit.
-func markRefused(rows []Result, acted *link.Result) {
-	for i := range rows {
-		if slices.Contains(acted.GetRefused(), rows[i].User) {
-			rows[i].Error = Fail(wire.CodeLimitExceeded, 0, "exceeds the limit on %s", acted.Message)
-		}
-	}
+	return results{Results: out}, err
 }
 
 func (a *API) invalidateGraph(ctx context.Context, in *UserPath) (empty, error) {

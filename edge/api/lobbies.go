@@ -57,10 +57,3 @@ func (a *API) listLobbies(
 	out.of = r.GetLobbyList()
 	return out, err
 }
-
-func (a *API) joinToken(ctx context.Context, in *RoomPath) (out reply[wire.JoinToken, *wire.JoinToken], err error) {
-	m := &wire.LobbyToken{Room: in.Room}
-	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyToken{LobbyToken: m}})
-	out.of = r.GetLobbyToken()
-	return out, err
-}

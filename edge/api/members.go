@@ -105,10 +105,9 @@ func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err 
 	}
 	c := &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}}
 	x := a.runCommand(ctx, request.Caller{User: in.User}, c)
-	if x.err != nil && len(x.Response.GetResult().GetRefused()) == 0 { // otherwise only the refused users have failed
-		return out, x.err
+	if err := x.markRefused(out.Results); err != nil {
+		return out, err
 	}
-	markRefused(out.Results, x.Response.GetResult())
 	out.room = cmp.Or(x.reply, request.Of(c).Reply(c, x.Response)).GetRoomAdd()
 	if out.room.GetRoom() == "" { // the error of a relayed command has no state
 		get := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: in.Room}}}

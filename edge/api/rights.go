@@ -14,7 +14,6 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/pipeline"
 	"muster/edge/request"
@@ -115,12 +114,7 @@ func (x *httpCommand) relay() {
 		return
 	}
 	x.From.Rights = pipeline.Relayed
-	reply, err := x.api.cfg.Relay(x.From, proto.CloneOf(x.Command))
-	if len(err.GetUsers()) > 0 { // the command has succeeded for all other users
-		limit := strings.TrimPrefix(err.Message, "exceeds the limit on ")
-		x.Response = &link.Down{Body: &link.Down_Result{Result: &link.Result{Refused: err.Users, Message: limit}}}
-	}
-	x.Finish(reply, err)
+	x.Finish(x.api.cfg.Relay(x.From, proto.CloneOf(x.Command)))
 }
 
 // readAsClient relays a read that the API otherwise answers with queries of its own.

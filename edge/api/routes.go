@@ -539,7 +539,16 @@ func (a *API) addCommandRoutes() {
 		OperationID: "set-room", Method: "POST", Path: "/v1/rooms/{room}", Tags: []string{"persistent rooms"},
 		Summary:     "Update a room's settings and document",
 		Description: "With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.",
-	}, a.setRoom)
+		RequestBody: commandBody(new(wire.RoomSet), "room", "user"),
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		Body command[wire.RoomSet, *wire.RoomSet]
+	}) (reply[wire.RoomState, *wire.RoomState], error) {
+		m := in.Body.message()
+		m.Room = in.Room
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}})
+		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomSet()}, err
+	})
 
 	handle(a, access.Writes(access.Rooms|access.Lobbies).LoggedAs(access.Log{
 		What: "end-room", Target: "room", Detail: []string{"as {as}"},
@@ -891,7 +900,14 @@ func (a *API) addCommandRoutes() {
 		OperationID: "lobby-token", Method: "POST", Path: "/v1/lobbies/{room}/token", Tags: []string{"lobbies"},
 		Summary:     "Get a member's join token for the game server",
 		Description: "The token is valid for one minute.",
-	}, a.joinToken)
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+	}) (reply[wire.JoinToken, *wire.JoinToken], error) {
+		m := new(wire.LobbyToken)
+		m.Room = in.Room
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyToken{LobbyToken: m}})
+		return reply[wire.JoinToken, *wire.JoinToken]{r.GetLobbyToken()}, err
+	})
 
 	handle(a, access.Writes(access.Lobbies), huma.Operation{
 		OperationID: "seat", Method: "POST", Path: "/v1/rooms/{room}/seats", Tags: []string{"lobbies"},

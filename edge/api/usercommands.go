@@ -86,8 +86,8 @@ func (a *API) device(ctx context.Context, in *deviceRequest) (empty, error) {
 		return empty{}, a.applyOnce(ctx, &link.Act{User: in.ID, What: &link.Act_Device{Device: dead}})
 	}
 	from := request.Caller{User: in.ID, Device: in.Device}
-	_, err := a.runForResponse(ctx, from, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{
+	x := a.runCommand(ctx, from, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{
 		Provider: b.Provider, Token: b.Token, Forget: b.Forget, ClientId: b.ClientID,
 	}}})
-	return empty{}, err
+	return empty{}, x.err
 }
