@@ -2162,6 +2162,7 @@ type Act struct {
 	Sessionless      bool              `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
 	Keyed            bool              `protobuf:"varint,610,opt,name=keyed,proto3" json:"keyed,omitempty"`                                              // the ID is a hash of the content, so a retry may write its JSON differently; since 0.6
 	Cancel           bool              `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied
+	CancelWith       *Veto             `protobuf:"bytes,640,opt,name=cancel_with,json=cancelWith,proto3" json:"cancel_with,omitempty"`                   // for a user: that rejection, without a command. A node of 0.5 records CONFLICT instead.
 	BlockedBy        []string          `protobuf:"bytes,232,rep,name=blocked_by,json=blockedBy,proto3" json:"blocked_by,omitempty"`                      // see Standing and request.NeedsBlockers
 	Enter            *RoomCommand      `protobuf:"bytes,210,opt,name=enter,proto3" json:"enter,omitempty"`                                               // with room: an enter to apply with the reply, if the command seats user in a lobby
 	unknownFields    protoimpl.UnknownFields
@@ -2659,6 +2660,13 @@ func (x *Act) GetCancel() bool {
 		return x.Cancel
 	}
 	return false
+}
+
+func (x *Act) GetCancelWith() *Veto {
+	if x != nil {
+		return x.CancelWith
+	}
+	return nil
 }
 
 func (x *Act) GetBlockedBy() []string {
@@ -12660,7 +12668,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xc3\x11\n" +
+	"\t_inactive\"\xf8\x11\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -12730,7 +12738,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\bresender\x18S \x01(\v2\x15.muster.link.ResenderR\bresender\x12 \n" +
 	"\vsessionless\x18Z \x01(\bR\vsessionless\x12\x15\n" +
 	"\x05keyed\x18\xe2\x04 \x01(\bR\x05keyed\x12\x17\n" +
-	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x1e\n" +
+	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x123\n" +
+	"\vcancel_with\x18\x80\x05 \x01(\v2\x11.muster.link.VetoR\n" +
+	"cancelWith\x12\x1e\n" +
 	"\n" +
 	"blocked_by\x18\xe8\x01 \x03(\tR\tblockedBy\x12/\n" +
 	"\x05enter\x18\xd2\x01 \x01(\v2\x18.muster.link.RoomCommandR\x05enterB\x06\n" +
@@ -13832,135 +13842,136 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	105, // 71: muster.link.Act.evidence:type_name -> muster.link.Evidence
 	115, // 72: muster.link.Act.party:type_name -> muster.link.Companion
 	19,  // 73: muster.link.Act.resender:type_name -> muster.link.Resender
-	68,  // 74: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	128, // 75: muster.link.Veto.command:type_name -> muster.v1.Command
-	0,   // 76: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 77: muster.link.Result.code:type_name -> muster.link.Code
-	27,  // 78: muster.link.Result.published:type_name -> muster.link.Published
-	24,  // 79: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	130, // 80: muster.link.Result.reply:type_name -> muster.v1.Reply
-	73,  // 81: muster.link.Result.entered:type_name -> muster.link.RoomReply
-	24,  // 82: muster.link.SetContact.row:type_name -> muster.link.ContactRow
-	24,  // 83: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	24,  // 84: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	34,  // 85: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	33,  // 86: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	28,  // 87: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	26,  // 88: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	22,  // 89: muster.link.Transfer.set_contact:type_name -> muster.link.SetContact
-	0,   // 90: muster.link.TransferDone.code:type_name -> muster.link.Code
-	38,  // 91: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	40,  // 92: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	39,  // 93: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 94: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 95: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	68,  // 96: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	40,  // 97: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
-	43,  // 98: muster.link.Audience.rules:type_name -> muster.link.Rule
-	44,  // 99: muster.link.Audience.grants:type_name -> muster.link.Grant
-	53,  // 100: muster.link.View.devices:type_name -> muster.link.Device
-	54,  // 101: muster.link.Row.view:type_name -> muster.link.View
-	55,  // 102: muster.link.Views.rows:type_name -> muster.link.Row
-	54,  // 103: muster.link.Change.views:type_name -> muster.link.View
-	54,  // 104: muster.link.Remask.views:type_name -> muster.link.View
-	54,  // 105: muster.link.SelfView.view:type_name -> muster.link.View
-	42,  // 106: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	45,  // 107: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	50,  // 108: muster.link.SelfView.standing:type_name -> muster.link.Standing
-	50,  // 109: muster.link.Resight.standing:type_name -> muster.link.Standing
-	6,   // 110: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	65,  // 111: muster.link.Announce.watched:type_name -> muster.link.Watched
-	66,  // 112: muster.link.Announce.seen:type_name -> muster.link.Seen
-	68,  // 113: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	76,  // 114: muster.link.Announce.follows:type_name -> muster.link.Follow
-	2,   // 115: muster.link.Announce.departures:type_name -> muster.link.Up
-	71,  // 116: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 117: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	72,  // 118: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	70,  // 119: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	72,  // 120: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
-	126, // 121: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
-	72,  // 122: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 123: muster.link.RoomReply.code:type_name -> muster.link.Code
-	72,  // 124: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	91,  // 125: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	72,  // 126: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	72,  // 127: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	72,  // 128: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	131, // 129: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	131, // 130: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	131, // 131: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 132: muster.link.Following.code:type_name -> muster.link.Code
-	132, // 133: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	132, // 134: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	132, // 135: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	133, // 136: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	87,  // 137: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	134, // 138: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	135, // 139: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	89,  // 140: muster.link.Find.quick:type_name -> muster.link.Quick
-	136, // 141: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	137, // 142: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	122, // 143: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	123, // 144: muster.link.Ask.explain:type_name -> muster.link.Explain
-	118, // 145: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	119, // 146: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	120, // 147: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	117, // 148: muster.link.Ask.sights:type_name -> muster.link.Sights
-	116, // 149: muster.link.Ask.naming:type_name -> muster.link.Naming
-	113, // 150: muster.link.Ask.consent:type_name -> muster.link.Consent
-	110, // 151: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	79,  // 152: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	81,  // 153: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	83,  // 154: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	133, // 155: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	92,  // 156: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	91,  // 157: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	106, // 158: muster.link.Ask.erased:type_name -> muster.link.Erased
-	108, // 159: muster.link.Ask.settle:type_name -> muster.link.Settle
-	107, // 160: muster.link.Ask.removal:type_name -> muster.link.Removal
-	98,  // 161: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	96,  // 162: muster.link.Ask.games:type_name -> muster.link.GamesQuery
-	88,  // 163: muster.link.Ask.find:type_name -> muster.link.Find
-	114, // 164: muster.link.Ask.party:type_name -> muster.link.Party
-	99,  // 165: muster.link.Ask.relay:type_name -> muster.link.Relay
-	103, // 166: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	101, // 167: muster.link.Ask.census:type_name -> muster.link.Census
-	97,  // 168: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	104, // 169: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	125, // 170: muster.link.Ask.export:type_name -> muster.link.Export
-	109, // 171: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	16,  // 172: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	95,  // 173: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
-	138, // 174: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	124, // 175: muster.link.Relay.answer:type_name -> muster.link.Answer
-	100, // 176: muster.link.Relay.post:type_name -> muster.link.Post
-	101, // 177: muster.link.Relay.census:type_name -> muster.link.Census
-	139, // 178: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	140, // 179: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	141, // 180: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 181: muster.link.Answer.code:type_name -> muster.link.Code
-	55,  // 182: muster.link.Answer.rows:type_name -> muster.link.Row
-	127, // 183: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	24,  // 184: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	121, // 185: muster.link.Answer.events:type_name -> muster.link.Event
-	112, // 186: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	111, // 187: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	142, // 188: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	132, // 189: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	143, // 190: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	90,  // 191: muster.link.Answer.found:type_name -> muster.link.Found
-	144, // 192: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	105, // 193: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	115, // 194: muster.link.Answer.party:type_name -> muster.link.Companion
-	93,  // 195: muster.link.Answer.channels:type_name -> muster.link.Channel
-	59,  // 196: muster.link.Answer.self:type_name -> muster.link.SelfView
-	102, // 197: muster.link.Answer.counted:type_name -> muster.link.Counted
-	198, // [198:198] is the sub-list for method output_type
-	198, // [198:198] is the sub-list for method input_type
-	198, // [198:198] is the sub-list for extension type_name
-	198, // [198:198] is the sub-list for extension extendee
-	0,   // [0:198] is the sub-list for field type_name
+	15,  // 74: muster.link.Act.cancel_with:type_name -> muster.link.Veto
+	68,  // 75: muster.link.Act.enter:type_name -> muster.link.RoomCommand
+	128, // 76: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 77: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 78: muster.link.Result.code:type_name -> muster.link.Code
+	27,  // 79: muster.link.Result.published:type_name -> muster.link.Published
+	24,  // 80: muster.link.Result.contact:type_name -> muster.link.ContactRow
+	130, // 81: muster.link.Result.reply:type_name -> muster.v1.Reply
+	73,  // 82: muster.link.Result.entered:type_name -> muster.link.RoomReply
+	24,  // 83: muster.link.SetContact.row:type_name -> muster.link.ContactRow
+	24,  // 84: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	24,  // 85: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	34,  // 86: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	33,  // 87: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	28,  // 88: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	26,  // 89: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	22,  // 90: muster.link.Transfer.set_contact:type_name -> muster.link.SetContact
+	0,   // 91: muster.link.TransferDone.code:type_name -> muster.link.Code
+	38,  // 92: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	40,  // 93: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	39,  // 94: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 95: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 96: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	68,  // 97: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	40,  // 98: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
+	43,  // 99: muster.link.Audience.rules:type_name -> muster.link.Rule
+	44,  // 100: muster.link.Audience.grants:type_name -> muster.link.Grant
+	53,  // 101: muster.link.View.devices:type_name -> muster.link.Device
+	54,  // 102: muster.link.Row.view:type_name -> muster.link.View
+	55,  // 103: muster.link.Views.rows:type_name -> muster.link.Row
+	54,  // 104: muster.link.Change.views:type_name -> muster.link.View
+	54,  // 105: muster.link.Remask.views:type_name -> muster.link.View
+	54,  // 106: muster.link.SelfView.view:type_name -> muster.link.View
+	42,  // 107: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	45,  // 108: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	50,  // 109: muster.link.SelfView.standing:type_name -> muster.link.Standing
+	50,  // 110: muster.link.Resight.standing:type_name -> muster.link.Standing
+	6,   // 111: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	65,  // 112: muster.link.Announce.watched:type_name -> muster.link.Watched
+	66,  // 113: muster.link.Announce.seen:type_name -> muster.link.Seen
+	68,  // 114: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	76,  // 115: muster.link.Announce.follows:type_name -> muster.link.Follow
+	2,   // 116: muster.link.Announce.departures:type_name -> muster.link.Up
+	71,  // 117: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 118: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	72,  // 119: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	70,  // 120: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	72,  // 121: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
+	126, // 122: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
+	72,  // 123: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 124: muster.link.RoomReply.code:type_name -> muster.link.Code
+	72,  // 125: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	91,  // 126: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	72,  // 127: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	72,  // 128: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	72,  // 129: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	131, // 130: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	131, // 131: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	131, // 132: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 133: muster.link.Following.code:type_name -> muster.link.Code
+	132, // 134: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	132, // 135: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	132, // 136: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	133, // 137: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	87,  // 138: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	134, // 139: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	135, // 140: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	89,  // 141: muster.link.Find.quick:type_name -> muster.link.Quick
+	136, // 142: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	137, // 143: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	122, // 144: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	123, // 145: muster.link.Ask.explain:type_name -> muster.link.Explain
+	118, // 146: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	119, // 147: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	120, // 148: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	117, // 149: muster.link.Ask.sights:type_name -> muster.link.Sights
+	116, // 150: muster.link.Ask.naming:type_name -> muster.link.Naming
+	113, // 151: muster.link.Ask.consent:type_name -> muster.link.Consent
+	110, // 152: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	79,  // 153: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	81,  // 154: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	83,  // 155: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	133, // 156: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	92,  // 157: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	91,  // 158: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	106, // 159: muster.link.Ask.erased:type_name -> muster.link.Erased
+	108, // 160: muster.link.Ask.settle:type_name -> muster.link.Settle
+	107, // 161: muster.link.Ask.removal:type_name -> muster.link.Removal
+	98,  // 162: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	96,  // 163: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	88,  // 164: muster.link.Ask.find:type_name -> muster.link.Find
+	114, // 165: muster.link.Ask.party:type_name -> muster.link.Party
+	99,  // 166: muster.link.Ask.relay:type_name -> muster.link.Relay
+	103, // 167: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	101, // 168: muster.link.Ask.census:type_name -> muster.link.Census
+	97,  // 169: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	104, // 170: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	125, // 171: muster.link.Ask.export:type_name -> muster.link.Export
+	109, // 172: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	16,  // 173: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
+	95,  // 174: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
+	138, // 175: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	124, // 176: muster.link.Relay.answer:type_name -> muster.link.Answer
+	100, // 177: muster.link.Relay.post:type_name -> muster.link.Post
+	101, // 178: muster.link.Relay.census:type_name -> muster.link.Census
+	139, // 179: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	140, // 180: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	141, // 181: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 182: muster.link.Answer.code:type_name -> muster.link.Code
+	55,  // 183: muster.link.Answer.rows:type_name -> muster.link.Row
+	127, // 184: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	24,  // 185: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	121, // 186: muster.link.Answer.events:type_name -> muster.link.Event
+	112, // 187: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	111, // 188: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	142, // 189: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	132, // 190: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	143, // 191: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	90,  // 192: muster.link.Answer.found:type_name -> muster.link.Found
+	144, // 193: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	105, // 194: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	115, // 195: muster.link.Answer.party:type_name -> muster.link.Companion
+	93,  // 196: muster.link.Answer.channels:type_name -> muster.link.Channel
+	59,  // 197: muster.link.Answer.self:type_name -> muster.link.SelfView
+	102, // 198: muster.link.Answer.counted:type_name -> muster.link.Counted
+	199, // [199:199] is the sub-list for method output_type
+	199, // [199:199] is the sub-list for method input_type
+	199, // [199:199] is the sub-list for extension type_name
+	199, // [199:199] is the sub-list for extension extendee
+	0,   // [0:199] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }

@@ -1,7 +1,6 @@
 package shard
 
 import (
-	"cmp"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -67,10 +66,7 @@ func (k *DurableKind) admit(key core.Key, in *kernel.Input) (link.Code, string) 
 func (s *Shard) decodeCommand(act *link.Act, in *kernel.Input) bool {
 	in.User, in.Backend, in.Command = act.User, act.Session == "", act.Request()
 	if veto := act.GetVeto(); veto != nil {
-		in.Veto = kernel.Reply{
-			Code: core.Code(cmp.Or(veto.Code, link.Code_DENIED)), Message: veto.Message,
-			Reason: veto.Reason, Until: veto.Until, Data: veto.Data,
-		}
+		in.Veto = Vetoed(veto)
 	}
 	if in.Command == nil {
 		in.Command = &wire.Command{} // which every actor rejects as unknown
@@ -113,7 +109,7 @@ func (d *durable) execute(step *DurableStep, now time.Time) (rejection []row.Wri
 	case stale && !step.In.Resumed:
 		step.In.Veto = StaleID()
 	case act.GetCancel() && !step.In.Resumed:
-		step.In.Veto = Cancelled()
+		step.In.Veto = Vetoed(nil)
 	}
 	if k.spec.Prepare != nil {
 		k.spec.Prepare(step, now)

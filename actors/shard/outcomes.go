@@ -2,6 +2,7 @@ package shard
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
@@ -76,9 +77,14 @@ func StaleID() kernel.Reply {
 	return kernel.Reject(core.IDExpired, "client_id is older than the last %d rejected requests", kernel.MaxOutcomes)
 }
 
-// Cancelled is the reply to a request that its caller has cancelled before any copy was applied.
-func Cancelled() kernel.Reply {
-	return kernel.Reject(core.Conflict, "the request was cancelled").Because(wire.ReasonCancelled)
+// Vetoed is the reply to a request that was stopped before any copy was applied: by an edge node's veto or, if that is
+// nil, by its caller.
+func Vetoed(v *link.Veto) kernel.Reply {
+	if v == nil {
+		return kernel.Reject(core.Conflict, "the request was cancelled").Because(wire.ReasonCancelled)
+	}
+	code := core.Code(cmp.Or(v.Code, link.Code_DENIED))
+	return kernel.Reply{Code: code, Message: v.Message, Reason: v.Reason, Until: v.Until, Data: v.Data}
 }
 
 // Replay returns the rejection in an outcome.

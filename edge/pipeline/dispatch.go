@@ -43,6 +43,15 @@ func (p *Pipeline) dispatch(x *Execution) {
 	}
 }
 
+// reject ends a valid command with an error, unless its owner has already applied a copy.
+func (x *Execution) reject(err *wire.Error) {
+	if x.Command.GetRoomJoin().Seeks() {
+		x.newJoin().Reject(err)
+	} else {
+		x.RejectThroughOwner(x.From.Caller, err)
+	}
+}
+
 func (x *Execution) newJoin() *lobby.Join {
 	return &lobby.Join{
 		Run: &x.Run, From: x.From.Caller, Only: x.From.Only, Directory: x.Transport.Call, Session: x.From.Occupant,

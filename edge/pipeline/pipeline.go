@@ -72,8 +72,10 @@ func (p *Pipeline) Resume(x *Execution) bool {
 		p.dispatch(x)
 		return true
 	}
-	x.Approve(x.From.Caller, content, func() {
-		if !x.From.Client.Lost() { // nothing would end what the command starts
+	x.Approve(x.From.Caller, content, func(err *wire.Error) {
+		if err != nil {
+			x.reject(err)
+		} else if !x.From.Client.Lost() { // nothing would end what the command starts
 			p.dispatch(x)
 		}
 	})

@@ -86,7 +86,7 @@ func (p *Pipeline) enforceStanding(x *Execution) (answered bool) {
 	c, muted := x.Command, p.Mute(x.From.Standing, "user")
 	switch {
 	case x.Restriction != nil:
-		x.RejectThroughOwner(x.From.Caller, x.Restriction)
+		x.reject(x.Restriction)
 	case muted == nil || x.From.Client == nil:
 		return false
 	case c.GetRoomEnter().GetInfoOnly():
@@ -101,7 +101,7 @@ func (p *Pipeline) enforceStanding(x *Execution) (answered bool) {
 	case c.GetTyping() != nil: // as under a room's mute, it is dropped
 		x.Transport.Finish(request.Of(c).Done(c), nil)
 	default:
-		x.RejectThroughOwner(x.From.Caller, muted)
+		x.reject(muted)
 	}
 	return true
 }

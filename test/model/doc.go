@@ -27,6 +27,7 @@
 //	campaign_test.go                   the long run of `make model`
 //	retry_test.go                      which violations allow another attempt
 //	bugs_test.go                       an injected bug for each rule
+//	pipeline*                          every command through every transport, under a mute, ban or revocation
 //	random_test.go                     choosing steps, and helpers for generators and openings
 //	commands_users_test.go, commands_rooms_test.go, commands_messages_test.go, commands_lobbies_test.go,
 //	commands_moderation_test.go, commands_files_test.go, commands_profiles_test.go, commands_threads_test.go,

@@ -127,7 +127,7 @@ func encodeReply(k core.Key, up *link.Up, r *presence.Reply) *link.Down {
 			return nil
 		}
 		out := &link.Result{Call: b.Act.Call, Code: link.Code(r.Code), Message: r.Message, Conn: b.Act.Conn,
-			Reason: r.Reason, Refused: r.Refused}
+			Reason: r.Reason, Until: r.Until, Refused: r.Refused}
 		if p := r.Published; p != nil {
 			out.Published = &link.Published{Epoch: p.Epoch, Offset: p.Offset, At: core.Millis(p.At),
 				Duplicate: p.Duplicate}

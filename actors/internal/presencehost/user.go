@@ -311,7 +311,7 @@ func (u *user) execute(
 	case stale && !applied:
 		return u.skip(shard.StaleID(), now), extras{}
 	case act.GetCancel() && deduplicated && !applied:
-		out = u.skip(shard.Cancelled(), now)
+		out = u.skip(shard.Vetoed(act.CancelWith), now)
 	case attempt == nil:
 		out = u.state.Step(now, in)
 	default:
@@ -319,6 +319,7 @@ func (u *user) execute(
 	}
 	if out.Reply.Code != presence.OK {
 		reply := &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message, Reason: out.Reply.Reason}
+		reply.Until = out.Reply.Until
 		return out, extras{writes: outcomes.RecordRejection(&request, reply, now)}
 	}
 	if slices.ContainsFunc(out.Records, is[presence.Erased]) {
@@ -334,6 +335,6 @@ func (u *user) execute(
 // skip answers an input without applying it. The user still takes a step, because the shard counts one for each input.
 func (u *user) skip(r kernel.Reply, now time.Time) presence.Output {
 	out := u.state.Step(now, presence.Wake{})
-	out.Reply = presence.Reply{Code: r.Code, Message: r.Message, Reason: r.Reason}
+	out.Reply = presence.Reply{Code: r.Code, Message: r.Message, Reason: r.Reason, Until: r.Until}
 	return out
 }

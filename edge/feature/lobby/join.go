@@ -78,6 +78,24 @@ func (j *Join) Start() {
 	}
 }
 
+// Reject ends a join that names no room with an error. It finds the lobby first, which knows of an earlier copy.
+func (j *Join) Reject(err *wire.Error) {
+	run, c := j.Run, proto.CloneOf(j.Run.Command)
+	var found *link.Down
+	run.Transport.Offload(func() { found = j.Directory.locate(j.From, c.GetRoomJoin()) }, func() {
+		room := found.GetAnswer().GetFound().GetRoom()
+		switch failure := run.Transport.Refusal(found); {
+		case failure.GetRetryable():
+			run.Transport.Finish(nil, failure)
+		case failure != nil || !j.Only.Has(room):
+			run.Transport.Finish(nil, err)
+		default:
+			c.GetRoomJoin().Room, run.Command = room, c
+			run.RejectThroughOwner(j.From, err)
+		}
+	})
+}
+
 // advance runs a stage. When its outcome arrives, the stage's after method picks the next one.
 func (j *Join) advance(next stage) {
 	run, transport, join := j.Run, j.Run.Transport, j.command.GetRoomJoin()

@@ -78,18 +78,12 @@ func (check *ContentCheck) Ask() *wire.Error {
 	return err
 }
 
-// Approve calls then if the hook approves the content of the run's command, and otherwise ends the run.
-func (r *Run) Approve(from request.Caller, check *ContentCheck, then func()) {
+// Approve asks the hook about the content of the run's command, and passes its error, or nil, to then.
+func (r *Run) Approve(from request.Caller, check *ContentCheck, then func(*wire.Error)) {
 	r.Transport.Hold() // or the caller's next command could overtake this one
 	ask := func() {
 		var err *wire.Error
-		r.Transport.Offload(func() { err = check.Ask() }, func() {
-			if err == nil {
-				then()
-			} else {
-				r.RejectThroughOwner(from, err)
-			}
-		})
+		r.Transport.Offload(func() { err = check.Ask() }, func() { then(err) })
 	}
 	chunk := r.Command.GetAppend()
 	if chunk == nil {
@@ -122,9 +116,5 @@ func messageOf(chunk *wire.Append, response *link.Down) (*wire.RoomMessage, *wir
 // that can record the rejection.
 func (r *Run) RejectThroughOwner(from request.Caller, err *wire.Error) {
 	r.Route(from, r.Command)
-	if len(r.Messages) == 1 && r.Messages[0].GetAct().GetCommand() != nil && !r.Command.GetRoomJoin().Seeks() {
-		r.reject(vetoCode(err), err)
-	} else {
-		r.Transport.Finish(nil, err)
-	}
+	r.reject(vetoCode(err), err)
 }

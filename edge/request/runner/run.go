@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"slices"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -131,10 +132,14 @@ func (r *Run) FinishAfter(fill func(*wire.Reply) *wire.Error) {
 // copy has already succeeded, and can keep a later one from succeeding. It returns false if the owner need not be
 // asked, because the error is temporary or the command has no client ID.
 func (r *Run) veto(code link.Code, err *wire.Error) bool {
-	if err.Retryable || len(r.Messages[0].GetAct().GetId()) == 0 {
+	unrecorded := func(m *link.Up) bool { return !m.GetAct().CanVeto() }
+	if err.Retryable || len(r.Messages) == 0 || slices.ContainsFunc(r.Messages, unrecorded) {
 		return false
 	}
-	r.Messages[0], r.vetoed = r.Messages[0].Vetoed(code, err), err
+	for i, m := range r.Messages {
+		r.Messages[i] = m.Vetoed(code, err)
+	}
+	r.vetoed = err
 	return true
 }
 
