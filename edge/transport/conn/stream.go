@@ -87,6 +87,8 @@ func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request) *wire.Erro
 	srv.limitSendBuffer(nc)
 	t := &stream{Conn: nc, secret: rand.Text()}
 	s.nc.Conn = t
+	t.reading.Lock() // a connect pauses the socket too, and would lose its reply to the Resume below
+	defer t.reading.Unlock()
 	s.Pause() // until the response header is written
 	srv.Count.Accepted.Add(1)
 	if !s.register() {
