@@ -52,6 +52,18 @@ func TestKeyedRequestsAreComparedByValue(t *testing.T) {
 			t.Errorf("want each message once, as it was first written: %s", history)
 		}
 	})
+	t.Run("a retry may use the client_id in the reply instead", func(t *testing.T) {
+		first := wantKeyed(t, n, "switch", send+` {"body":1}`, "^200")
+		id := regexp.MustCompile(`"client_id":"[^"]+"`).FindString(first)
+		wantKeyed(t, n, "", send+` {"body":1,`+id+"}", regexp.QuoteMeta(first))
+	})
+	t.Run("a mute does not change the outcome", func(t *testing.T) {
+		const relayed = send + `?user=ann&rights=user {"body":%s}`
+		wantKeyed(t, n, "", "PUT /v1/users/ann/mute", "^200")
+		wantKeyed(t, n, "muted", fmt.Sprintf(relayed, written), "^403")
+		wantKeyed(t, n, "", "DELETE /v1/users/ann/mute", "^200")
+		wantKeyed(t, n, "muted", fmt.Sprintf(relayed, rewritten), "^403")
+	})
 	t.Run("a rejection is final however the retry is written", func(t *testing.T) {
 		const early = `POST /v1/rooms/team:b/messages {"body":%s}`
 		wantKeyed(t, n, "early", fmt.Sprintf(early, written), "^404")

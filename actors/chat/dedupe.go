@@ -19,7 +19,7 @@ const ephemeralFor = 600_000
 func (s *Step) dispatchOnce() kernel.Reply {
 	first := &kernel.DedupeRecord{}
 	switch known := s.room.Exists() && s.readDedupeRecord(first); {
-	case known && first.Digest != s.In.Digest:
+	case known && core.IsReuse(first.Digest, s.In.Digest):
 		return kernel.RejectReusedID()
 	case first.Rejected:
 		return kernel.Reject(core.Full, "the lobby already rejected this join")
@@ -43,7 +43,7 @@ func (s *Step) dispatchOnce() kernel.Reply {
 func (s *Step) WasApplied() bool {
 	first := &kernel.DedupeRecord{}
 	known := !s.In.ClientID.IsZero() && s.room.Exists() && s.readDedupeRecord(first)
-	return known && first.Digest == s.In.Digest && !first.Rejected
+	return known && !core.IsReuse(first.Digest, s.In.Digest) && !first.Rejected
 }
 
 // KeepRejection records the rejection of the current join under its client ID, so that a retry is rejected too.
@@ -80,7 +80,7 @@ func (s *Step) answerOwnRetry() (_ kernel.Reply, isRetry bool) {
 	switch known := maybeKnown && s.readDedupeRecord(first); {
 	case known && first.At < s.head.CreatedAt:
 		return kernel.Reject(core.IDExpired, "client_id was used in a room that has ended"), true
-	case known && first.Digest != s.In.Digest:
+	case known && core.IsReuse(first.Digest, s.In.Digest):
 		return kernel.RejectReusedID(), true
 	case first.Offset != 0:
 		return s.replyWithEntry(wire.WrittenBy(s.In.Command).ClientID, first.Offset, first.At), true

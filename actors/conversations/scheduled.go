@@ -121,7 +121,7 @@ func (s *schedule) handleSend(in *kernel.Input) kernel.Reply {
 	}
 	record, row := &kernel.DedupeRecord{}, kernel.DedupeRow("", in.ClientID)
 	switch known, stored := s.rows.Get(row, record), checkStored(in, m.Body); {
-	case known && record.Digest != in.Digest:
+	case known && core.IsReuse(record.Digest, in.Digest):
 		return kernel.RejectReusedID()
 	case known:
 	case !in.Veto.OK():

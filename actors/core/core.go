@@ -205,3 +205,10 @@ func FromMillis(ms int64) time.Time {
 func VersionAt(now time.Time, version uint64) uint64 {
 	return max(version, uint64(max(now.UnixMicro(), 0)))
 }
+
+// KeyedDigest is the digest of a request whose client ID is derived from its content, and so cannot be reused.
+const KeyedDigest uint64 = 1<<64 - 1
+
+// IsReuse reports whether a request differs from the first one with its client ID, given their digests. A caller may
+// retry a keyed request under the client ID in its reply.
+func IsReuse(first, digest uint64) bool { return first != digest && first != KeyedDigest }

@@ -24,7 +24,7 @@ func (s *step) reserve() kernel.Reply {
 	in, env := s.in, kernel.EnvOf[Env](s.in)
 	record, row := &kernel.DedupeRecord{}, kernel.DedupeRow(in.User, in.ClientID)
 	switch known := s.rows.Get(row, record); {
-	case known && record.Digest != in.Digest:
+	case known && core.IsReuse(record.Digest, in.Digest):
 		return kernel.RejectReusedID()
 	case known:
 		u := newUpload(in, record.At)

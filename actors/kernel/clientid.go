@@ -61,7 +61,7 @@ func Deduplicate(now int64, in *Input, rows core.Rows, out *Output, apply, repea
 		return in.Veto
 	case in.Resumed:
 	case rows.Get(row, record):
-		if record.Digest != in.Digest {
+		if core.IsReuse(record.Digest, in.Digest) {
 			return RejectReusedID()
 		}
 		return repeat(record)

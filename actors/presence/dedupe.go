@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"muster/actors/core"
 )
 
 const (
@@ -98,7 +100,7 @@ func (u *User) lookUpID(sender string, id ID, stored *Known) *Known {
 // checkDuplicate returns a reply and true if the ID has been used before or is outside the dedupe window.
 func (u *User) checkDuplicate(now int64, in *Publish) (Reply, bool) {
 	if k := u.lookUpID(in.Sender, in.ID, in.Known); k != nil {
-		if k.Digest != in.Digest {
+		if core.IsReuse(k.Digest, in.Digest) {
 			return Reply{Code: IDReused, Message: "client_id was already used with a different body"}, true
 		}
 		return publishedReply(in.Sender, *k, true), true

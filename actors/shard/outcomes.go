@@ -205,7 +205,7 @@ func (r *Request) row() core.Row {
 // ContentDigest returns the hash by which an owner tells a retry from a reused client ID. A keyed ID cannot be reused.
 func ContentDigest(content string, keyed bool) uint64 {
 	if keyed {
-		return 0
+		return core.KeyedDigest
 	}
 	return Digest(content)
 }

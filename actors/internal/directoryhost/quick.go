@@ -53,7 +53,7 @@ func (h *Host) findQuick(q *shard.Query, find *link.Find, now time.Time) {
 	case age > maxPinAge || age < -maxPinAhead:
 		refusal = directory.Refusal{Code: core.IDExpired,
 			Message: "the timestamp in client_id is too far from server time"}
-	case known && pin.Digest != digest:
+	case known && core.IsReuse(pin.Digest, digest):
 		refusal = directory.Refusal{Code: core.IDReused, Message: "client_id was used for another join"}
 	case earlier != nil:
 		r := outcomes.Replay(earlier)
