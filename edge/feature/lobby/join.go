@@ -154,7 +154,7 @@ func (j *Join) afterFind(found *link.Down) stage {
 func (j *Join) turnedAway() bool {
 	switch wire.Code(j.err.GetCode()) {
 	case wire.CodeFull, wire.CodeLocked, wire.CodeBanned, wire.CodeWrongBuild, wire.CodeUnknownTarget, wire.CodeExpired:
-		return !j.Run.Vetoed() // or else it was the party that failed
+		return !j.Run.Vetoed() && j.err.Reason != wire.ReasonBanned // the party and a ban from the app apply to all
 	}
 	return false
 }
