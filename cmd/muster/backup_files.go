@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -16,9 +17,44 @@ import (
 	"muster/persistence"
 )
 
+// readFunc consumes a full backup and its increments.
+type readFunc func([]persistence.BackupFile) (persistence.Summary, error)
+
+// backupReader reads the backup that a command names, from a location or from files.
+type backupReader struct {
+	cmd    *cobra.Command
+	source *storedBackup // supplies the ledger; nil if there is no location
+}
+
+func (r *backupReader) fromLocation(args []string, label string, read readFunc) (sum persistence.Summary, err error) {
+	if r.source, err = openStoredBackup(r.cmd, args); err != nil {
+		return sum, err
+	}
+	defer r.source.location.Close()
+	fmt.Fprintln(r.cmd.ErrOrStderr(), label, r.source.describe())
+	return r.source.read(label, read)
+}
+
+// fromArgs also accepts files. noLedger describes what the command would do without a location.
+func (r *backupReader) fromArgs(args []string, label, noLedger string,
+	read readFunc) (sum persistence.Summary, err error) {
+	if namesLocation(args) {
+		return r.fromLocation(args, label, read)
+	}
+	if err := rejectLocationFlags(r.cmd); err != nil {
+		return sum, err
+	}
+	if hasBackupLocation(r.cmd) {
+		if r.source, err = listBackups(r.cmd, nil); err != nil {
+			return sum, fmt.Errorf("%w; to %s, unset backup-location", err, noLedger)
+		}
+		defer r.source.location.Close()
+	}
+	return readBackups(r.cmd, label, args, read)
+}
+
 // readBackups opens the named backups and passes them to read, showing progress.
-func readBackups(cmd *cobra.Command, label string, names []string,
-	read func([]persistence.BackupFile) (persistence.Summary, error)) (sum persistence.Summary, err error) {
+func readBackups(cmd *cobra.Command, label string, names []string, read readFunc) (sum persistence.Summary, err error) {
 	if i := slices.Index(names, "-"); i >= 0 && slices.Contains(names[i+1:], "-") {
 		return sum, usageErrorf(cmd, "only one backup can come from standard input")
 	}

@@ -153,6 +153,15 @@ func hasBackupLocation(cmd *cobra.Command) bool {
 	return cfg.BackupLocation != "" || err != nil && cmd.Flags().Changed("config")
 }
 
+// seriesOf returns the series of a backup that has been read, or "", and whether the ledger reaches back to it.
+func (b *storedBackup) seriesOf(cluster string, takenAt time.Time) (series string, complete bool) {
+	if b.chain != nil {
+		return b.chain.Newest().Series, true
+	}
+	// The time of a scheduled backup is just after the one in its header.
+	return b.catalog.SeriesAt(takenAt.Add(time.Second), cluster)
+}
+
 // describe names the backup exactly enough to select it again.
 func (b *storedBackup) describe() string {
 	newest := b.chain.Newest()
@@ -175,8 +184,7 @@ func (b *storedBackup) track(label string) (count func(n int), stop func()) {
 }
 
 // read is readBackups for the files of the chain.
-func (b *storedBackup) read(label string,
-	read func([]persistence.BackupFile) (persistence.Summary, error)) (sum persistence.Summary, err error) {
+func (b *storedBackup) read(label string, read readFunc) (sum persistence.Summary, err error) {
 	count, stop := b.track(label)
 	defer stop()
 	err = b.location.ReadChain(b.cmd.Context(), b.chain, b.ids, count, func(files []persistence.BackupFile) error {

@@ -70,7 +70,7 @@ func (r *rehearsal) run(args []string) (err error) {
 	}
 	defer os.RemoveAll(r.dir)
 	began := time.Now()
-	sum, err := r.fromLocation(args)
+	sum, err := r.fromLocation(args, "restoring", r.restore)
 	if err != nil {
 		return err
 	}

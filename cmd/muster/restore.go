@@ -45,11 +45,7 @@ Muster tells clients to fetch their state again.`,
 			}
 			defer endWithSignal(cmd)()
 			r.cmd = cmd
-			restore := r.fromFiles
-			if namesLocation(args) {
-				restore = r.fromLocation
-			}
-			sum, err := restore(args)
+			sum, err := r.fromArgs(args, "restoring", "restore without later erasures and revocations", r.restore)
 			if err != nil && cmd.Context().Err() != nil {
 				return faultf("interrupted by a signal; nothing was restored")
 			}
@@ -78,10 +74,9 @@ Muster tells clients to fetch their state again.`,
 
 // restorer restores a backup, together with the ledger of later erasures and revocations.
 type restorer struct {
-	cmd *cobra.Command
+	backupReader
 	dir string
 
-	source     *storedBackup // supplies the ledger; nil if there is no location
 	ledgerErr  error
 	ledgerNote string
 	skipped    []*ledger.Period
@@ -107,28 +102,6 @@ func parsePeriod(text string, now time.Time) (*ledger.Period, error) {
 	return &ledger.Period{From: from.UnixMilli(), To: min(to.UnixMilli(), now.UnixMilli())}, nil
 }
 
-func (r *restorer) fromLocation(args []string) (sum persistence.Summary, err error) {
-	if r.source, err = openStoredBackup(r.cmd, args); err != nil {
-		return sum, err
-	}
-	defer r.source.location.Close()
-	fmt.Fprintln(r.cmd.ErrOrStderr(), "restoring", r.source.describe())
-	return r.source.read("restoring", r.restore)
-}
-
-func (r *restorer) fromFiles(names []string) (sum persistence.Summary, err error) {
-	if err := rejectLocationFlags(r.cmd); err != nil {
-		return sum, err
-	}
-	if hasBackupLocation(r.cmd) {
-		if r.source, err = listBackups(r.cmd, nil); err != nil {
-			return sum, fmt.Errorf("%w; to restore without later erasures and revocations, unset backup-location", err)
-		}
-		defer r.source.location.Close()
-	}
-	return readBackups(r.cmd, "restoring", names, r.restore)
-}
-
 func (r *restorer) restore(files []persistence.BackupFile) (persistence.Summary, error) {
 	reserved, err := bootstrap.ReservedNode(r.dir)
 	if err != nil {
@@ -147,17 +120,14 @@ func (r *restorer) restore(files []persistence.BackupFile) (persistence.Summary,
 
 // readLedger implements persistence.Options.Pending.
 func (r *restorer) readLedger(origin persistence.BackupOrigin) ([]byte, error) {
-	b, at, series, complete := r.source, time.UnixMilli(origin.TakenAt), "", true
-	switch {
-	case b == nil:
+	b := r.source
+	if b == nil {
 		r.ledgerNote = "warning: without backup-location, later erasures and revocations are not applied; repeat " +
 			"them yourself"
 		return nil, nil
-	case b.chain != nil:
-		series = b.chain.Newest().Series
-	default: // the time of a scheduled backup is just after the one in its header
-		series, complete = b.catalog.SeriesAt(at.Add(time.Second), origin.Cluster)
 	}
+	at := time.UnixMilli(origin.TakenAt)
+	series, complete := b.seriesOf(origin.Cluster, at)
 	var records []backups.Record
 	if series != "" {
 		var err error

@@ -24,13 +24,13 @@ were erased since the backup stay erased. The exit code is 1 if anything else, s
 // roomRestorer is muster restore --room.
 type roomRestorer struct {
 	archiver.Restore
-	cmd  *cobra.Command
+	backupReader
 	room string
 }
 
 // addRoomRestore adds --room and the flags that belong to it.
 func addRoomRestore(cmd *cobra.Command) {
-	r, restoreAll := &roomRestorer{cmd: cmd}, cmd.RunE
+	r, restoreAll := &roomRestorer{backupReader: backupReader{cmd: cmd}}, cmd.RunE
 	cmd.Long += "\n\n" + restoreRoomHelp
 	cmd.Example += "\n  muster restore --config muster.yaml --at 2h --room team:general\n" +
 		"  muster restore sunday.backup --room team:general --as team:general-sunday"
@@ -100,43 +100,22 @@ func (r *roomRestorer) run(args []string) error {
 }
 
 // readBackup extracts the room, and adds the later erasures that the backup location has, if there is one.
-func (r *roomRestorer) readBackup(args []string) (err error) {
-	var source *storedBackup
-	var sum persistence.Summary
+func (r *roomRestorer) readBackup(args []string) error {
 	read := func(files []persistence.BackupFile) (persistence.Summary, error) {
 		sum, err := r.From.Read(files)
 		return sum, fault(err)
 	}
-	if namesLocation(args) {
-		if source, err = openStoredBackup(r.cmd, args); err != nil {
-			return err
-		}
-		defer source.location.Close()
-		fmt.Fprintln(r.cmd.ErrOrStderr(), "reading", source.describe())
-		if sum, err = source.read("reading", read); err != nil {
-			return err
-		}
-		return r.addStored(source, source.chain.Newest().Series, sum)
-	}
-	if err := rejectLocationFlags(r.cmd); err != nil {
+	sum, err := r.fromArgs(args, "reading", "apply only the erasures that the cluster knows", read)
+	if err != nil || r.source == nil {
 		return err
 	}
-	if hasBackupLocation(r.cmd) {
-		if source, err = listBackups(r.cmd, nil); err != nil {
-			return fmt.Errorf("%w; to apply only the erasures that the cluster knows, unset backup-location", err)
-		}
-		defer source.location.Close()
-	}
-	if sum, err = readBackups(r.cmd, "reading", args, read); err != nil || source == nil {
-		return err
-	}
-	at := time.UnixMilli(sum.TakenAt).Add(time.Second) // as in restorer.readLedger
-	series, _ := source.catalog.SeriesAt(at, sum.Cluster)
-	return r.addStored(source, series, sum)
+	defer r.source.location.Close()
+	return r.addStored(r.source, sum)
 }
 
 // addStored reads the ledger, for a cluster that is not the one in which the users were erased, and the room's files.
-func (r *roomRestorer) addStored(source *storedBackup, series string, sum persistence.Summary) error {
+func (r *roomRestorer) addStored(source *storedBackup, sum persistence.Summary) error {
+	series, _ := source.seriesOf(sum.Cluster, time.UnixMilli(sum.TakenAt))
 	if series == "" {
 		return nil
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"iter"
 	"strings"
 	"time"
 
@@ -29,18 +27,9 @@ func fail(code persistence.Code, format string, args ...any) error {
 
 // store holds a location's files. Keys are paths with slashes.
 type store interface {
-	// Put stores a file, which appears only once it is complete and durable.
-	Put(ctx context.Context, key string, body io.Reader) error
-	// GetFrom opens a file at an offset. The error matches fs.ErrNotExist if there is no such file.
-	GetFrom(ctx context.Context, key string, offset int64) (io.ReadCloser, error)
-	// List yields the files below a prefix, which ends with a slash, in any order.
-	List(ctx context.Context, prefix string) iter.Seq2[bucket.Object, error]
-	// Delete succeeds if there is no such file.
-	Delete(ctx context.Context, key string) error
+	owner.Place
 	// deleteUnfinished deletes what interrupted calls of Put below a prefix left behind before a time.
 	deleteUnfinished(ctx context.Context, prefix string, before time.Time) error
-	// Age returns how long ago a listed file was written.
-	Age(bucket.Object) time.Duration
 	// KeepsDeleted reports whether Delete is known to leave the content behind.
 	KeepsDeleted(ctx context.Context) bool
 	Close()

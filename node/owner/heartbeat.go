@@ -34,10 +34,15 @@ const (
 
 // Place is a backup location or a file bucket. Its methods are those of bucket.Bucket.
 type Place interface {
+	// Put stores a file, which appears only once it is complete and durable.
 	Put(ctx context.Context, key string, body io.Reader) error
+	// GetFrom opens a file at an offset. The error matches fs.ErrNotExist if there is no such file.
 	GetFrom(ctx context.Context, key string, offset int64) (io.ReadCloser, error)
+	// List yields the files below a prefix, which ends with a slash, in any order.
 	List(ctx context.Context, prefix string) iter.Seq2[bucket.Object, error]
+	// Delete succeeds if there is no such file.
 	Delete(ctx context.Context, key string) error
+	// Age returns how long ago a listed file was written.
 	Age(bucket.Object) time.Duration
 }
 
