@@ -15,7 +15,7 @@ import (
 
 // importBatch applies a part of an archive. It causes no push notifications or events.
 func (s *Step) importBatch(batch []byte) kernel.Reply {
-	r := archive.Import(importTarget{s}, s.Rows, &s.Out, batch, s.Now)
+	r := archive.Import(importTarget{s}, &s.Step, &s.threads, batch)
 	if entries := s.Effects.Entries; len(entries) > 0 { // those of an update, apart from its messages
 		if s.fetchRequired = s.fetchRequired || len(s.head.Private) > 0; !s.fetchRequired {
 			s.publish(&wire.Push{Messages: entries})
@@ -27,8 +27,6 @@ func (s *Step) importBatch(batch []byte) kernel.Reply {
 
 // importTarget implements archive.Target.
 type importTarget struct{ *Step }
-
-func (t importTarget) Head() *schema.Head { return t.head }
 
 func (t importTarget) Limits() (keepMs int64, keepBytes uint64, pins, reactionKeys int) {
 	return t.room.keepMs(), t.room.keepBytes(), limits.Pins, limits.ReactionKeys
@@ -117,11 +115,6 @@ func (t importTarget) SetReactions(offset uint64, user string, keys []string) ui
 	number := t.indexReactor(user)
 	t.Write(schema.ReactionsRow(offset, number), &schema.ReactionKeys{Keys: keys})
 	return number
-}
-
-func (t importTarget) Follow(parent *schema.Entry, user string, following bool, read uint64) {
-	t.Remember(user)
-	t.threads.ImportFollower(parent, user, following, read)
 }
 
 func (t importTarget) Admit(user string, role schema.Role) kernel.Reply {

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/schema"
+	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -58,20 +59,11 @@ func (t importTarget) DeleteFile(e *schema.Entry, id string) {
 	m := e.Message
 	if sent := t.readSent(e); sent != nil {
 		files.DeleteOne(&t.Out, t.room.id, sent, id)
-		if len(sent.Objects) > 0 {
-			t.Write(files.SentRow(m.Offset), sent)
-		} else {
-			t.Write(files.SentRow(m.Offset), nil)
-		}
+		t.Rows.Apply(core.PutOrDelete(files.SentRow(m.Offset), sent, len(sent.Objects) > 0))
 	}
 	m.Files = slices.DeleteFunc(m.Files, func(file *wire.Attachment) bool { return file.Id == id })
 	t.Write(schema.EntryRow(m.Offset), e)
 	t.Invalidate(m.Offset)
-}
-
-func (t importTarget) ShowInRoom(e *schema.Entry) {
-	t.threads.ShowInRoom(e)
-	t.Invalidate(e.Message.Offset)
 }
 
 func (t importTarget) CountReaction(e *schema.Entry, key string, change int) {

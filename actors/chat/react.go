@@ -147,11 +147,7 @@ func (s *Step) storeReaction(
 	case shared:
 		s.indexReactor(s.In.User)
 		countForAll(target, m.Key, changeOf(m), number)
-		if len(keys) > 0 {
-			s.Write(keysRow, &schema.ReactionKeys{Keys: keys})
-		} else {
-			s.Write(keysRow, nil)
-		}
+		s.Rows.Apply(core.PutOrDelete(keysRow, &schema.ReactionKeys{Keys: keys}, len(keys) > 0))
 	case s.room.isDirect():
 		batch = &s.privateLog(s.In.User).Reacted
 	default: // only direct rooms have private logs, so the push to the caller's devices must do
@@ -162,7 +158,9 @@ func (s *Step) storeReaction(
 		*batch = append(*batch, m.Offset)
 		s.WriteHead()
 	}
-	s.announceReactions(false)
+	if s.room.pendingReactions() >= messagesPerBatch || isDue(s.room.reactionsDue(), s.Now) {
+		s.flushReactions()
+	}
 }
 
 // indexReactor stores the row that leads from a member's number to their ID, and returns the number.
@@ -204,13 +202,11 @@ func (r *Room) reactionsDue() int64 {
 	return r.head.ReactedAt + reactionsEvery
 }
 
-func (s *Step) flushReactions() { s.announceReactions(true) }
-
-// announceReactions appends the entry for the pending batch, if it is due or early is set. The stored entry has only
-// offsets, and the published one also has the counts.
-func (s *Step) announceReactions(early bool) {
+// flushReactions appends the entry for the pending batch, if there is one. The stored entry has only offsets, and the
+// published one also has the counts.
+func (s *Step) flushReactions() {
 	h := s.head
-	if n := s.room.pendingReactions(); n == 0 || n < messagesPerBatch && s.Now < s.room.reactionsDue() && !early {
+	if s.room.pendingReactions() == 0 {
 		return
 	}
 	stored := &wire.RoomMessage{}

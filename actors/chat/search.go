@@ -47,8 +47,7 @@ func (s *Step) updateSearchIndex() {
 		return
 	}
 	index := search.Step{
-		Now: s.Now, Timer: s.In.Timer, Head: s.head, Rows: s.Rows, Out: &s.Out, Fields: s.Env.Search,
-		LowDisk: s.Env.LowDisk, WakeAt: s.room.indexAt,
+		Step: &s.Step, Head: s.head, Fields: s.Env.Search, LowDisk: s.Env.LowDisk, WakeAt: s.room.indexAt,
 	}
 	if index.Run() {
 		s.WriteHead()

@@ -63,11 +63,8 @@ type Effects struct {
 // A handler must finish its checks before its first change: a rejected command writes nothing and leaves the Room as it
 // was. Rows includes the step's own writes. Store members and entries with Write, which updates the Room's caches.
 type Step struct {
-	Now     int64 // Unix ms
-	In      *kernel.Input
+	kernel.Step
 	Env     *Env
-	Rows    *kernel.Tx
-	Out     kernel.Output
 	Effects *Effects
 
 	// GameServer means that In.Backend is set for a lobby's game server, which has only some of the backend's rights.
@@ -82,7 +79,6 @@ type Step struct {
 	room    *Room
 	head    *schema.Head // the room's
 	ext     Extension    // may be nil
-	tx      kernel.Tx    // what Rows points to
 	threads threads.Step
 	time    time.Time
 	command *registration // nil if the command is unknown
@@ -104,7 +100,8 @@ type Step struct {
 // Begin starts a step that adds its effects to e. To change the room, call Run and then Finish. Without them, the step
 // can answer queries.
 func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows core.Rows, e *Effects, ext Extension) {
-	s.Now, s.In, s.Env, s.Rows, s.Effects = now.UnixMilli(), in, env, s.tx.Begin(rows, &s.Out), e
+	s.Step.Begin(now, in, rows)
+	s.Env, s.Effects = env, e
 	s.room, s.head, s.ext, s.time = r, &r.head, ext, now
 	s.lastOffset, r.positions = r.head.Offset, nil
 	r.now = s.Now

@@ -16,7 +16,7 @@ import (
 // Lists is the kind of the actor that holds a user's conversation list. Its ID is the user's.
 var Lists = &kernel.Kind{
 	Name: chat.ListKind, Messages: []proto.Message{&schema.Message{}},
-	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &list{user: user} },
+	Restore: kernel.Stateless(stepList),
 }
 
 // Env is a list's Input.Env.
@@ -60,11 +60,7 @@ func conversationRow(room string) core.Row { return core.Row{Kind: OfConversatio
 
 // IndexWrite returns the write that records whether a room outside a user's list names that user.
 func IndexWrite(room string, named bool) core.Put {
-	put := core.Put{Row: core.Row{Kind: OfLeft, ID: room}}
-	if named {
-		put.Value = &Conversation{}
-	}
-	return put
+	return core.PutOrDelete(core.Row{Kind: OfLeft, ID: room}, &Conversation{}, named)
 }
 
 // Find returns a user's settings for a room, or nil if the room is not in their list.
@@ -77,69 +73,62 @@ func RefersTo(rows core.Rows, room string) bool {
 	return Find(rows, room) != nil || rows.Get(core.Row{Kind: OfLeft, ID: room}, &Conversation{})
 }
 
-// list holds nothing in memory. A room has at most one of the rows OfConversation and OfLeft.
+// list is a user's list while it handles one input. A room has at most one of the rows OfConversation and OfLeft.
 type list struct {
-	kernel.IdleTimer
+	*kernel.Step
 	user string
+	env  *Env
 }
 
-// Step implements kernel.Actor.
-func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
-	l.Touch(now, in)
-	c := in.Command
-	m, _ := in.Message.(*schema.Message)
+func stepList(user string, s *kernel.Step) {
+	l := &list{s, user, kernel.EnvOf[Env](s.In)}
+	m, _ := s.In.Message.(*schema.Message)
 	_, membership := m.GetWhat().(*schema.Message_Member)
 	switch {
-	case c.GetSend() != nil: // it deduplicates itself
-		out.Reply = l.withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.handleSend(in) })
-	case c != nil:
-		out.Reply = kernel.Deduplicate(now.UnixMilli(), in, rows, &out,
-			func(*kernel.DedupeRecord) kernel.Reply { return l.handleCommand(now, in, rows, &out) },
-			func(*kernel.DedupeRecord) kernel.Reply { return l.answerRetry(now, c, rows, &out) })
-	case in.Timer:
-		out.Reply = l.withSchedule(now, rows, &out, func(s *schedule) kernel.Reply {
-			return s.sendDue(kernel.EnvOf[Env](in))
-		})
+	case s.In.Command.GetSend() != nil: // it deduplicates itself
+		s.Out.Reply = l.withSchedule((*schedule).handleSend)
+	case s.In.Command != nil:
+		s.Out.Reply = kernel.Deduplicate(s.Now, s.In, s.Rows, &s.Out, l.handleCommand, l.answerRetry)
+	case s.In.Timer:
+		s.Out.Reply = l.withSchedule((*schedule).sendDue)
 	case m.GetRemoved():
-		out.Reply = l.withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.cancelAll(m.Room) })
-	case m.GetFailed() != nil && int64(m.GetFailed().Message.Send.Due) < kernel.EnvOf[Env](in).ErasedAt:
-		// The message was on its way back when its author was erased.
+		s.Out.Reply = l.withSchedule(func(s *schedule) kernel.Reply { return s.cancelAll(m.Room) })
+	case m.GetFailed() != nil && int64(m.GetFailed().Message.Send.Due) < l.env.ErasedAt:
+	// The message was on its way back when its author was erased.
 	case m.GetFailed() != nil:
-		out.Reply = l.withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
+		s.Out.Reply = l.withSchedule(func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
 	case membership:
-		out.Reply = l.updateMembership(now, in, m, rows, &out)
+		s.Out.Reply = l.updateMembership(m)
 	default:
-		out.Reply = kernel.Reject(core.BadRequest, "unknown command")
+		s.Out.Reply = kernel.Reject(core.BadRequest, "unknown command")
 	}
-	return out
 }
 
-func (l *list) handleCommand(now time.Time, in *kernel.Input, rows core.Rows, out *kernel.Output) kernel.Reply {
-	switch c := in.Command; {
+func (l *list) handleCommand(*kernel.DedupeRecord) kernel.Reply {
+	switch c := l.In.Command; {
 	case c.GetConversations() != nil:
-		return listConversations(rows)
+		return listConversations(l.Rows)
 	case c.GetConversation() != nil:
-		return l.changeSettings(now, c.GetConversation(), rows, out)
+		return l.changeSettings(c.GetConversation())
 	case c.GetNotifications() != nil:
-		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Notifications{Notifications: Notifications(rows)}}}
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Notifications{Notifications: Notifications(l.Rows)}}}
 	case c.GetNotificationsSet() != nil:
-		return l.setNotifications(c.GetNotificationsSet(), kernel.EnvOf[Env](in), out)
+		return l.setNotifications(c.GetNotificationsSet())
 	case c.GetScheduled() != nil:
-		return l.withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.handleScheduled(in) })
+		return l.withSchedule((*schedule).handleScheduled)
 	}
 	return kernel.Reject(core.BadRequest, "unknown command")
 }
 
 // answerRetry answers a command that has already been applied.
-func (l *list) answerRetry(now time.Time, c *wire.Command, rows core.Rows, out *kernel.Output) kernel.Reply {
-	if m := c.GetScheduled(); m != nil {
-		return l.withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.page(m) })
-	}
-	if c.GetConversation() != nil {
+func (l *list) answerRetry(*kernel.DedupeRecord) kernel.Reply {
+	switch c := l.In.Command; {
+	case c.GetScheduled() != nil:
+		return l.withSchedule(func(s *schedule) kernel.Reply { return s.page(c.GetScheduled()) })
+	case c.GetConversation() != nil:
 		return confirmSettings()
-	}
-	if c.GetNotificationsSet() != nil {
-		settings := Notifications(rows)
+	case c.GetNotificationsSet() != nil:
+		settings := Notifications(l.Rows)
 		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_NotificationsSet{NotificationsSet: settings}}}
 	}
 	return kernel.Reply{}
@@ -159,65 +148,60 @@ func listConversations(rows core.Rows) kernel.Reply {
 
 // updateMembership adds or removes the room that sent a message. The room learns in return if the user hides their
 // receipts, and a direct room whether they have blocked their peer.
-func (l *list) updateMembership(
-	now time.Time, in *kernel.Input, m *schema.Message, rows core.Rows, out *kernel.Output,
-) kernel.Reply {
-	room, env := in.From, kernel.EnvOf[Env](in)
+func (l *list) updateMembership(m *schema.Message) kernel.Reply {
+	room, env := l.In.From, l.env
 	blocksPeer := m.Peer != "" && env.Blocks != nil && env.Blocks(m.Peer)
-	writes, admitted := env.Quotas.countCreated(room, m, rows)
+	counted, admitted := env.Quotas.countCreated(room, m, l.Rows)
 	if !admitted {
 		return chat.RejectCreation("rooms")
 	}
-	switch c, listed := l.readConversation(room, m, env, rows); {
+	switch c, listed := l.readConversation(room, m); {
 	case m.GetMember() && listed:
 	case !m.GetMember():
-		left := IndexWrite(room, !m.Ended)
-		if !m.Ended {
-			left.Value = &Conversation{Origin: c.Origin} // for a closed room that reopens
-		}
-		writes = append(writes, left)
+		left := &Conversation{Origin: c.Origin} // for a closed room that reopens
+		l.Rows.Apply(core.PutOrDelete(core.Row{Kind: OfLeft, ID: room}, left, !m.Ended))
 		if listed {
-			writes = append(writes, core.Put{Row: conversationRow(room)})
+			l.Rows.Write(conversationRow(room), nil)
 		}
 		if listed && c.Settings.GetMarkedFrom() != 0 && !m.Ended {
-			sendMark(out, room, 0)
+			l.sendMark(room, 0)
 		}
-	case !env.Bot && !(m.Reopened && c.Origin == nil) && !env.Quotas.Admit(rows, c.Origin):
+	case !env.Bot && !(m.Reopened && c.Origin == nil) && !env.Quotas.Admit(l.Rows, c.Origin):
 		// Rooms that others added are checked again when they reopen, or closing them would evade the quota.
-		if out.Redeliver = c.Origin.GetStranger() && env.AwaitsContacts(); out.Redeliver || m.Reopened {
+		if l.Out.Redeliver = c.Origin.GetStranger() && env.AwaitsContacts(); l.Out.Redeliver || m.Reopened {
 			return kernel.Reply{}
 		}
 		return chat.RejectFullList()
 	case m.UnlessBlocked && blocksPeer: // after the limit, so that the sender gets the same answer as without a block
-		writes = append(writes, IndexWrite(room, true))
+		l.Rows.Apply(IndexWrite(room, true))
 	default:
-		c.Since, c.Settings = now.UnixMilli(), &wire.ConversationSettings{}
-		writes = append(writes, core.Put{Row: conversationRow(room), Value: c}, IndexWrite(room, false))
-		out.Effects = &Effects{Joined: room}
+		c.Since, c.Settings = l.Now, &wire.ConversationSettings{}
+		l.Rows.Apply(core.Put{Row: conversationRow(room), Value: c}, IndexWrite(room, false))
+		l.Out.Effects = &Effects{Joined: room}
 	}
-	out.Writes = append(out.Writes, writes...)
+	l.Rows.Apply(counted...)
 	if m.GetMember() && env.HidesReceipts != nil && env.HidesReceipts() {
-		out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_HideReceipt{HideReceipt: true}})
+		l.Out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_HideReceipt{HideReceipt: true}})
 	}
 	if m.GetMember() && m.Peer != "" {
-		out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_Blocks{Blocks: blocksPeer}})
+		l.Out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_Blocks{Blocks: blocksPeer}})
 	}
 	return kernel.Reply{}
 }
 
 // readConversation returns a room's row, and whether the room is in the list. Otherwise the row has the origin that the
 // message names, or else the one that the room had before.
-func (l *list) readConversation(room string, m *schema.Message, env *Env, rows core.Rows) (*Conversation, bool) {
+func (l *list) readConversation(room string, m *schema.Message) (*Conversation, bool) {
 	c := &Conversation{}
 	switch {
-	case rows.Get(conversationRow(room), c):
+	case l.Rows.Get(conversationRow(room), c):
 		return c, true
 	case m.ByBackend:
 		c.Origin = &Origin{Backend: true}
 	case m.AddedBy != "":
-		c.Origin = NewOrigin(l.user, m.AddedBy, env.IsContact)
+		c.Origin = NewOrigin(l.user, m.AddedBy, l.env.IsContact)
 	case !m.Ended:
-		rows.Get(core.Row{Kind: OfLeft, ID: room}, c)
+		l.Rows.Get(core.Row{Kind: OfLeft, ID: room}, c)
 	}
 	return c, false
 }

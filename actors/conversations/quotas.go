@@ -93,7 +93,6 @@ func (q *Quotas) countCreated(room string, m *schema.Message, rows core.Rows) (w
 	if created.Lobby {
 		count = &usage.Lobbies
 	}
-	writes = []core.Put{{Row: createdRow(room)}, {Row: kernel.HeadRow()}}
 	switch {
 	case m.Ended:
 		*count -= min(*count, 1)
@@ -101,10 +100,9 @@ func (q *Quotas) countCreated(room string, m *schema.Message, rows core.Rows) (w
 		return nil, false
 	default:
 		*count++
-		writes[0].Value = created
 	}
-	if usage.Rooms+usage.Lobbies > 0 {
-		writes[1].Value = usage
-	}
-	return writes, true
+	return []core.Put{
+		core.PutOrDelete(createdRow(room), created, !m.Ended),
+		core.PutOrDelete(kernel.HeadRow(), usage, usage.Rooms+usage.Lobbies > 0),
+	}, true
 }

@@ -3,6 +3,7 @@ package conversations
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,9 +32,7 @@ const (
 // its room in the same write. The room posts it like any other message from the user, or returns it with the reason for
 // the rejection. A failed message stays in the list, and is not sent again until the user changes it.
 type schedule struct {
-	now      int64 // Unix ms
-	rows     core.Rows
-	out      *kernel.Output
+	*list
 	messages []*schema.Scheduled
 	changed  []string // the rooms of the messages that were added or removed
 }
@@ -42,27 +41,23 @@ func scheduledRow(clientID string) core.Row { return core.Row{Kind: OfScheduled,
 
 // withSchedule loads the scheduled messages, calls handle, and sets the timer for the earliest remaining message. It
 // notifies the user's devices of any change.
-func (l *list) withSchedule(
-	now time.Time, rows core.Rows, out *kernel.Output, handle func(*schedule) kernel.Reply,
-) kernel.Reply {
-	s := &schedule{now: now.UnixMilli(), rows: rows, out: out}
-	for _, m := range core.Scan[schema.Scheduled](rows, scheduledRow(""), scheduledRow("\xff")) {
-		s.messages = append(s.messages, m)
-	}
+func (l *list) withSchedule(handle func(*schedule) kernel.Reply) kernel.Reply {
+	s := &schedule{list: l}
+	s.messages = core.ReadRange[schema.Scheduled](l.Rows, scheduledRow(""), scheduledRow("\xff"), math.MaxInt)
 	before := s.sortByDue()
 	reply := handle(s)
 	if next := s.sortByDue(); next != before {
-		out.Timer.Cancel = before
+		l.Out.Timer.Cancel = before
 		if next != 0 {
-			out.Timer.At = max(next, s.now+1)
+			l.Out.Timer.At = max(next, s.Now+1)
 		}
 	}
 	if len(s.changed) > 0 {
-		out.Effects = &Effects{ScheduledBytes: new(s.clientBytes())}
+		l.Out.Effects = &Effects{ScheduledBytes: new(s.clientBytes())}
 	}
 	for _, room := range chat.SortedSet(s.changed) { // one push for each, because a token can be restricted to rooms
 		push := &wire.Push{Scheduled: []string{room}}
-		out.Publishes = append(out.Publishes, kernel.Publish{Users: []string{l.user}, Push: push})
+		l.Out.Publishes = append(l.Out.Publishes, kernel.Publish{Users: []string{l.user}, Push: push})
 	}
 	return reply
 }
@@ -101,34 +96,35 @@ func (s *schedule) sortByDue() int64 {
 
 func (s *schedule) add(m *schema.Scheduled) kernel.Reply {
 	s.messages, s.changed = append(s.messages, m), append(s.changed, m.Message.Send.Room)
-	s.out.Writes = append(s.out.Writes, core.Put{Row: scheduledRow(m.Message.Send.ClientId), Value: m})
+	s.Rows.Write(scheduledRow(m.Message.Send.ClientId), m)
 	return kernel.Reply{}
 }
 
 func (s *schedule) remove(m *schema.Scheduled) {
 	s.messages = slices.DeleteFunc(s.messages, func(other *schema.Scheduled) bool { return other == m })
 	s.changed = append(s.changed, m.Message.Send.Room)
-	s.out.Writes = append(s.out.Writes, core.Put{Row: scheduledRow(m.Message.Send.ClientId)})
+	s.Rows.Write(scheduledRow(m.Message.Send.ClientId), nil)
 }
 
-func (s *schedule) tooFarAhead(due uint64) bool { return due > uint64(s.now+maxAhead.Milliseconds()) }
+func (s *schedule) tooFarAhead(due uint64) bool { return due > uint64(s.Now+maxAhead.Milliseconds()) }
 
 // handleSend schedules a new message, once per client ID.
-func (s *schedule) handleSend(in *kernel.Input) kernel.Reply {
+func (s *schedule) handleSend() kernel.Reply {
+	in := s.In
 	m := proto.CloneOf(in.Command.GetSend())
 	if m.User != "" {
 		m.Room, m.User = wire.DirectRoom(in.User, m.User), ""
 	}
 	record, row := &kernel.DedupeRecord{}, kernel.DedupeRow("", in.ClientID)
-	switch known, stored := s.rows.Get(row, record), checkStored(in, m.Body); {
+	switch known, stored := s.Rows.Get(row, record), checkStored(in, m.Body); {
 	case known && core.IsReuse(record.Digest, in.Digest):
 		return kernel.RejectReusedID()
 	case known:
 	case !in.Veto.OK():
 		return in.Veto
-	case in.ClientID.Expired(s.now):
+	case in.ClientID.Expired(s.Now):
 		return kernel.RejectExpiredID()
-	case Find(s.rows, m.Room) == nil:
+	case Find(s.Rows, m.Room) == nil:
 		return kernel.Reject(core.NotFound, "there is no room %s", m.Room)
 	case s.tooFarAhead(m.Due):
 		return kernel.Reject(core.BadRequest, "send.due: must be at most a year from now")
@@ -137,22 +133,22 @@ func (s *schedule) handleSend(in *kernel.Input) kernel.Reply {
 	case !stored.OK():
 		return stored
 	default:
-		record.At, record.Digest = s.now, in.Digest
-		s.out.Writes = append(s.out.Writes, core.Put{Row: row, Value: record})
+		record.At, record.Digest = s.Now, in.Digest
+		s.Rows.Write(row, record)
 		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: m}, Backend: in.Backend})
-		files.HoldFor(s.out, m, false)
+		files.HoldFor(&s.Out, m, false)
 	}
 	reply := &wire.SendReply{ClientId: m.ClientId, At: uint64(record.At)}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Send{Send: reply}}}
 }
 
 // handleScheduled changes or cancels a message, if the command names one, and lists the scheduled messages.
-func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
-	m := in.Command.GetScheduled()
+func (s *schedule) handleScheduled() kernel.Reply {
+	m := s.In.Command.GetScheduled()
 	i := slices.IndexFunc(s.messages, func(other *schema.Scheduled) bool {
 		return other.Message.Send.ClientId == m.ClientId && other.Message.Send.Room == m.Room
 	})
-	stored := checkStored(in, m.Body)
+	stored := checkStored(s.In, m.Body)
 	switch _, _, validCursor := parseCursor(m.After); {
 	case !validCursor:
 		return kernel.Reject(core.BadRequest, "scheduled.after: must be the next value of an earlier page")
@@ -167,15 +163,15 @@ func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
 		send := s.messages[i].Message.Send
 		s.remove(s.messages[i])
 		if m.Cancel {
-			files.HoldFor(s.out, send, true)
+			files.HoldFor(&s.Out, send, true)
 			break
 		}
 		send.Due = cmp.Or(m.Due, send.Due)
 		if m.Body != "" {
 			send.Body, send.Preview = m.Body, m.Preview
 		}
-		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send}, Backend: in.Backend})
-		files.HoldFor(s.out, send, false)
+		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send}, Backend: s.In.Backend})
+		files.HoldFor(&s.Out, send, false)
 		s.sortByDue()
 	}
 	return s.page(m)
@@ -224,23 +220,23 @@ func (s *schedule) cancelAll(room string) kernel.Reply {
 	for _, m := range slices.Clone(s.messages) {
 		if room == "" || m.Message.Send.Room == room {
 			s.remove(m)
-			files.HoldFor(s.out, m.Message.Send, true)
+			files.HoldFor(&s.Out, m.Message.Send, true)
 		}
 	}
 	return kernel.Reply{}
 }
 
 // sendDue sends the messages that are due to their rooms. They fail while the user is banned or muted.
-func (s *schedule) sendDue(env *Env) kernel.Reply {
+func (s *schedule) sendDue() kernel.Reply {
 	restriction, blockedBy, n := "", []string(nil), 0
-	if env.Standing != nil {
-		restriction, blockedBy = env.Standing()
+	if s.env.Standing != nil {
+		restriction, blockedBy = s.env.Standing()
 	}
 	for _, m := range slices.Clone(s.messages) {
 		switch send := m.Message.Send; {
-		case m.Message.Failed != "" || send.Due > uint64(s.now):
+		case m.Message.Failed != "" || send.Due > uint64(s.Now):
 		case n == sendsPerStep || n*len(blockedBy) > blockersPerStep:
-			s.out.Timer.At = s.now + 1
+			s.Out.Timer.At = s.Now + 1
 		case restriction != "":
 			n++
 			s.remove(m)
@@ -250,7 +246,7 @@ func (s *schedule) sendDue(env *Env) kernel.Reply {
 			n++
 			s.remove(m)
 			due := &schema.Message{What: &schema.Message_Scheduled{Scheduled: m}, BlockedBy: blockedBy}
-			s.out.Send(chat.RoomKind, send.Room, due)
+			s.Out.Send(chat.RoomKind, send.Room, due)
 		}
 	}
 	return kernel.Reply{}

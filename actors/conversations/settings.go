@@ -1,8 +1,6 @@
 package conversations
 
 import (
-	"time"
-
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
@@ -16,12 +14,12 @@ import (
 const maxPinned = 50
 
 // changeSettings updates the user's settings for a conversation and publishes them to all of their devices.
-func (l *list) changeSettings(now time.Time, m *wire.ConversationSet, rows core.Rows, out *kernel.Output) kernel.Reply {
+func (l *list) changeSettings(m *wire.ConversationSet) kernel.Reply {
 	c, room := &Conversation{}, m.Room
 	if m.User != "" {
 		room = wire.DirectRoom(l.user, m.User)
 	}
-	if !rows.Get(conversationRow(room), c) {
+	if !l.Rows.Get(conversationRow(room), c) {
 		return kernel.Reject(core.NotFound, "there is no room %s", room)
 	}
 	settings := c.Settings
@@ -30,10 +28,10 @@ func (l *list) changeSettings(now time.Time, m *wire.ConversationSet, rows core.
 	case !*m.Pinned:
 		settings.PinnedAt = 0
 	case settings.PinnedAt != 0:
-	case countPinned(rows) >= maxPinned:
+	case countPinned(l.Rows) >= maxPinned:
 		return kernel.Reject(core.Limit, "a user can pin at most %d conversations", maxPinned)
 	default:
-		settings.PinnedAt = uint64(now.UnixMilli())
+		settings.PinnedAt = uint64(l.Now)
 	}
 	if m.MutedUntil != nil {
 		settings.MutedUntil = *m.MutedUntil
@@ -43,7 +41,7 @@ func (l *list) changeSettings(now time.Time, m *wire.ConversationSet, rows core.
 	}
 	if m.Marked != nil || m.MarkedFrom != 0 {
 		if m.MarkedFrom != 0 || settings.MarkedFrom != 0 {
-			sendMark(out, room, m.MarkedFrom)
+			l.sendMark(room, m.MarkedFrom)
 		}
 		settings.Marked, settings.MarkedFrom = m.GetMarked() || m.MarkedFrom != 0, m.MarkedFrom
 	}
@@ -52,9 +50,9 @@ func (l *list) changeSettings(now time.Time, m *wire.ConversationSet, rows core.
 	} else if m.Level != "" {
 		settings.Level = m.Level
 	}
-	out.Writes = append(out.Writes, core.Put{Row: conversationRow(room), Value: c})
+	l.Rows.Write(conversationRow(room), c)
 	push := &wire.Push{Conversations: []*wire.Conversation{{Room: room, Settings: settings}}}
-	out.Publishes = []kernel.Publish{{Users: []string{l.user}, Push: push}}
+	l.Out.Publishes = []kernel.Publish{{Users: []string{l.user}, Push: push}}
 	return confirmSettings()
 }
 
@@ -64,8 +62,8 @@ func confirmSettings() kernel.Reply {
 }
 
 // sendMark reports the setting marked_from to its room, which counts the messages from there on.
-func sendMark(out *kernel.Output, room string, from uint64) {
-	out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_MarkedFrom{MarkedFrom: from}})
+func (l *list) sendMark(room string, from uint64) {
+	l.Out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_MarkedFrom{MarkedFrom: from}})
 }
 
 func countPinned(rows core.Rows) (n int) {
@@ -85,16 +83,13 @@ func Notifications(rows core.Rows) *wire.NotificationSettings {
 }
 
 // setNotifications replaces the user's notification settings and publishes them to all of their devices.
-func (l *list) setNotifications(m *wire.NotificationsSet, env *Env, out *kernel.Output) kernel.Reply {
-	if m.QuietHours != nil && env.Zone(m.QuietHours.TimeZone) == nil {
+func (l *list) setNotifications(m *wire.NotificationsSet) kernel.Reply {
+	if m.QuietHours != nil && l.env.Zone(m.QuietHours.TimeZone) == nil {
 		return kernel.Reject(core.BadRequest,
 			"notifications.set.quiet_hours.time_zone: must be an IANA time zone, such as Europe/Berlin")
 	}
-	settings, put := &wire.NotificationSettings{Level: m.Level, QuietHours: m.QuietHours}, core.Put{Row: settingsRow()}
-	if proto.Size(settings) > 0 {
-		put.Value = settings
-	}
-	out.Writes = append(out.Writes, put)
-	out.Publishes = []kernel.Publish{{Users: []string{l.user}, Push: &wire.Push{Notifications: settings}}}
+	settings := &wire.NotificationSettings{Level: m.Level, QuietHours: m.QuietHours}
+	l.Rows.Apply(core.PutOrDelete(settingsRow(), settings, proto.Size(settings) > 0))
+	l.Out.Publishes = []kernel.Publish{{Users: []string{l.user}, Push: &wire.Push{Notifications: settings}}}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_NotificationsSet{NotificationsSet: settings}}}
 }

@@ -14,11 +14,22 @@ type Row struct {
 	Client [16]byte // with ID: the client ID of a dedupe row, which is kept for 25 hours
 }
 
+// AllRows returns the inclusive range of the rows of a kind that is keyed by ID.
+func AllRows(kind byte) (from, to Row) { return Row{Kind: kind}, Row{Kind: kind, ID: "\xff"} }
+
 // Put writes a row, or deletes it if Value is nil.
 type Put struct {
 	Row
 	Value   proto.Message
 	Through Row // if Value is nil: delete all rows from Row through this one
+}
+
+// PutOrDelete returns the write of a row if it should exist, and otherwise its deletion.
+func PutOrDelete(at Row, value proto.Message, exists bool) Put {
+	if !exists {
+		return Put{Row: at}
+	}
+	return Put{Row: at, Value: value}
 }
 
 // Rows reads the rows of one actor. They are part of a state machine's input: equal rows give equal outputs.
@@ -59,6 +70,15 @@ func ReadRange[T any, P RowValue[T]](rows Rows, from, to Row, n int) (values []P
 		}
 	}
 	return values
+}
+
+// Keys returns the first n rows of an inclusive range without decoding their values. n must be positive.
+func Keys(rows Rows, from, to Row, n int) (keys []Row) {
+	rows.Each(from, to, func(at Row, _ func(proto.Message)) bool {
+		keys = append(keys, at)
+		return len(keys) < n
+	})
+	return keys
 }
 
 // Scan yields the rows of an inclusive range in order, each with a newly decoded value.

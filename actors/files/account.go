@@ -1,8 +1,6 @@
 package files
 
 import (
-	"time"
-
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
@@ -15,31 +13,23 @@ type Quotas struct{ Files, Bytes uint64 }
 // Accounts is the kind of the actor that counts a user's files. Its ID is from AccountOf, and its Input.Env a *Quotas.
 var Accounts = &kernel.Kind{
 	Name: AccountKind, Messages: []proto.Message{&Message{}},
-	Restore: func(string, core.Rows, uint64) kernel.Actor { return &account{} },
+	Restore: kernel.Stateless(stepAccount),
 }
 
-type account struct{ kernel.IdleTimer }
-
-// Step implements kernel.Actor.
-func (a *account) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
-	a.Touch(now, in)
-	m, _ := in.Message.(*Message)
-	usage, quotas := core.Read[Usage](rows, kernel.HeadRow()), kernel.EnvOf[Quotas](in)
+func stepAccount(_ string, s *kernel.Step) {
+	m, _ := s.In.Message.(*Message)
+	usage, quotas := core.Read[Usage](s.Rows, kernel.HeadRow()), kernel.EnvOf[Quotas](s.In)
 	switch file, refund := m.GetCharge(), m.GetRefund(); {
 	case file == nil: // shards of a restored backup can disagree, so a refund may exceed the usage
 		usage.Files -= min(usage.Files, refund.GetFiles())
 		usage.Bytes -= min(usage.Bytes, refund.GetBytes())
 	case exceeds(usage.Files+1, quotas.Files) || exceeds(usage.Bytes+file.Size, quotas.Bytes):
-		out.Send(UploadsKind, in.From, &Message{What: &Message_Denied{Denied: file}})
+		s.Out.Send(UploadsKind, s.In.From, &Message{What: &Message_Denied{Denied: file}})
 	default:
 		usage.Files, usage.Bytes = usage.Files+1, usage.Bytes+file.Size
-		out.Send(UploadsKind, in.From, &Message{What: &Message_Granted{Granted: file}})
+		s.Out.Send(UploadsKind, s.In.From, &Message{What: &Message_Granted{Granted: file}})
 	}
-	out.Writes = []core.Put{{Row: kernel.HeadRow()}}
-	if usage.Files > 0 {
-		out.Writes[0].Value = usage
-	}
-	return out
+	s.Rows.Apply(core.PutOrDelete(kernel.HeadRow(), usage, usage.Files > 0))
 }
 
 func exceeds(n, limit uint64) bool { return limit != 0 && n > limit }

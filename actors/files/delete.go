@@ -37,15 +37,15 @@ func Outcome(deletions []Deletion, succeeded int) *Message {
 func IsDeleting(a kernel.Actor) bool { return a.(*uploads).running }
 
 func (s *step) planDeletion(at int64, o *Object) {
-	s.rows.Write(timedRow(OfDeletion, at, o.Id), o)
+	s.Rows.Write(timedRow(OfDeletion, at, o.Id), o)
 }
 
 // startDeletions hands the next batch to the host. Its rows stay until the store has confirmed them.
 func (s *step) startDeletions() {
-	if s.now < s.busyUntil {
+	if s.Now < s.busyUntil {
 		return
 	}
-	due, _ := s.timedRows(OfDeletion, s.now, batchSize)
+	due, _ := s.timedRows(OfDeletion, s.Now, batchSize)
 	due = slices.DeleteFunc(due, s.postpone)
 	if s.running = len(due) > 0; !s.running {
 		return
@@ -55,7 +55,7 @@ func (s *step) startDeletions() {
 		_, id := parseTimedRow(row)
 		effects.Deletions = append(effects.Deletions, Deletion{File: id, row: row.ID})
 	}
-	s.out.Effects, s.busyUntil = effects, s.now+retryAfter.Milliseconds()
+	s.Out.Effects, s.busyUntil = effects, s.Now+retryAfter.Milliseconds()
 }
 
 func (s *step) finishDeletions(m *Deleted) {
@@ -65,18 +65,18 @@ func (s *step) finishDeletions(m *Deleted) {
 	}
 	for _, id := range m.Rows {
 		row, o := core.Row{Kind: OfDeletion, ID: id}, &Object{}
-		if !s.rows.Get(row, o) { // a repeated batch was faster
+		if !s.Rows.Get(row, o) { // a repeated batch was faster
 			continue
 		}
-		s.rows.Write(row, nil)
+		s.Rows.Write(row, nil)
 		at, _ := parseTimedRow(row)
 		switch i := slices.IndexFunc(laterDeletions, func(d time.Duration) bool { return o.after(d) > at }); i {
 		case -1:
-			refund(&s.out, o.Account, 1, o.Size)
+			refund(&s.Out, o.Account, 1, o.Size)
 		case 0:
 			s.planDeletion(o.after(laterDeletions[i]), o)
 		default:
-			refund(&s.out, o.Account, 0, o.Size)
+			refund(&s.Out, o.Account, 0, o.Size)
 			o.Size = 0
 			s.planDeletion(o.after(laterDeletions[i]), o)
 		}

@@ -43,7 +43,7 @@ func keptRow(file string, report uint64) core.Row {
 
 func (s *step) keepFiles(k *Keep) {
 	for _, id := range k.Files {
-		s.rows.Write(keptRow(id, k.Report), &Keep{Until: k.Until})
+		s.Rows.Write(keptRow(id, k.Report), &Keep{Until: k.Until})
 		delete(s.lingering, id)
 	}
 }
@@ -52,24 +52,24 @@ func (s *step) keepFiles(k *Keep) {
 func (s *step) releaseFiles(k *Keep) {
 	for _, id := range k.Files {
 		kept, o := &Keep{}, &Object{}
-		if !s.rows.Get(keptRow(id, k.Report), kept) {
+		if !s.Rows.Get(keptRow(id, k.Report), kept) {
 			continue
 		}
-		s.rows.Write(keptRow(id, k.Report), nil)
-		if row := timedRow(OfDeletion, kept.Until, id); kept.Until > s.now && s.rows.Get(row, o) {
-			s.rows.Write(row, nil)
-			s.planDeletion(s.now, o)
+		s.Rows.Write(keptRow(id, k.Report), nil)
+		if row := timedRow(OfDeletion, kept.Until, id); kept.Until > s.Now && s.Rows.Get(row, o) {
+			s.Rows.Write(row, nil)
+			s.planDeletion(s.Now, o)
 		}
 	}
 }
 
 // keptUntil returns when the first report that keeps a file lapses, or 0 if there is none.
 func (s *step) keptUntil(id string) int64 {
-	for row, k := range core.Scan[Keep](s.rows, keptRow(id, 0), keptRow(id, math.MaxUint64)) {
-		if k.Until > s.now {
+	for row, k := range core.Scan[Keep](s.Rows, keptRow(id, 0), keptRow(id, math.MaxUint64)) {
+		if k.Until > s.Now {
 			return k.Until
 		}
-		s.rows.Write(row, nil)
+		s.Rows.Write(row, nil)
 	}
 	return 0
 }
@@ -79,16 +79,16 @@ func (s *step) keptUntil(id string) int64 {
 func (s *step) postpone(row core.Row) bool {
 	_, id := parseTimedRow(row)
 	kept := s.keptUntil(id)
-	if kept == 0 && s.lingering[id] <= s.now {
+	if kept == 0 && s.lingering[id] <= s.Now {
 		return false
 	}
-	o := core.Read[Object](s.rows, row)
-	s.rows.Write(row, nil)
+	o := core.Read[Object](s.Rows, row)
+	s.Rows.Write(row, nil)
 	if kept == 0 {
 		s.planDeletion(s.lingering[id], o)
 		return true
 	}
-	refund(&s.out, o.Account, 1, o.Size)
+	refund(&s.Out, o.Account, 1, o.Size)
 	s.planDeletion(kept, &Object{Id: id, UploadUntil: o.UploadUntil})
 	return true
 }

@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/link"
@@ -21,19 +19,19 @@ const UnsentFor = 6 * time.Hour
 // The dedupe row is written with the Upload, and is deleted with it unless it is granted. So a retry gets an upload
 // URL only for an object that will be deleted if it is not sent.
 func (s *step) reserve() kernel.Reply {
-	in, env := s.in, kernel.EnvOf[Env](s.in)
+	in, env := s.In, kernel.EnvOf[Env](s.In)
 	record, row := &kernel.DedupeRecord{}, kernel.DedupeRow(in.User, in.ClientID)
-	switch known := s.rows.Get(row, record); {
+	switch known := s.Rows.Get(row, record); {
 	case known && core.IsReuse(record.Digest, in.Digest):
 		return kernel.RejectReusedID()
 	case known:
 		u := newUpload(in, record.At)
-		stored := readUpload(s.rows, u.File.Id)
-		s.out.Wait = stored != nil && stored.ExpiresAt == 0
+		stored := readUpload(s.Rows, u.File.Id)
+		s.Out.Wait = stored != nil && stored.ExpiresAt == 0
 		return u.reply()
 	case !in.Veto.OK():
 		return in.Veto
-	case in.ClientID.Expired(s.now):
+	case in.ClientID.Expired(s.Now):
 		return kernel.RejectExpiredID()
 	}
 	if r := env.Authorize(); !r.OK() {
@@ -43,12 +41,12 @@ func (s *step) reserve() kernel.Reply {
 		return kernel.Reject(core.Limit, "a user can store at most %d files with %d bytes in total",
 			env.Quotas.Files, env.Quotas.Bytes).Because(wire.ReasonStorageQuota)
 	}
-	u := newUpload(in, s.now)
-	s.rows.Write(row, &kernel.DedupeRecord{At: s.now, Digest: in.Digest})
-	s.out.Wait = u.Charged
+	u := newUpload(in, s.Now)
+	s.Rows.Write(row, &kernel.DedupeRecord{At: s.Now, Digest: in.Digest})
+	s.Out.Wait = u.Charged
 	if u.Charged {
-		s.rows.Write(uploadRow(u.File.Id), u)
-		s.out.Send(AccountKind, AccountOf(u.User), &Message{What: &Message_Charge{Charge: u.object()}})
+		s.Rows.Write(uploadRow(u.File.Id), u)
+		s.Out.Send(AccountKind, AccountOf(u.User), &Message{What: &Message_Charge{Charge: u.object()}})
 	} else {
 		s.keep(u, u.ReservedAt+UnsentFor.Milliseconds())
 	}
@@ -73,44 +71,44 @@ func (u *Upload) reply() kernel.Reply {
 // keep stores an upload with a new expiry.
 func (s *step) keep(u *Upload, until int64) {
 	if u.ExpiresAt != 0 {
-		s.rows.Write(timedRow(OfExpiry, u.ExpiresAt, u.File.Id), nil)
+		s.Rows.Write(timedRow(OfExpiry, u.ExpiresAt, u.File.Id), nil)
 	}
 	u.ExpiresAt = until
-	s.rows.Write(uploadRow(u.File.Id), u)
-	s.rows.Write(timedRow(OfExpiry, until, u.File.Id), &wire.Empty{})
+	s.Rows.Write(uploadRow(u.File.Id), u)
+	s.Rows.Write(timedRow(OfExpiry, until, u.File.Id), &wire.Empty{})
 }
 
 func (s *step) applyGrant(o *Object) {
-	if u := readUpload(s.rows, o.Id); u == nil || u.ExpiresAt != 0 { // it was dropped while it waited
-		refund(&s.out, o.Account, 1, o.Size)
+	if u := readUpload(s.Rows, o.Id); u == nil || u.ExpiresAt != 0 { // it was dropped while it waited
+		refund(&s.Out, o.Account, 1, o.Size)
 	} else {
-		s.keep(u, max(u.ReservedAt+UnsentFor.Milliseconds(), s.now+1))
+		s.keep(u, max(u.ReservedAt+UnsentFor.Milliseconds(), s.Now+1))
 	}
 }
 
 // drop removes an upload, if it exists, and deletes its object.
 func (s *step) drop(id string) {
-	switch u := readUpload(s.rows, id); {
+	switch u := readUpload(s.Rows, id); {
 	case u == nil:
 	case u.ExpiresAt == 0: // nobody has its URL
-		s.rows.Write(uploadRow(id), nil)
-		s.rows.Write(kernel.DedupeRow(u.User, kernel.ClientID(u.ClientId)), nil)
+		s.Rows.Write(uploadRow(id), nil)
+		s.Rows.Write(kernel.DedupeRow(u.User, kernel.ClientID(u.ClientId)), nil)
 	default:
-		s.rows.Apply(u.removal()...)
-		s.planDeletion(s.now, u.object())
+		s.Rows.Apply(u.removal()...)
+		s.planDeletion(s.Now, u.object())
 	}
 }
 
 // hold extends or ends the lifetime of a scheduled message's uploads. If one is gone, the message fails when it is due.
 func (s *step) hold(h *Hold) {
 	for _, id := range h.Files {
-		switch u := readUpload(s.rows, id); {
-		case !u.usableBy(s.in.From, h.ClientId):
+		switch u := readUpload(s.Rows, id); {
+		case !u.usableBy(s.In.From, h.ClientId):
 		case h.Until == 0:
 			s.drop(id)
 		default:
 			u.HeldBy = h.ClientId
-			s.keep(u, max(h.Until, s.now+UnsentFor.Milliseconds())) // the due time can be long past
+			s.keep(u, max(h.Until, s.Now+UnsentFor.Milliseconds())) // the due time can be long past
 		}
 	}
 }
@@ -122,11 +120,11 @@ func (u *Upload) usableBy(user, clientID string) bool {
 
 // expire drops the next uploads that were not sent in time.
 func (s *step) expire() {
-	due, _ := s.timedRows(OfExpiry, s.now, batchSize)
+	due, _ := s.timedRows(OfExpiry, s.Now, batchSize)
 	for _, row := range due {
 		_, id := parseTimedRow(row)
-		if readUpload(s.rows, id) == nil { // a scan does not show that the room has just taken it
-			s.rows.Write(row, nil)
+		if readUpload(s.Rows, id) == nil { // a scan does not show that the room has just taken it
+			s.Rows.Write(row, nil)
 		}
 		s.drop(id)
 	}
@@ -135,13 +133,15 @@ func (s *step) expire() {
 // dropReservedBy drops the next uploads of a room that has ended, but none of a later room with the same ID.
 func (s *step) dropReservedBy(endedAt int64) {
 	dropped := 0
-	from, through := allRows(OfUpload)
-	s.rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
-		if u := readUpload(s.rows, row.ID); u != nil && u.ReservedAt <= endedAt {
-			s.drop(row.ID)
+	from, through := core.AllRows(OfUpload)
+	for at, u := range core.Scan[Upload](s.Rows, from, through) {
+		if u.ReservedAt <= endedAt {
+			s.drop(at.ID)
 			dropped++
 		}
-		return dropped < batchSize
-	})
-	s.out.Redeliver, s.out.Unfinished = dropped == batchSize, dropped == batchSize
+		if dropped == batchSize {
+			break
+		}
+	}
+	s.Out.Redeliver, s.Out.Unfinished = dropped == batchSize, dropped == batchSize
 }

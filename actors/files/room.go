@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -80,14 +78,10 @@ func Disown(out *kernel.Output, sent *Objects) {
 
 // DropAll has the uploads of a room deleted when it ends.
 func (u Unsent) DropAll(out *kernel.Output, now int64) {
-	if u.Actors == nil {
-		return
-	}
-	from, through := allRows(OfUpload)
-	u.Actors.Rows(u.Room).Each(from, through, func(core.Row, func(proto.Message)) bool {
+	from, through := core.AllRows(OfUpload)
+	if u.Actors != nil && len(core.Keys(u.Actors.Rows(u.Room), from, through, 1)) > 0 {
 		sendInBackground(out, UploadsKind, u.Room.ID, &Message_EndedAt{EndedAt: now})
-		return false
-	})
+	}
 }
 
 // objectsPerStep is about how many objects of an ended room one step hands over.

@@ -41,10 +41,6 @@ func parseTimedRow(row core.Row) (at int64, id string) {
 	return at, row.ID[12:]
 }
 
-func allRows(kind byte) (from, through core.Row) {
-	return core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}
-}
-
 // readUpload returns nil if there is no such upload.
 func readUpload(rows core.Rows, id string) *Upload { return core.Find[Upload](rows, uploadRow(id)) }
 

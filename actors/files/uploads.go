@@ -44,28 +44,24 @@ type uploads struct {
 // step is an uploads actor while it handles one input.
 type step struct {
 	*uploads
-	now  int64 // Unix ms
-	in   *kernel.Input
-	rows *kernel.Tx
-	out  kernel.Output
+	*kernel.Step
 }
 
 // Step implements kernel.Actor.
 func (u *uploads) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
 	u.Touch(now, in)
-	s := &step{uploads: u, now: now.UnixMilli(), in: in}
-	s.rows = new(kernel.Tx).Begin(rows, &s.out)
+	s := &step{u, new(kernel.Step).Begin(now, in, rows)}
 	if in.Command != nil {
-		s.out.Reply = s.reserve()
+		s.Out.Reply = s.reserve()
 	} else if m, ok := in.Message.(*Message); ok {
-		s.out.Reply = s.handleMessage(m)
+		s.Out.Reply = s.handleMessage(m)
 	}
-	if in.Command == nil || len(s.out.Writes) > 0 {
+	if in.Command == nil || len(s.Out.Writes) > 0 {
 		s.expire()
 		s.startDeletions()
 		s.setTimer()
 	}
-	return s.out
+	return s.Out
 }
 
 func (s *step) handleMessage(m *Message) kernel.Reply {
@@ -82,7 +78,7 @@ func (s *step) handleMessage(m *Message) kernel.Reply {
 		s.dropReservedBy(what.EndedAt)
 	case *Message_Delete:
 		for _, o := range what.Delete.Objects {
-			s.planDeletion(s.now, o)
+			s.planDeletion(s.Now, o)
 		}
 	case *Message_Keep:
 		s.keepFiles(what.Keep)
@@ -99,8 +95,8 @@ func (s *step) handleMessage(m *Message) kernel.Reply {
 // timedRows returns up to limit expiry rows or deletion rows that are due by a time. next is the earliest time of any
 // other row, or 0.
 func (s *step) timedRows(kind byte, by int64, limit int) (due []core.Row, next int64) {
-	from, through := allRows(kind)
-	s.rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
+	from, through := core.AllRows(kind)
+	s.Rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
 		at, _ := parseTimedRow(row)
 		if at > by || len(due) == limit {
 			next = at
@@ -118,16 +114,11 @@ func (s *step) setTimer() {
 	if _, deletion := s.timedRows(OfDeletion, 0, 0); deletion != 0 {
 		next = core.Earlier(next, max(deletion, s.busyUntil))
 	}
-	if next != 0 && next <= s.now && s.in.Timer {
-		s.out.Unfinished = true
+	if next != 0 && next <= s.Now && s.In.Timer {
+		s.Out.Unfinished = true
 	}
-	head := core.Read[Head](s.rows, kernel.HeadRow())
-	if !s.out.SetTimer(s.now, &head.Timer, next) {
-		return
+	head := core.Read[Head](s.Rows, kernel.HeadRow())
+	if s.Out.SetTimer(s.Now, &head.Timer, next) {
+		s.Rows.Apply(core.PutOrDelete(kernel.HeadRow(), head, next != 0))
 	}
-	put := core.Put{Row: kernel.HeadRow()}
-	if next != 0 {
-		put.Value = head
-	}
-	s.rows.Apply(put)
 }

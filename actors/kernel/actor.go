@@ -77,3 +77,21 @@ func (t *IdleTimer) Deadline() (time.Time, bool) { return t.last.Add(idleAfter),
 
 // Idle implements Actor.
 func (t *IdleTimer) Idle(now time.Time) bool { return now.Sub(t.last) >= idleAfter }
+
+// Stateless returns Kind.Restore for actors that hold nothing in memory. handle runs each step of the actor with an ID.
+func Stateless(handle func(id string, s *Step)) func(string, core.Rows, uint64) Actor {
+	return func(id string, _ core.Rows, _ uint64) Actor { return &stateless{id: id, handle: handle} }
+}
+
+type stateless struct {
+	IdleTimer
+	id     string
+	handle func(id string, s *Step)
+}
+
+func (a *stateless) Step(now time.Time, in *Input, rows core.Rows) Output {
+	a.Touch(now, in)
+	s := new(Step).Begin(now, in, rows)
+	a.handle(a.id, s)
+	return s.Out
+}

@@ -9,8 +9,8 @@
 //
 // # Reading order
 //
-//	actor.go     Actor, Kind and the idle timer
-//	step.go      Input, Output, the stored timer and Reply
+//	actor.go     Actor, Kind, the idle timer and stateless actors
+//	step.go      Step, Input, Output, the stored timer and Reply
 //	tx.go        a step's view of its rows, which includes its own writes
 //	clientid.go  client IDs, which make commands idempotent; kernel.proto has their stored record
 //	outcomes.go  the bounded list of a caller's rejections

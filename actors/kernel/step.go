@@ -3,12 +3,28 @@ package kernel
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
 	"muster/clients/wire"
 )
+
+// Step is an actor while it handles one input. It must not be copied after Begin.
+type Step struct {
+	Now  int64 // Unix ms
+	In   *Input
+	Rows *Tx
+	Out  Output
+	tx   Tx // what Rows points to
+}
+
+// Begin starts a step whose Rows write to its Out, and returns s.
+func (s *Step) Begin(now time.Time, in *Input, rows core.Rows) *Step {
+	s.Now, s.In, s.Rows = now.UnixMilli(), in, s.tx.Begin(rows, &s.Out)
+	return s
+}
 
 // Caller identifies the sender of a command.
 type Caller struct {

@@ -86,15 +86,13 @@ const maxSingleDeletes = 256
 
 // DeleteRows deletes an inclusive range that may contain only a few rows.
 func (t *Tx) DeleteRows(from, through core.Row) {
-	var deletions []core.Put
-	t.Each(from, through, func(at core.Row, _ func(proto.Message)) bool {
-		deletions = append(deletions, core.Put{Row: at})
-		return len(deletions) <= maxSingleDeletes
-	})
-	if len(deletions) > maxSingleDeletes {
+	rows := core.Keys(t, from, through, maxSingleDeletes+1)
+	if len(rows) > maxSingleDeletes {
 		t.DeleteRange(from, through)
-	} else {
-		t.Apply(deletions...)
+		return
+	}
+	for _, at := range rows {
+		t.Write(at, nil)
 	}
 }
 

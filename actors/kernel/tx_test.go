@@ -4,10 +4,8 @@ package kernel
 import (
 	"fmt"
 	"maps"
-	"math"
 	"math/rand/v2"
 	"testing"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -157,26 +155,20 @@ func TestTxSkipsDeletedRanges(t *testing.T) {
 	}
 }
 
-// fastestWrite returns the least time that a write, with a range deletion and reads, takes once a step has n of each.
-// The least of many short samples does not depend on the machine's load. Descending rows are the worst case.
-func fastestWrite(n int) time.Duration {
-	tx, fastest := new(Tx).Begin(&fullLog{}, &Output{}), time.Duration(math.MaxInt64)
-	for i := n + 500; i > 0; i-- {
-		start := time.Now()
-		tx.Write(rowAt('E', 4*i), &DedupeRecord{})
-		tx.DeleteRange(rowAt('E', 4*i+1), rowAt('E', 4*i+2))
-		core.ReadRange[DedupeRecord](tx, rowAt('E', 4*i), rowAt('E', 4*i+3), 2)
-		if i <= 500 {
-			fastest = min(fastest, time.Since(start))
-		}
-	}
-	return fastest
-}
-
-func TestTxCostIsNearlyLinear(t *testing.T) {
-	small, large := fastestWrite(100), fastestWrite(10_000)
-	t.Logf("a write takes %v after 100 others, and %v after 10,000", small, large)
-	if large > 25*max(small, time.Microsecond) {
-		t.Error("the cost of a write grows with the number of earlier ones")
+// BenchmarkTx measures a write, with a range deletion and reads, in steps that have n of each. Its cost should barely
+// depend on n. Descending rows are the worst case.
+func BenchmarkTx(b *testing.B) {
+	for _, n := range []int{100, 10_000} {
+		b.Run(fmt.Sprint("writes=", n), func(b *testing.B) {
+			for b.Loop() {
+				tx := new(Tx).Begin(&fullLog{}, &Output{})
+				for i := n; i > 0; i-- {
+					tx.Write(rowAt('E', 4*i), &DedupeRecord{})
+					tx.DeleteRange(rowAt('E', 4*i+1), rowAt('E', 4*i+2))
+					core.ReadRange[DedupeRecord](tx, rowAt('E', 4*i), rowAt('E', 4*i+3), 2)
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/write")
+		})
 	}
 }

@@ -2,7 +2,6 @@ package lobby
 
 import (
 	"cmp"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -21,31 +20,26 @@ const codeKind = "code"
 // requests it from that actor, and shows it only after it is granted.
 var Codes = &kernel.Kind{
 	Name: codeKind, ByRoom: true, Messages: []proto.Message{&seating.Message{}},
-	Restore: func(string, core.Rows, uint64) kernel.Actor { return &codeActor{} },
+	Restore: kernel.Stateless(stepCode),
 }
-
-// codeActor holds nothing in memory, and has no row while its code is free.
-type codeActor struct{ kernel.IdleTimer }
 
 // CodeOwner returns the lobby that owns a code, given the rows of the code's actor. It is empty if the code is free.
 func CodeOwner(rows core.Rows) string {
 	return core.Read[seating.CodeHolder](rows, kernel.HeadRow()).Room
 }
 
-// Step implements kernel.Actor.
-func (c *codeActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
-	c.Touch(now, in)
-	m, _ := in.Message.(*seating.Message)
-	switch owner := CodeOwner(rows); {
+// stepCode grants or frees a code. A free code has no row.
+func stepCode(_ string, s *kernel.Step) {
+	m, _ := s.In.Message.(*seating.Message)
+	switch owner := CodeOwner(s.Rows); {
 	case m.GetCode():
-		owner = cmp.Or(owner, in.From)
+		owner = cmp.Or(owner, s.In.From)
 		// The row is written even if it is unchanged, because messages are stored only with a write.
-		out.Writes = []core.Put{{Row: kernel.HeadRow(), Value: &seating.CodeHolder{Room: owner}}}
-		out.Send(chat.RoomKind, in.From, &seating.Message{What: &seating.Message_Granted{Granted: owner == in.From}})
-	case m != nil && owner == in.From:
-		out.Writes = []core.Put{{Row: kernel.HeadRow()}}
+		s.Rows.Write(kernel.HeadRow(), &seating.CodeHolder{Room: owner})
+		s.Out.Send(chat.RoomKind, s.In.From, &seating.Message{What: &seating.Message_Granted{Granted: owner == s.In.From}})
+	case m != nil && owner == s.In.From:
+		s.Rows.Write(kernel.HeadRow(), nil)
 	}
-	return out
 }
 
 func newCode(random uint64) string {

@@ -229,11 +229,10 @@ func (s *step) CompleteEntry(changes []*wire.MemberChange) ([]*wire.MemberChange
 	}
 	s.emitGuestEvents()
 	s.sendRings()
-	writes, status := seats.Flush()
+	status := seats.Flush(room.Rows)
 	if len(changes) > 0 || status != nil {
 		s.checkInvariants()
 	}
-	room.Rows.Apply(writes...)
 	return changes, status
 }
 

@@ -210,7 +210,7 @@ func (s *step) End() {
 	for _, guest := range invited {
 		s.withdrawInvitePush(guest.User)
 	}
-	s.chat.Rows.Apply(seats.End()...)
+	seats.End(s.chat.Rows)
 	s.sendRings()
 	s.room.state, s.effects.Awake = state{}, new(false)
 }

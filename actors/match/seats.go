@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -14,21 +13,16 @@ import (
 	"muster/clients/wire"
 )
 
-// seatsActor is the durable actor that enforces a user's limit of seats and tickets in each exclusive group. It has one
-// row for each lobby or pool that holds something for the user, and nothing in memory.
+// UserSeats is the kind of the actor that enforces a user's limit of seats and tickets in each exclusive group. It has
+// one row for each lobby or pool that holds something for the user.
 //
 // It grants a request only if the group has room, or if the request is a switch. It releases the old seat only after
 // the new one is taken, so a failed switch loses nothing.
-type seatsActor struct {
-	kernel.IdleTimer
-	user string
-}
-
-// UserSeats is the kind of the actor that holds a user's seats and tickets. Its ID is the user's, its Input.Env a
-// *SeatsEnv, and its Output.Effects a *Effects.
+//
+// Its ID is the user's, its Input.Env a *SeatsEnv, and its Output.Effects a *Effects.
 var UserSeats = &kernel.Kind{
 	Name: seating.SeatsKind, Messages: []proto.Message{&seating.Message{}},
-	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &seatsActor{user: user} },
+	Restore: kernel.Stateless(stepSeats),
 }
 
 // Key prefixes of a seats actor's rows.
@@ -86,18 +80,16 @@ func listHolds(rows core.Rows) *wire.LobbyMineReply {
 	return mine
 }
 
-// Step implements kernel.Actor.
-func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
-	u.Touch(now, in)
+func stepSeats(user string, step *kernel.Step) {
+	in, out := step.In, &step.Out
 	m, _ := in.Message.(*seating.Message)
-	s := &seatsStep{user: u.user, now: now.UnixMilli(), all: holdsOf(rows), out: &out}
-	s.rows = new(kernel.Tx).Begin(rows, &out)
+	s := &seatsStep{user: user, now: step.Now, rows: step.Rows, all: holdsOf(step.Rows), out: out}
 	update, seated := hold{m.GetHold(), in.From}, s.lobbies()
 	out.Effects, s.blocks = &s.effects, kernel.EnvOf[SeatsEnv](in).Blocks
 	switch {
 	case in.Command != nil:
 		out.Wait = len(taken(s.all)) < len(s.all) // the join for a granted hold may already have been answered
-		mine := listHolds(rows)
+		mine := listHolds(s.rows)
 		mine.Ended, mine.Cooldowns = s.listEnded(mine.Tickets), s.listCooldowns()
 		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: mine}}
 	case in.Timer:
@@ -126,7 +118,6 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 	if !slices.Equal(seated, s.lobbies()) || s.effects.Cooldown != nil {
 		s.publish(&wire.Push{Stale: []*wire.StaleQuery{{Command: "lobby.mine"}}})
 	}
-	return out
 }
 
 // seatsStep is a seats actor while it handles one input.

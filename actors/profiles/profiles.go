@@ -21,7 +21,7 @@ const KindName = "profile"
 // Kind is the kind of the actor that holds a profile. Its ID is the user's. Besides commands, its host gives it the
 // result of FromToken or Removed as Input.Message. Its Output.Effects is a *Effects.
 var Kind = &kernel.Kind{
-	Name: KindName, Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &actor{user: user} },
+	Name: KindName, Restore: kernel.Stateless(stepProfile),
 }
 
 // Effects is a profile's Output.Effects.
@@ -57,35 +57,27 @@ func Removed(now time.Time, current *Stored) *Stored {
 	return &Stored{ChangedAt: now.Unix(), TokenDigest: current.TokenDigest}
 }
 
-// actor holds nothing in memory, because an erasure deletes its row while it is active.
-type actor struct {
-	kernel.IdleTimer
-	user string
-}
-
-// Step implements kernel.Actor.
-func (a *actor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
-	a.Touch(now, in)
-	current := Read(rows)
+// stepProfile keeps nothing in memory, because an erasure deletes the row while its actor is active.
+func stepProfile(user string, s *kernel.Step) {
+	current := Read(s.Rows)
 	store := func(next *Stored) {
-		out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: next})
-		out.Effects, current = &Effects{Changed: !proto.Equal(next.Of(""), current.Of(""))}, next
+		s.Rows.Write(kernel.HeadRow(), next)
+		s.Out.Effects, current = &Effects{Changed: !proto.Equal(next.Of(""), current.Of(""))}, next
 	}
 	reply := func(*kernel.DedupeRecord) kernel.Reply {
-		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_ProfileSet{ProfileSet: current.Of(a.user)}}}
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_ProfileSet{ProfileSet: current.Of(user)}}}
 	}
-	m := in.Command.GetProfileSet()
-	switch given, _ := in.Message.(*Stored); {
+	m := s.In.Command.GetProfileSet()
+	switch given, _ := s.In.Message.(*Stored); {
 	case given != nil:
 		store(given)
 	case m != nil:
-		out.Reply = kernel.Deduplicate(now.UnixMilli(), in, rows, &out, func(r *kernel.DedupeRecord) kernel.Reply {
+		s.Out.Reply = kernel.Deduplicate(s.Now, s.In, s.Rows, &s.Out, func(r *kernel.DedupeRecord) kernel.Reply {
 			p := &wire.Profile{Name: m.Name, Picture: m.Picture, Data: m.Data}
-			store(&Stored{Profile: p, ChangedAt: now.Unix(), TokenDigest: current.TokenDigest})
+			store(&Stored{Profile: p, ChangedAt: s.Now / 1000, TokenDigest: current.TokenDigest})
 			return reply(r)
 		}, reply)
-	case !in.Timer:
-		out.Reply = kernel.Reject(core.BadRequest, "unknown command")
+	case !s.In.Timer:
+		s.Out.Reply = kernel.Reject(core.BadRequest, "unknown command")
 	}
-	return out
 }

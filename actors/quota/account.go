@@ -2,7 +2,6 @@ package quota
 
 import (
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -13,39 +12,31 @@ import (
 // Accounts is the kind of the actor that adds up a user's tallies. Its ID is from files.AccountOf.
 var Accounts = &kernel.Kind{
 	Name: AccountKind, Messages: []proto.Message{&Message{}},
-	Restore: func(string, core.Rows, uint64) kernel.Actor { return &account{} },
+	Restore: kernel.Stateless(stepAccount),
 }
 
 // liftAfter is how long a threshold applies at least, in ms. An announcement goes to every shard, so a user who sends
 // and deletes at the limit must not cause one each time.
 const liftAfter = 2000
 
-type account struct{ kernel.IdleTimer }
-
-// Step implements kernel.Actor.
-func (a *account) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
-	a.Touch(now, in)
-	head, env := core.Read[Account](rows, kernel.HeadRow()), kernel.EnvOf[Env](in)
-	if m, _ := in.Message.(*Message); m.GetReport() != nil {
+func stepAccount(_ string, s *kernel.Step) {
+	head, env := core.Read[Account](s.Rows, kernel.HeadRow()), kernel.EnvOf[Env](s.In)
+	if m, _ := s.In.Message.(*Message); m.GetReport() != nil {
 		head.setShare(m.GetReport())
 	}
 	var timer int64
-	switch reached, ms := env.Limit.reached(head.sum()), now.UnixMilli(); {
+	switch reached := env.Limit.reached(head.sum()); {
 	case reached == head.Reached:
-	case reached < head.Reached && ms < head.AnnouncedAt+liftAfter:
+	case reached < head.Reached && s.Now < head.AnnouncedAt+liftAfter:
 		timer = head.AnnouncedAt + liftAfter
 	default:
-		head.Reached, head.AnnouncedAt = reached, ms
+		head.Reached, head.AnnouncedAt = reached, s.Now
 		for _, id := range env.Tallies {
-			out.Send(TalliesKind, id, &Message{What: &Message_Reached{Reached: reached}})
+			s.Out.Send(TalliesKind, id, &Message{What: &Message_Reached{Reached: reached}})
 		}
 	}
-	out.SetTimer(now.UnixMilli(), &head.Timer, timer)
-	out.Writes = []core.Put{{Row: kernel.HeadRow()}}
-	if len(head.Shares) > 0 || head.Reached != 0 {
-		out.Writes[0].Value = head
-	}
-	return out
+	s.Out.SetTimer(s.Now, &head.Timer, timer)
+	s.Rows.Apply(core.PutOrDelete(kernel.HeadRow(), head, len(head.Shares) > 0 || head.Reached != 0))
 }
 
 func (a *Account) setShare(share *Share) {

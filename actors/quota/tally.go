@@ -1,8 +1,6 @@
 package quota
 
 import (
-	"time"
-
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
@@ -74,11 +72,7 @@ func (t *Tally) Settle(account string, env *Env) (write core.Put, report *Messag
 	if freed || bytes > t.Reported+slack {
 		t.Reported, report = bytes, &Message{What: &Message_Report{Report: &Share{Shard: env.Shard, Bytes: bytes}}}
 	}
-	write.Row = TallyRow(account)
-	if bytes != 0 || t.Reached != 0 {
-		write.Value = t
-	}
-	return write, report
+	return core.PutOrDelete(TallyRow(account), t, bytes != 0 || t.Reached != 0), report
 }
 
 // Env is the Input.Env of tallies and accounts.
@@ -98,24 +92,20 @@ const (
 // steps of other actors can change its rows.
 var Tallies = &kernel.Kind{
 	Name: TalliesKind, Messages: []proto.Message{&Message{}},
-	Restore: func(string, core.Rows, uint64) kernel.Actor { return &tallies{} },
+	Restore: kernel.Stateless(stepTallies),
 }
 
-type tallies struct{ kernel.IdleTimer }
-
-// Step implements kernel.Actor. It stores an account's announcement.
-func (a *tallies) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
-	a.Touch(now, in)
-	m, isMessage := in.Message.(*Message)
+// stepTallies stores an account's announcement.
+func stepTallies(_ string, s *kernel.Step) {
+	m, isMessage := s.In.Message.(*Message)
 	if !isMessage {
-		return out
+		return
 	}
-	t := core.Read[Tally](rows, TallyRow(in.From))
+	t := core.Read[Tally](s.Rows, TallyRow(s.In.From))
 	t.Reached = m.GetReached()
-	write, report := t.Settle(in.From, kernel.EnvOf[Env](in))
-	out.Writes = []core.Put{write}
+	write, report := t.Settle(s.In.From, kernel.EnvOf[Env](s.In))
+	s.Rows.Apply(write)
 	if report != nil {
-		out.Send(AccountKind, in.From, report)
+		s.Out.Send(AccountKind, s.In.From, report)
 	}
-	return out
 }

@@ -12,7 +12,7 @@ import (
 // user, or is deleted if their messages are. Their files are no longer kept in either case. A report outlasts its
 // reporter, but not their ID and comments.
 func (s *step) erase(id uint64) {
-	old := readReport(s.rows, id)
+	old := readReport(s.Rows, id)
 	if old == nil {
 		return
 	}

@@ -51,34 +51,30 @@ const (
 type queue struct{ kernel.IdleTimer }
 
 type step struct {
-	now  int64 // Unix ms
-	in   *kernel.Input
-	env  *Env
-	rows *kernel.Tx
-	out  kernel.Output
+	*kernel.Step
+	env *Env
 }
 
 // Step implements kernel.Actor.
 func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
 	q.Touch(now, in)
-	s := &step{now: now.UnixMilli(), in: in, env: kernel.EnvOf[Env](in)}
-	s.rows = new(kernel.Tx).Begin(rows, &s.out)
+	s := &step{new(kernel.Step).Begin(now, in, rows), kernel.EnvOf[Env](in)}
 	switch m, _ := in.Message.(*Message); {
 	case in.Timer:
 		s.handleTimer()
 	case in.Command != nil:
-		s.out.Reply = kernel.Deduplicate(s.now, in, rows, &s.out, s.handleCommand, s.answerRetry)
+		s.Out.Reply = kernel.Deduplicate(s.Now, in, rows, &s.Out, s.handleCommand, s.answerRetry)
 	default:
 		s.erase(m.GetErase())
 	}
-	return s.out
+	return s.Out
 }
 
 func (s *step) handleCommand(record *kernel.DedupeRecord) kernel.Reply {
-	switch c := s.in.Command; {
+	switch c := s.In.Command; {
 	case c.GetReport() != nil:
 		return s.handleReport(c.GetReport(), record)
-	case !s.in.Backend:
+	case !s.In.Backend:
 		return kernel.Reject(core.Denied, "only the backend can review reports")
 	case c.GetReportList() != nil:
 		return s.handleList(c.GetReportList())
@@ -93,7 +89,7 @@ func (s *step) handleCommand(record *kernel.DedupeRecord) kernel.Reply {
 }
 
 func (s *step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
-	if s.in.Command.GetReport() == nil {
+	if s.In.Command.GetReport() == nil {
 		return kernel.Reply{}
 	}
 	return replyWithID(first.Offset)
@@ -105,12 +101,12 @@ func replyWithID(id uint64) kernel.Reply {
 
 func (s *step) handleList(m *wire.ReportList) kernel.Reply {
 	page, bytes, from := &wire.ReportListReply{}, 0, min(m.After, wire.NoEnd)+1
-	matches := scanReports(s.rows, from)
+	matches := scanReports(s.Rows, from)
 	if m.Reported+m.Room != "" {
-		if IsBehind(s.rows) {
+		if IsBehind(s.Rows) {
 			return kernel.Reject(core.Busy, "the reports of the previous release are still being indexed")
 		}
-		matches = scanIndex(s.rows, filterKey(m.Reported, m.Room), from)
+		matches = scanIndex(s.Rows, filterKey(m.Reported, m.Room), from)
 	}
 	for r := range matches {
 		if n := len(page.Reports); n == int(cmp.Or(m.Limit, defaultPage)) || bytes >= maxPageBytes {
@@ -118,7 +114,7 @@ func (s *step) handleList(m *wire.ReportList) kernel.Reply {
 			break
 		}
 		r.ExpiresAt = s.env.expiry(r)
-		if r.ExpiresAt > uint64(s.now) {
+		if r.ExpiresAt > uint64(s.Now) {
 			page.Reports, bytes = append(page.Reports, r), bytes+proto.Size(r)
 		}
 	}
@@ -126,8 +122,8 @@ func (s *step) handleList(m *wire.ReportList) kernel.Reply {
 }
 
 func (s *step) handleGet(id uint64) kernel.Reply {
-	r := readReport(s.rows, id)
-	if r == nil || s.env.expiry(r) <= uint64(s.now) {
+	r := readReport(s.Rows, id)
+	if r == nil || s.env.expiry(r) <= uint64(s.Now) {
 		return kernel.Reject(core.NotFound, "there is no open report %d", id)
 	}
 	r.ExpiresAt = s.env.expiry(r)
@@ -136,7 +132,7 @@ func (s *step) handleGet(id uint64) kernel.Reply {
 
 func (s *step) handleResolve(m *wire.ReportResolve) kernel.Reply {
 	for _, id := range m.Reports {
-		if r := readReport(s.rows, id); r != nil {
+		if r := readReport(s.Rows, id); r != nil {
 			s.replace(r, nil)
 			s.addEvent(wire.EventReportResolved, r, r.Reason, m.Note)
 		}
@@ -157,7 +153,7 @@ type event struct {
 func (s *step) addEvent(kind string, r *wire.OpenReport, reason, note string) {
 	offset := cmp.Or(r.Message.GetOffset(), r.Content.GetOffset())
 	data := event{ID: r.Id, From: r.From, Room: r.Room, Offset: offset, Reason: reason, Note: note}
-	s.out.Events = append(s.out.Events, kernel.Event{Type: kind, User: r.User, Data: data})
+	s.Out.Events = append(s.Out.Events, kernel.Event{Type: kind, User: r.User, Data: data})
 }
 
 // expiry returns when a report expires, in Unix ms. It is not stored, so a changed setting applies to all reports.
@@ -165,14 +161,14 @@ func (l Limits) expiry(r *wire.OpenReport) uint64 { return r.At + uint64(l.KeepR
 
 // handleTimer deletes the expired reports, indexes those from before level 0.4, and sets the timer.
 func (s *step) handleTimer() {
-	head := core.Read[Head](s.rows, kernel.HeadRow())
+	head := core.Read[Head](s.Rows, kernel.HeadRow())
 	next, behind := s.expireReports(), head.Indexed < head.LastId
 	if behind {
 		s.indexReports(head)
-		s.out.Unfinished = s.out.Unfinished || head.Indexed < head.LastId
+		s.Out.Unfinished = s.Out.Unfinished || head.Indexed < head.LastId
 	}
-	if s.out.SetTimer(s.now, &head.Timer, next) || behind {
-		s.rows.Write(kernel.HeadRow(), head)
+	if s.Out.SetTimer(s.Now, &head.Timer, next) || behind {
+		s.Rows.Write(kernel.HeadRow(), head)
 	}
 }
 
@@ -180,26 +176,26 @@ func (s *step) handleTimer() {
 // clock that was ahead does not hold up those behind it.
 func (s *step) expireReports() (next int64) {
 	deleted := 0
-	for r := range scanReports(s.rows, 0) {
+	for r := range scanReports(s.Rows, 0) {
 		expiry := int64(s.env.expiry(r))
-		if expiry <= s.now && deleted < reportsPerStep {
+		if expiry <= s.Now && deleted < reportsPerStep {
 			s.replace(r, nil)
 			deleted++
 			continue
 		}
 		next = core.Earlier(next, expiry)
-		if int64(r.At) <= s.now {
+		if int64(r.At) <= s.Now {
 			break
 		}
 	}
-	s.out.Unfinished = deleted == reportsPerStep
+	s.Out.Unfinished = deleted == reportsPerStep
 	return next
 }
 
 // indexReports advances Head.Indexed. Indexing a report twice changes nothing.
 func (s *step) indexReports(head *Head) {
 	n := 0
-	for r := range scanReports(s.rows, head.Indexed+1) {
+	for r := range scanReports(s.Rows, head.Indexed+1) {
 		n++
 		if n > reportsPerStep {
 			return

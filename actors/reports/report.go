@@ -17,9 +17,9 @@ const evidenceAge = 15_000
 
 // handleReport adds a report to the queue, or to the reporter's earlier report of the same thing.
 func (s *step) handleReport(m *wire.Report, record *kernel.DedupeRecord) kernel.Reply {
-	reporter := s.in.User
+	reporter := s.In.User
 	r := &wire.OpenReport{
-		At: uint64(s.now), From: reporter, User: m.User, Room: wire.ReportedRoom(reporter, m),
+		At: uint64(s.Now), From: reporter, User: m.User, Room: wire.ReportedRoom(reporter, m),
 		Reason: m.Reason, Comment: m.Comment, Subject: wire.ReportSubject(m),
 	}
 	if rejection := s.attachCopy(r, m); !rejection.OK() {
@@ -32,23 +32,23 @@ func (s *step) handleReport(m *wire.Report, record *kernel.DedupeRecord) kernel.
 		record.Offset = first.Id
 		return replyWithID(first.Id)
 	}
-	if limit := s.env.MaxReports; !s.in.Backend && countReports(s.rows, reporter, limit) == limit {
+	if limit := s.env.MaxReports; !s.In.Backend && countReports(s.Rows, reporter, limit) == limit {
 		return kernel.Reject(core.Limit, "a user can have at most %d unresolved reports", limit)
 	}
 	// IDs follow the clock, so they reveal nothing about other users' reports and are not reused after a restore.
-	head := core.Read[Head](s.rows, kernel.HeadRow())
-	r.Id = max(head.LastId+1, uint64(s.now))
+	head := core.Read[Head](s.Rows, kernel.HeadRow())
+	r.Id = max(head.LastId+1, uint64(s.Now))
 	if head.Indexed == head.LastId {
 		head.Indexed = r.Id
 	}
 	head.LastId, record.Offset = r.Id, r.Id
 	if expiry := int64(s.env.expiry(r)); head.Timer == 0 || expiry < head.Timer {
-		s.out.SetTimer(s.now, &head.Timer, expiry)
+		s.Out.SetTimer(s.Now, &head.Timer, expiry)
 	}
-	s.rows.Write(kernel.HeadRow(), head)
+	s.Rows.Write(kernel.HeadRow(), head)
 	s.replace(nil, r)
-	if !s.in.Backend {
-		s.rows.Write(quotaRow(reporter, r.Id), &wire.Empty{})
+	if !s.In.Backend {
+		s.Rows.Write(quotaRow(reporter, r.Id), &wire.Empty{})
 	}
 	s.addEvent(wire.EventReportCreated, r, r.Reason, "")
 	return replyWithID(r.Id)
@@ -69,7 +69,7 @@ func (s *step) attachCopy(r *wire.OpenReport, m *wire.Report) kernel.Reply {
 	default:
 		r.Content = s.env.Content
 	}
-	erased := s.env.Tombstone(r.User).Covers(s.now - evidenceAge) // the copy may be from before the erasure
+	erased := s.env.Tombstone(r.User).Covers(s.Now - evidenceAge) // the copy may be from before the erasure
 	if r.Subject != wire.SubjectUser && (erased || r.User == r.From) {
 		r.User = ""
 	} else if erased || proto.Size(r.Content) == 0 {
@@ -131,7 +131,7 @@ func (s *step) checkReaction(m *wire.Report) kernel.Reply {
 // findEarlier returns the reporter's open report of the same thing, or nil.
 func (s *step) findEarlier(r *wire.OpenReport) *wire.OpenReport {
 	if r.From != "" {
-		for earlier := range scanIndex(s.rows, subjectKey(r), 0) {
+		for earlier := range scanIndex(s.Rows, subjectKey(r), 0) {
 			return earlier
 		}
 	}

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"math"
@@ -80,13 +81,9 @@ func keptFiles(r *wire.OpenReport) *files.Keep {
 
 // replace is the gate for changing a report. old is nil for a new report, and r for a deletion.
 func (s *step) replace(old, r *wire.OpenReport) {
-	if r != nil {
-		s.rows.Write(reportRow(r.Id), r)
-	} else {
-		s.rows.Write(reportRow(old.Id), nil)
-	}
+	s.Rows.Apply(core.PutOrDelete(reportRow(cmp.Or(r, old).Id), r, r != nil))
 	if old.GetFrom() != "" && r.GetFrom() == "" {
-		s.rows.Write(quotaRow(old.From, old.Id), nil)
+		s.Rows.Write(quotaRow(old.From, old.Id), nil)
 	}
 	s.reindex(old, r)
 }
@@ -96,19 +93,19 @@ func (s *step) reindex(old, r *wire.OpenReport) {
 	before, after := indexRows(old), indexRows(r)
 	for _, row := range before {
 		if !slices.Contains(after, row) {
-			s.rows.Write(row, nil)
+			s.Rows.Write(row, nil)
 		}
 	}
 	for _, row := range after {
 		if !slices.Contains(before, row) {
-			s.rows.Write(row, &wire.Empty{})
+			s.Rows.Write(row, &wire.Empty{})
 		}
 	}
 	switch was, is := keptFiles(old), keptFiles(r); {
 	case was == nil && is != nil:
-		files.KeepFor(&s.out, r.Room, is)
+		files.KeepFor(&s.Out, r.Room, is)
 	case was != nil && is == nil:
-		files.Release(&s.out, old.Room, was)
+		files.Release(&s.Out, old.Room, was)
 	}
 }
 
@@ -159,10 +156,6 @@ func scanIndex(rows core.Rows, key string, from uint64) iter.Seq[*wire.OpenRepor
 }
 
 // countReports counts the reports that a user's clients have made, up to a limit.
-func countReports(rows core.Rows, reporter string, limit int) (n int) {
-	rows.Each(quotaRow(reporter, 0), quotaRow(reporter, math.MaxUint64), func(core.Row, func(proto.Message)) bool {
-		n++
-		return n < limit
-	})
-	return n
+func countReports(rows core.Rows, reporter string, limit int) int {
+	return len(core.Keys(rows, quotaRow(reporter, 0), quotaRow(reporter, math.MaxUint64), limit))
 }

@@ -319,10 +319,9 @@ func (x *exporter) reactedFrom(from uint64) iter.Seq[uint64] {
 			if len(x.head.Private) == 0 && x.head.Addressed == 0 { // otherwise some reactions may have no rows
 				first, last := schema.ReactionsRow(offset, 0), schema.ReactionsRow(x.head.Offset, math.MaxUint32)
 				offset = 0
-				x.rows.Each(first, last, func(at core.Row, _ func(proto.Message)) bool {
+				for _, at := range core.Keys(x.rows, first, last, 1) {
 					offset, _ = strconv.ParseUint(at.ID[:16], 16, 64) // see schema.ReactionsRow
-					return false
-				})
+				}
 			}
 			if offset == 0 || !yield(offset) {
 				return

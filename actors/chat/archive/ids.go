@@ -100,7 +100,7 @@ func (im *importer) isOwnExport(r *Message) bool {
 func (im *importer) includeEntries() {
 	imported := im.head.Imported
 	for ; imported != nil && !im.used && imported.Offset < im.head.Offset; imported.Offset++ {
-		e := im.tx.Written(schema.EntryRow(imported.Offset + 1)).(*schema.Entry)
+		e := im.step.Rows.Written(schema.EntryRow(imported.Offset + 1)).(*schema.Entry)
 		e.ImportId, e.Message.At = imported.LastId, max(uint64(im.head.At), im.read(imported.Offset).LogTime())
 	}
 }

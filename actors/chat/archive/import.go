@@ -9,6 +9,7 @@ import (
 
 	"muster/actors/chat/document"
 	"muster/actors/chat/schema"
+	"muster/actors/chat/threads"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/actors/files"
@@ -18,7 +19,6 @@ import (
 
 // Target is a room during the step that imports a batch. Package chat implements it with its gates.
 type Target interface {
-	Head() *schema.Head
 	Write(at core.Row, value proto.Message)
 	// Member returns a user's row, which the caller may change and write.
 	Member(user string) *schema.Member
@@ -38,8 +38,6 @@ type Target interface {
 	SetReactions(offset uint64, user string, keys []string) uint32
 	// Admit makes a user a member, and adds the room to their conversation list.
 	Admit(user string, role schema.Role) kernel.Reply
-	// Follow stores a member's choice for a thread. The imported replies after the offset read are unread for them.
-	Follow(parent *schema.Entry, user string, following bool, read uint64)
 
 	// The other methods are for updates. They change a room that clients may have open, and notify them.
 
@@ -54,8 +52,6 @@ type Target interface {
 	Replace(e *schema.Entry, content *wire.RoomMessage)
 	// DeleteFile removes a file from a message and from the file store, and stores the message.
 	DeleteFile(e *schema.Entry, id string)
-	// ShowInRoom sets in_room for a reply that is not thread-only, and stores it.
-	ShowInRoom(e *schema.Entry)
 	// CountReaction adds to the count of a message's reaction, or subtracts from it. The caller stores the message.
 	CountReaction(e *schema.Entry, key string, change int)
 	// IndexLate stores the row through which a late message is found.
@@ -72,12 +68,13 @@ type Target interface {
 // still recognizes the records that it has, so that an import can be repeated, and an update can append to it.
 type importer struct {
 	log
-	room  Target
-	tx    *kernel.Tx
-	size  stepSize
-	batch Batch
-	now   int64
-	used  bool // the log has entries after Imported.Offset
+	room    Target
+	step    *kernel.Step
+	threads *threads.Step
+	size    stepSize
+	batch   Batch
+	now     int64
+	used    bool // the log has entries after Imported.Offset
 
 	result   Result
 	index    int    // of the current record
@@ -87,10 +84,10 @@ type importer struct {
 	ids map[uint64]uint64 // Entry.ImportId by offset, for the entries that the step has read or written
 }
 
-// Import applies a Batch that an edge node has validated, and replies with its Result. Both are JSON. tx and out are
-// those of the room's step. now is in Unix ms.
-func Import(room Target, tx *kernel.Tx, out *kernel.Output, batch []byte, now int64) kernel.Reply {
-	im := &importer{log: log{head: room.Head(), rows: tx}, room: room, tx: tx, size: stepSize{out: out}, now: now}
+// Import applies a Batch that an edge node has validated, and replies with its Result. Both are JSON. s and t belong
+// to the room's step.
+func Import(room Target, s *kernel.Step, t *threads.Step, batch []byte) kernel.Reply {
+	im := &importer{log: log{head: t.Head, rows: s.Rows}, room: room, step: s, threads: t, now: s.Now}
 	if err := json.Unmarshal(batch, &im.batch); err != nil {
 		return kernel.Reject(core.BadRequest, "the batch is malformed: %v", err)
 	}
@@ -131,7 +128,7 @@ func Import(room Target, tx *kernel.Tx, out *kernel.Output, batch []byte, now in
 func (im *importer) apply(cost int, importRecord func()) {
 	switch {
 	case im.index < im.batch.From || im.result.Stopped || im.result.Next != 0 || im.result.Hold:
-	case im.index > im.batch.From && !im.size.fits(cost):
+	case im.index > im.batch.From && !im.size.fits(&im.step.Out, cost):
 		im.result.Next = im.index
 	case im.head.Imported == nil && (im.batch.Room == nil || im.index > 0):
 		im.stop("the room has ended during the import")

@@ -216,11 +216,8 @@ func (im *importer) removeReaction(e *schema.Entry, value uint64) {
 		return
 	}
 	im.countReaction(e, keys[i], -1)
-	if at := schema.ReactionsRow(e.Message.Offset, number); len(keys) == 1 {
-		im.room.Write(at, nil)
-	} else {
-		im.room.Write(at, &schema.ReactionKeys{Keys: slices.Delete(keys, i, i+1)})
-	}
+	rest := &schema.ReactionKeys{Keys: slices.Delete(keys, i, i+1)}
+	im.step.Rows.Apply(core.PutOrDelete(schema.ReactionsRow(e.Message.Offset, number), rest, len(rest.Keys) > 0))
 }
 
 // addReaction adds a reaction, unless the user has added it in Muster too, and appends its value to named.

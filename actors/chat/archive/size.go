@@ -17,16 +17,15 @@ const (
 
 // stepSize estimates what a step stores. It measures each row once, after the record that has first written it.
 type stepSize struct {
-	out      *kernel.Output
 	measured int // the number of writes in bytes
 	bytes    int
 }
 
 // fits reports whether the step has room for a record with a cost; see Message.Cost.
-func (s *stepSize) fits(cost int) bool {
-	for _, put := range s.out.Writes[s.measured:] {
+func (s *stepSize) fits(out *kernel.Output, cost int) bool {
+	for _, put := range out.Writes[s.measured:] {
 		s.bytes += keyBytes + len(put.ID) + proto.Size(put.Value)
 	}
-	s.measured = len(s.out.Writes)
-	return s.bytes+len(s.out.Messages)*messageBytes+cost*userBytes <= maxStepBytes
+	s.measured = len(out.Writes)
+	return s.bytes+len(out.Messages)*messageBytes+cost*userBytes <= maxStepBytes
 }

@@ -105,10 +105,9 @@ func (im *importer) followThread(r *Thread, m *schema.Member, parent *schema.Ent
 	switch {
 	case applies && f.Unfollowed != r.Following && (f.Chosen || im.used): // it is as the record says
 		im.result.Existing++
-		if !im.used && f.Imported && read > f.Read { // they have read more
-			im.room.Follow(parent, r.User, r.Following, read)
+		if im.used || !f.Imported || read <= f.Read { // otherwise they have read more
+			return
 		}
-		return
 	case applies && im.changedInMuster(f):
 		im.keep("%s has changed in Muster whether they follow the thread %d", r.User, r.Message)
 		return
@@ -117,7 +116,8 @@ func (im *importer) followThread(r *Thread, m *schema.Member, parent *schema.Ent
 	case !im.accepts("whether %s follows the thread %d has changed", r.User, r.Message):
 		return
 	}
-	im.room.Follow(parent, r.User, r.Following, read)
+	im.room.Remember(r.User)
+	im.threads.ImportFollower(parent, r.User, r.Following, read)
 }
 
 // changedInMuster reports whether a member has followed, unfollowed or read a thread since an import.
@@ -136,6 +136,7 @@ func (im *importer) updatePlace(e *schema.Entry, r *Message) {
 	case m.ThreadOnly:
 		im.keep("the reply %d is also shown in the room in the archive, but stays in its thread", r.ID)
 	case im.accepts("the reply %d is also shown in the room", r.ID):
-		im.room.ShowInRoom(e)
+		im.threads.ShowInRoom(e)
+		im.room.Invalidate(m.Offset)
 	}
 }

@@ -14,16 +14,16 @@ func (s *Step) clean() {
 		s.removeTrimmed()
 		return
 	}
-	for offset := range st.staleOffsets(index.CleanFrom, maxOffset) {
-		if offset < index.From {
-			s.deleteMarkers(offset, index.From-1)
+	for _, stale := range st.staleMarkers(index.CleanFrom, maxOffset) {
+		if stale.Offset < index.From {
+			s.deleteMarkers(stale.Offset, index.From-1)
 		} else {
-			s.refresh(st.segmentAt(offset), offset)
+			s.refresh(st.segmentAt(stale.Offset), stale.Offset)
 		}
 		return
 	}
 	index.Stale, index.CleanAt, index.CleanFrom = false, 0, 0
-	for range st.staleOffsets(0, maxOffset) {
+	for range st.staleMarkers(0, maxOffset) {
 		index.Stale, index.CleanAt = true, s.Now+staleDelay
 		break
 	}
@@ -49,9 +49,8 @@ func (s *Step) removeTrimmed() {
 
 // deleteMarkers deletes a batch of the stale markers in an inclusive range.
 func (s *Step) deleteMarkers(from, to uint64) {
-	st := s.store()
-	for offset := range st.staleOffsets(from, to) {
-		s.Rows.Write(st.row(OfStale, offset), nil)
+	for at := range s.store().staleMarkers(from, to) {
+		s.Rows.Write(at, nil)
 		if len(s.Out.Writes) == sizes.maxBatch {
 			return
 		}
@@ -72,13 +71,13 @@ func (s *Step) refresh(seg *Segment, from uint64) {
 	}
 	b, refreshed := s.newBatch(1), &offsetSet{}
 	refreshed.reset(seg)
-	for offset := range st.staleOffsets(from, seg.To) {
-		if !b.add(schema.ReadEntry(s.Rows, offset)) {
+	for at, stale := range st.staleMarkers(from, seg.To) {
+		if !b.add(schema.ReadEntry(s.Rows, stale.Offset)) {
 			break
 		}
-		refreshed.add(offset)
-		s.Rows.Write(st.row(OfStale, offset), nil)
-		s.Head.Search.CleanFrom = offset + 1
+		refreshed.add(stale.Offset)
+		s.Rows.Write(at, nil)
+		s.Head.Search.CleanFrom = stale.Offset + 1
 	}
 	updated := old.filter(seg.From, seg.To, refreshed)
 	if len(b.occurrences) > 0 {

@@ -194,8 +194,8 @@ func (f *finder) proposeCandidates(seg *Segment) {
 	}
 	if f.head.Search.Stale {
 		f.work += workPerSeek
-		for offset := range f.store.staleOffsets(seg.From, min(seg.To, f.Before-1)) {
-			f.candidates.add(offset)
+		for _, stale := range f.store.staleMarkers(seg.From, min(seg.To, f.Before-1)) {
+			f.candidates.add(stale.Offset)
 		}
 	}
 }

@@ -3,8 +3,7 @@ package search
 import (
 	"fmt"
 	"iter"
-
-	"google.golang.org/protobuf/proto"
+	"slices"
 
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -65,15 +64,9 @@ func (st store) load(seg *Segment) *segment {
 	return loaded
 }
 
-// staleOffsets yields the stale entries in an inclusive range, in ascending order.
-func (st store) staleOffsets(from, to uint64) iter.Seq[uint64] {
-	return func(yield func(uint64) bool) {
-		st.rows.Each(st.row(OfStale, from), st.row(OfStale, to), func(_ core.Row, read func(proto.Message)) bool {
-			stale := &Stale{}
-			read(stale)
-			return yield(stale.Offset)
-		})
-	}
+// staleMarkers yields the markers of the stale entries in an inclusive range, in ascending order.
+func (st store) staleMarkers(from, to uint64) iter.Seq2[core.Row, *Stale] {
+	return core.Scan[Stale](st.rows, st.row(OfStale, from), st.row(OfStale, to))
 }
 
 func (s *Step) deleteSegment(seg *Segment) {
@@ -90,26 +83,17 @@ func (s *Step) writeSegment(seg *segment) {
 	s.Rows.Write(s.store().segmentRow(seg.From), seg.Segment)
 }
 
-// allRows returns the inclusive range of the rows of a kind, whichever index they belong to.
-func allRows(kind byte) (from, through core.Row) {
-	return core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}
-}
-
 // DeleteAll deletes the rows of all of a room's indexes.
 func DeleteAll(rows *kernel.Tx) {
 	for _, kind := range rowKinds {
-		rows.DeleteRows(allRows(kind))
+		rows.DeleteRows(core.AllRows(kind))
 	}
 }
 
 // hasRows reports whether a room has rows of any index. A release without search leaves them when it ends the room.
-func hasRows(rows core.Rows) (found bool) {
-	for _, kind := range rowKinds {
-		from, through := allRows(kind)
-		rows.Each(from, through, func(core.Row, func(proto.Message)) bool {
-			found = true
-			return false
-		})
-	}
-	return found
+func hasRows(rows core.Rows) bool {
+	return slices.ContainsFunc(rowKinds, func(kind byte) bool {
+		from, through := core.AllRows(kind)
+		return len(core.Keys(rows, from, through, 1)) > 0
+	})
 }

@@ -23,11 +23,8 @@ const (
 //
 // It builds and rewrites segments only in a timer step that has written nothing else. That bounds the proposal.
 type Step struct {
-	Now     int64 // Unix ms
-	Timer   bool  // the step's input is a timer
+	*kernel.Step
 	Head    *schema.Head
-	Rows    *kernel.Tx
-	Out     *kernel.Output
 	Fields  *query.Fields // nil if the room's kind is not searchable
 	LowDisk bool          // the index must not grow
 
@@ -74,7 +71,7 @@ func NeedsTimer(h *schema.Head, rows core.Rows, fields *query.Fields) bool {
 func (s *Step) Run() (headChanged bool) {
 	h, wrote := s.Head, len(s.Out.Writes) > 0
 	s.markStale()
-	if s.Timer {
+	if s.In.Timer {
 		s.handleTimer(wrote)
 	} else {
 		s.planWake()
@@ -83,10 +80,10 @@ func (s *Step) Run() (headChanged bool) {
 	if index == nil {
 		return s.changed
 	}
-	if index.From < h.First && index.CleanAt == 0 && (wrote || s.Timer) {
+	if index.From < h.First && index.CleanAt == 0 && (wrote || s.In.Timer) {
 		index.CleanAt, s.changed = s.Now+trimDelay, true
 	}
-	if next := NextTimer(h); s.Timer && next != 0 && next <= s.Now+1 {
+	if next := NextTimer(h); s.In.Timer && next != 0 && next <= s.Now+1 {
 		s.Out.Unfinished = true
 	}
 	return s.changed

@@ -103,14 +103,12 @@ func (h *host) answerReferences(q *shard.Query, user, prefix, from string, limit
 	rows := h.shard.Storage.Rows(core.Actor{Kind: chat.ListKind, Key: q.Key(user)})
 	for _, kind := range []byte{conversations.OfConversation, conversations.OfLeft} {
 		first, last := core.Row{Kind: kind, ID: from}, core.Row{Kind: kind, ID: prefix + "\xff"}
-		enough := len(ids) + limit + 1
 		if first.ID > last.ID {
 			return
 		}
-		rows.Each(first, last, func(at core.Row, _ func(proto.Message)) bool {
+		for _, at := range core.Keys(rows, first, last, limit+1) {
 			ids = append(ids, at.ID)
-			return len(ids) < enough
-		})
+		}
 	}
 	slices.Sort(ids)
 	a := &q.Answer

@@ -3,9 +3,8 @@
 package conversationshost
 
 import (
+	"math"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/bots"
 	"muster/actors/chat"
@@ -252,11 +251,10 @@ func (h *host) eraseFromRooms(p *shard.Proposal, k core.Key, messages bool, now 
 // sendToRooms sends a message to all rooms that this shard knows to refer to a user.
 func (h *host) sendToRooms(p *shard.Proposal, k core.Key, m *schema.Message, now time.Time) {
 	for _, kind := range []byte{conversations.OfConversation, conversations.OfLeft} {
-		from, to := core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}
-		h.lists.Rows(k).Each(from, to, func(at core.Row, _ func(proto.Message)) bool {
+		from, to := core.AllRows(kind)
+		for _, at := range core.Keys(h.lists.Rows(k), from, to, math.MaxInt) {
 			sendToRoom(p, k, at.ID, m, now)
-			return true
-		})
+		}
 	}
 }
 

@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/chat/locks"
 	"muster/actors/core"
 	"muster/actors/directory"
@@ -77,10 +75,7 @@ func indexRow(id string) core.Row { return core.Row{Kind: 'l', ID: id} }
 
 // AppendIndex appends the write that stores a lobby's changed listing.
 func AppendIndex(writes []row.Write, k core.Key, l *lobby.Listing) []row.Write {
-	put := core.Put{Row: indexRow(k.App + "/" + k.ID)}
-	if l.Row != nil {
-		put.Value = l.Row
-	}
+	put := core.PutOrDelete(indexRow(k.App+"/"+k.ID), l.Row, l.Row != nil)
 	return row.Puts(writes, indexOf(link.ListShard(k.App, wire.KindOf(k.ID))), []core.Put{put})
 }
 
@@ -131,18 +126,16 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 // readIndex returns this shard's lobbies for a directory. It leaves out a row whose lobby does not exist.
 func (h *Host) readIndex(directory uint32) (all []*link.Listing) {
 	st := &h.shard.Storage
-	st.Rows(indexOf(directory)).Each(indexRow(""), indexRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
+	for at, listed := range core.Scan[wire.ListedLobby](st.Rows(indexOf(directory)), indexRow(""), indexRow("\xff")) {
 		cut := strings.LastIndexByte(at.ID, '/')
-		l := &link.Listing{App: at.ID[:cut], Room: at.ID[cut+1:], Row: &wire.ListedLobby{}}
+		l := &link.Listing{App: at.ID[:cut], Room: at.ID[cut+1:], Row: listed}
 		room := core.Actor{Kind: lobby.Rooms.Name, Key: core.Key{App: l.App, ID: l.Room}}
 		if st.Queue(room) == nil && !lobby.IsListed(st.Rows(room)) {
 			h.stats.ListedWithoutLobby.Add(1)
-			return true
+			continue
 		}
-		read(l.Row)
 		all = append(all, l)
-		return true
-	})
+	}
 	return all
 }
 

@@ -109,8 +109,7 @@ func (h *Host) pickLobby(app string, find *link.Find, at core.Row, pin *director
 func (h *Host) deleteOldPins(now time.Time) {
 	oldest := binary.BigEndian.AppendUint64(nil, uint64(now.Add(-maxPinAge).UnixMilli())<<16)
 	from, to := core.Row{Kind: 'q'}, core.Row{Kind: 'q', ID: string(oldest)}
-	h.shard.Storage.Rows(pins).Each(from, to, func(core.Row, func(proto.Message)) bool {
+	if len(core.Keys(h.shard.Storage.Rows(pins), from, to, 1)) > 0 {
 		h.shard.Storage.Defer(row.DurableRange(pins, from, to).Delete())
-		return false
-	})
+	}
 }

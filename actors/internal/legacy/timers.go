@@ -67,11 +67,7 @@ func (u *uploadTimers) migrateEarliest(now time.Time) (busy bool) {
 		return false
 	}
 	st := &u.shard.Storage
-	var batch []core.Row
-	st.Rows(timerOwner).Each(timerRow(""), timerRow("\xff"), func(r core.Row, _ func(proto.Message)) bool {
-		batch = append(batch, r)
-		return len(batch) < timersPerFlush
-	})
+	batch := core.Keys(st.Rows(timerOwner), timerRow(""), timerRow("\xff"), timersPerFlush)
 	u.mayExist = len(batch) > 0
 	if u.mayExist && st.KeepsUp() {
 		u.migrate(batch, now)

@@ -64,10 +64,7 @@ func finishedRow(room string, start uint64) core.Row {
 
 func (h *host) appendIndex(step *roomhost.Step, writes []row.Write) (all []row.Write, force bool) {
 	index := func(user string, at core.Row, present bool) {
-		put := core.Put{Row: at}
-		if present {
-			put.Value = &wire.Empty{}
-		}
+		put := core.PutOrDelete(at, &wire.Empty{}, present)
 		writes = row.Puts(writes, indexOf(core.Key{App: step.Key.App, ID: user}), []core.Put{put})
 	}
 	for _, p := range step.Change.Effects.Playing {
@@ -110,7 +107,7 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 // listFinished adds a user's kept games to the answer.
 func (h *host) listFinished(q *shard.Query, user string) {
 	a, index := &q.Answer, h.shard.Storage.Rows(indexOf(q.Key(user)))
-	first, last := core.Row{Kind: turns.OfFinished}, core.Row{Kind: turns.OfFinished, ID: "\xff"}
+	first, last := core.AllRows(turns.OfFinished)
 	index.Each(first, last, func(at core.Row, _ func(proto.Message)) bool {
 		a.Work += link.WorkPerRoom
 		number, room, _ := strings.Cut(at.ID, " ")

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
@@ -58,7 +59,7 @@ func Restore(rows core.Rows) *Lobby {
 // Step is a Lobby while it handles one input.
 //
 // A method that returns a rejection has changed nothing. Other methods record which seats they change. The room must
-// call Settle, log those seats with Describe, and store the result of Flush, all in the same proposal.
+// call Settle, log those seats with Describe, and call Flush, all in the same proposal.
 type Step struct {
 	*Lobby
 	Now      int64 // Unix ms
@@ -97,15 +98,12 @@ func (s *Step) Describe(c *wire.MemberChange) {
 	c.Seat, c.Reason = publicSeat(s.seats[c.User]), s.reasons[c.User]
 }
 
-// Flush returns the rows that have changed, and the lobby's status if that has changed.
-func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
-	puts, s.unloggedWrites, s.moved = s.unloggedWrites, nil, nil
+// Flush stores the rows that have changed, and returns the lobby's status if that has changed.
+func (s *Step) Flush(rows *kernel.Tx) (status *wire.Lobby) {
+	rows.Apply(s.unloggedWrites...)
+	s.unloggedWrites, s.moved = nil, nil
 	for _, user := range s.changed {
-		put := core.Put{Row: seatRow(user)}
-		if seat := s.seats[user]; seat != nil {
-			put.Value = seat
-		}
-		puts = append(puts, put)
+		rows.Apply(core.PutOrDelete(seatRow(user), s.seats[user], s.seats[user] != nil))
 	}
 	now := s.status()
 	if last := s.head.Status; last != nil && last.WaitingFor == "" && now.WaitingFor != "" && len(s.changed) == 0 {
@@ -116,10 +114,10 @@ func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
 		status, s.head.Status, s.headDirty = now, now, true
 	}
 	if s.headDirty {
-		puts = append(puts, core.Put{Row: headRow(), Value: &s.head})
+		rows.Write(headRow(), &s.head)
 	}
 	s.changed, s.reasons, s.headDirty = nil, nil, false
-	return puts, status
+	return status
 }
 
 // status returns the lobby as members see it, without its seats.
@@ -192,11 +190,11 @@ func (s *Step) Expire() {
 	}
 }
 
-// End frees all seats and returns the writes that delete the lobby's rows.
-func (s *Step) End() []core.Put {
+// End frees all seats and deletes the lobby's rows.
+func (s *Step) End(rows *kernel.Tx) {
 	for _, user := range slices.Concat(s.users(), s.invites.users(), s.waitlist.users()) {
 		s.FreeSeat(user, "")
 	}
-	puts, _ := s.Flush()
-	return append(puts, core.Put{Row: headRow()})
+	s.Flush(rows)
+	rows.Write(headRow(), nil)
 }
