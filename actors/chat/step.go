@@ -106,8 +106,7 @@ func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows co
 	s.lastOffset, r.positions = r.head.Offset, nil
 	r.now = s.Now
 	s.threads = threads.Step{
-		Room: threadsRoom{s}, Rows: s.Rows, Head: s.head, RoomID: r.id, Now: s.Now, Push: env.Push,
-		Direct: r.isDirect(),
+		Step: &s.Step, Room: threadsRoom{s}, Head: s.head, RoomID: r.id, Push: env.Push, Direct: r.isDirect(),
 	}
 }
 

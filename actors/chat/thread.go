@@ -41,13 +41,6 @@ func (r threadsRoom) ReportReplies(user string, report *notify.Unread) {
 
 func (r *Room) threadsAreBehind() bool { return threads.IsBehind(&r.head) }
 
-func (s *Step) runThreadRound() { s.threads.RunRound() }
-
-func (s *Step) catchUpThreads() {
-	s.threads.CatchUp()
-	s.Out.Unfinished = s.Out.Unfinished || s.room.threadsAreBehind()
-}
-
 func (s *Step) threadReader(me *schema.Member) *threads.Reader {
 	return &threads.Reader{Reader: s.reader(me), Head: s.head, Member: me}
 }

@@ -28,8 +28,8 @@ var jobs = []job{
 	{due: (*Room).streamsDue, run: (*Step).expireStreams, deadline: (*Room).endingsDue},
 	{due: dueWhile((*Room).LacksIndexes), run: (*Step).buildIndexes, unstored: true},
 	{due: (*Room).roundDue, run: (*Step).runPushRound, deadline: (*Room).roundDeadline},
-	{due: (*Room).threadRoundDue, run: (*Step).runThreadRound, deadline: (*Room).threadRoundDue},
-	{due: dueWhile((*Room).threadsAreBehind), run: (*Step).catchUpThreads},
+	{due: (*Room).threadRoundDue, run: func(s *Step) { s.threads.RunRound() }, deadline: (*Room).threadRoundDue},
+	{due: dueWhile((*Room).threadsAreBehind), run: func(s *Step) { s.threads.CatchUp() }},
 	{due: (*Room).deletionDue, run: (*Step).continueDeletion, deadline: (*Room).deletionDue},
 	{due: func(r *Room) int64 { return r.head.MaintenanceAt }, run: (*Step).maintain},
 	{due: (*Room).botsDue, deadline: (*Room).botsDeadline},     // see settleBots

@@ -94,7 +94,7 @@ func stepList(user string, s *kernel.Step) {
 	case m.GetRemoved():
 		s.Out.Reply = l.withSchedule(func(s *schedule) kernel.Reply { return s.cancelAll(m.Room) })
 	case m.GetFailed() != nil && int64(m.GetFailed().Message.Send.Due) < l.env.ErasedAt:
-	// The message was on its way back when its author was erased.
+		// The message was on its way back when its author was erased.
 	case m.GetFailed() != nil:
 		s.Out.Reply = l.withSchedule(func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
 	case membership:

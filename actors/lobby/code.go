@@ -36,7 +36,8 @@ func stepCode(_ string, s *kernel.Step) {
 		owner = cmp.Or(owner, s.In.From)
 		// The row is written even if it is unchanged, because messages are stored only with a write.
 		s.Rows.Write(kernel.HeadRow(), &seating.CodeHolder{Room: owner})
-		s.Out.Send(chat.RoomKind, s.In.From, &seating.Message{What: &seating.Message_Granted{Granted: owner == s.In.From}})
+		answer := &seating.Message_Granted{Granted: owner == s.In.From}
+		s.Out.Send(chat.RoomKind, s.In.From, &seating.Message{What: answer})
 	case m != nil && owner == s.In.From:
 		s.Rows.Write(kernel.HeadRow(), nil)
 	}

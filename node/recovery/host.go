@@ -37,7 +37,7 @@ type Host struct {
 	Now      func() time.Time
 	Log      *slog.Logger
 
-	shards Shards                         // set by Takeover.Recover
+	Shards                                // set by Takeover.Recover
 	series atomic.Pointer[backups.Series] // never changes once it is known
 }
 
@@ -51,7 +51,7 @@ func (h *Host) hasStarted() bool {
 }
 
 // LeadsSeries reports whether the node leads the shard of the series, and so acts for the whole cluster.
-func (h *Host) LeadsSeries() bool { return h.shards.Serves(ledger.SeriesShard) }
+func (h *Host) LeadsSeries() bool { return h.Serves(ledger.SeriesShard) }
 
 // seriesMethod returns the key of the series, from the leader of its shard.
 const seriesMethod = "series"
@@ -59,7 +59,7 @@ const seriesMethod = "series"
 func (h *Host) serveSeries(ctx context.Context, _ []byte) ([]byte, error) {
 	select {
 	case <-h.Started:
-		return h.shards.SeriesKey()
+		return h.SeriesKey()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -73,7 +73,7 @@ func (h *Host) fetchSeries(ctx context.Context) (series backups.Series, err erro
 	if m := h.Members; m != nil && !h.LeadsSeries() {
 		key, err = m.CallCore(ctx, m.Meta().Leader(ledger.SeriesShard), seriesMethod, nil)
 	} else {
-		key, err = h.shards.SeriesKey()
+		key, err = h.SeriesKey()
 	}
 	if err == nil {
 		series = backups.NewSeries(key)

@@ -120,7 +120,7 @@ func (f *Refiller) restoreOwnFiles(ctx context.Context, r *Refill) error {
 	if err := f.Check(); err != nil {
 		return err
 	}
-	led := slices.DeleteFunc(slices.Clone(r.Left), func(shard uint32) bool { return !f.shards.Serves(shard) })
+	led := slices.DeleteFunc(slices.Clone(r.Left), func(shard uint32) bool { return !f.Serves(shard) })
 	if len(led) == 0 {
 		return nil
 	}

@@ -122,10 +122,10 @@ func (r *Replayer) applyReplay(ctx context.Context, replay *backups.Replay) erro
 		})
 	}
 	for shard, entries := range replay.Unknown {
-		all.Go(func() error { return r.shards.RecordErasures(shard, entries) })
+		all.Go(func() error { return r.RecordErasures(shard, entries) })
 	}
 	if len(replay.Skipped) > 0 {
-		all.Go(func() error { return r.shards.SkipErasures(replay.Skipped) })
+		all.Go(func() error { return r.SkipErasures(replay.Skipped) })
 	}
 	err := all.Wait()
 	if err == nil {

@@ -69,7 +69,7 @@ func (s *Schedule) Open(cfg backups.Config) {
 // Start adds the background tasks to a group, once the node serves its cluster.
 func (s *Schedule) Start(ctx context.Context, tasks *sync.WaitGroup) {
 	s.Gate.Go(ctx, tasks, func() { s.Scheduler.Run(ctx) })
-	s.Gate.Go(ctx, tasks, func() { s.Recorder.Run(ctx, s.shards, s.record, s.Log) })
+	s.Gate.Go(ctx, tasks, func() { s.Recorder.Run(ctx, s.Shards, s.record, s.Log) })
 	tasks.Go(func() {
 		for sleep.For(ctx, min(backupStatusPoll, s.Interval)) {
 			s.Refresh(ctx)
@@ -101,9 +101,6 @@ func (s *Schedule) Confirm(ctx context.Context) error {
 		return ctx.Err()
 	}
 }
-
-// SeriesKey implements backups.Cluster.
-func (s *Schedule) SeriesKey() ([]byte, error) { return s.shards.SeriesKey() }
 
 // WriteBackup implements backups.Cluster.
 func (s *Schedule) WriteBackup(ctx context.Context, w io.Writer, base *persistence.Manifest) error {

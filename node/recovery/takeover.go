@@ -40,7 +40,7 @@ func (t *Takeover) Open() {
 // Recover applies the result of Replayer.Plan, and decides whether a restored node is a copy, before it serves anyone.
 // If a bucket fails, the node starts isolated, and followStanding tries again.
 func (t *Takeover) Recover(ctx context.Context, shards Shards, edge Edge, replay *backups.Replay) error {
-	t.shards = shards
+	t.Shards = shards
 	t.Replayer.edge = edge
 	if err := t.Replayer.applyReplay(ctx, replay); err != nil {
 		return err

@@ -73,7 +73,6 @@ type importer struct {
 	threads *threads.Step
 	size    stepSize
 	batch   Batch
-	now     int64
 	used    bool // the log has entries after Imported.Offset
 
 	result   Result
@@ -87,7 +86,7 @@ type importer struct {
 // Import applies a Batch that an edge node has validated, and replies with its Result. Both are JSON. s and t belong
 // to the room's step.
 func Import(room Target, s *kernel.Step, t *threads.Step, batch []byte) kernel.Reply {
-	im := &importer{log: log{head: t.Head, rows: s.Rows}, room: room, step: s, threads: t, now: s.Now}
+	im := &importer{log: log{head: t.Head, rows: s.Rows}, room: room, step: s, threads: t}
 	if err := json.Unmarshal(batch, &im.batch); err != nil {
 		return kernel.Reject(core.BadRequest, "the batch is malformed: %v", err)
 	}
@@ -238,7 +237,7 @@ func (im *importer) mayLackCreationTime(r *Room) bool {
 
 func (im *importer) importMessage(r *Message) {
 	keepMs, keepBytes, _, reactionKeys := im.room.Limits()
-	expired, known := r.At+keepMs <= im.now, r.ID <= im.head.Imported.LastId
+	expired, known := r.At+keepMs <= im.step.Now, r.ID <= im.head.Imported.LastId
 	im.relinkAnswer(r)
 	existing := im.find(r.ID, im.expected)
 	switch {

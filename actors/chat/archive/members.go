@@ -150,7 +150,7 @@ func (im *importer) baseOf(m *schema.Member, role schema.Role) *schema.ImportedM
 
 // future returns a time, or 0 if it has passed.
 func (im *importer) future(at int64) int64 {
-	if at <= im.now {
+	if at <= im.step.Now {
 		return 0
 	}
 	return min(at, wire.NoEnd)

@@ -47,16 +47,6 @@ func (s *Step) removeTrimmed() {
 	index.From, index.To, index.CleanFrom = first, max(index.To, first-1), 1
 }
 
-// deleteMarkers deletes a batch of the stale markers in an inclusive range.
-func (s *Step) deleteMarkers(from, to uint64) {
-	for at := range s.store().staleMarkers(from, to) {
-		s.Rows.Write(at, nil)
-		if len(s.Out.Writes) == sizes.maxBatch {
-			return
-		}
-	}
-}
-
 // refresh indexes a batch of a segment's stale entries again, starting at an offset. If earlier edits have made the
 // segment too large, it splits the segment instead.
 func (s *Step) refresh(seg *Segment, from uint64) {

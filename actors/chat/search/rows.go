@@ -69,6 +69,14 @@ func (st store) staleMarkers(from, to uint64) iter.Seq2[core.Row, *Stale] {
 	return core.Scan[Stale](st.rows, st.row(OfStale, from), st.row(OfStale, to))
 }
 
+// deleteMarkers deletes a batch of the stale markers in an inclusive range.
+func (s *Step) deleteMarkers(from, to uint64) {
+	st := s.store()
+	for _, at := range core.Keys(s.Rows, st.row(OfStale, from), st.row(OfStale, to), sizes.maxBatch) {
+		s.Rows.Write(at, nil)
+	}
+}
+
 func (s *Step) deleteSegment(seg *Segment) {
 	for page := range int(seg.Pages) {
 		s.Rows.Write(s.store().pageRow(seg, page), nil)

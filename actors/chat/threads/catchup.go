@@ -40,6 +40,7 @@ func (s *Step) CatchUp() {
 		s.Room.Invalidate(changedFrom)
 		s.Room.Invalidate(h.Offset)
 	}
+	s.Out.Unfinished = s.Out.Unfinished || IsBehind(h)
 }
 
 // backfill indexes the entries from before the setting threads, which are those before ThreadState.IndexedFrom. It goes

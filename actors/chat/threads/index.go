@@ -86,9 +86,9 @@ func (x index) setTopLevel(offset uint64, set bool) {
 	}
 }
 
-// remove deletes the rows of an expired entry.
-func (x index) remove(e *schema.Entry) {
-	m := e.Message
+// Expired removes an entry that is no longer retained, and the threads that end with it.
+func (s *Step) Expired(e *schema.Entry) {
+	x, m := index{s}, e.Message
 	if m.ReplyTo != 0 { // its parent has expired before it
 		x.Rows.Write(schema.ThreadRow(m.Offset), nil)
 	}

@@ -39,13 +39,12 @@ type Room interface {
 // Step is the threads of a room while that handles one input. The room reports what happens to its messages, and then
 // calls UpdateSummaries and Settle. The invariants of this package's types hold again after those two calls.
 type Step struct {
+	*kernel.Step
 	Room   Room
-	Rows   *kernel.Tx
 	Head   *schema.Head
 	RoomID string
-	Now    int64 // Unix ms
-	Push   bool  // push notifications are enabled
-	Direct bool  // the room is a direct room
+	Push   bool // push notifications are enabled
+	Direct bool // the room is a direct room
 
 	touched   []touchedThread
 	thinned   []thinnedThread
@@ -156,9 +155,6 @@ func (s *Step) Deleted(e *schema.Entry) {
 	}
 	summaries{s}.removeReply(e)
 }
-
-// Expired removes an entry that is no longer retained, and the threads that end with it.
-func (s *Step) Expired(e *schema.Entry) { index{s}.remove(e) }
 
 // ExpiredForOne is for an entry that only a blocked user no longer retains.
 func (s *Step) ExpiredForOne(m *wire.RoomMessage) {
