@@ -79,9 +79,9 @@ func New(cfg Config) (*Edge, error) {
 	allows := func(s *conn.Socket, command string) bool { return e.sessions.AllowsAny(s, command) }
 	f.Chat = chat.New(chat.Config{AllowedRooms: session.AllowedRooms, Allows: allows}, e.hubs, f.Rooms, f.Watch)
 	f.Profiles = profiles.New(e.hubs, session.AllowedRooms)
-	f.Directory = func(up *link.Up) (*link.Down, error) { return e.Call(context.Background(), up) }
-	f.Lists = lobby.NewLists(f.Directory, conns.Done())
-	e.rosters = members.New(f.Directory)
+	call := func(up *link.Up) (*link.Down, error) { return e.Call(context.Background(), up) }
+	f.Lists = lobby.NewLists(call, conns.Done())
+	e.rosters = members.New(call)
 	e.sessions = session.New(session.Config{
 		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, Level: cfg.Level, ClientRooms: cfg.ClientRooms,
 		Subscription: cfg.Subscription, MaxWatches: cfg.MaxWatches, PingInterval: cfg.PingInterval,

@@ -279,6 +279,8 @@ type caller struct {
 	bound   bool   // the caller can act only in that app
 	strict  bool   // see strictHeader
 
+	userRights  bool            // the request has rights=user
+	reader      bool            // see pipeline.Reader
 	idempotency *idempotencyKey // nil if the request has none
 
 	log    access.Log     // how the route is logged

@@ -20,7 +20,7 @@ func (a *API) newCommand(ctx context.Context, from request.Caller, c *wire.Comma
 	c.Strict = callerOf(ctx).strict
 	x := &httpCommand{api: a, ctx: ctx}
 	x.Transport, x.From.Caller, x.Command, x.Passes = x, from, c, a.passes
-	if from.User != "" && ctx.Value(readerKey{}) != nil {
+	if from.User != "" && callerOf(ctx).reader {
 		x.From.Rights = pipeline.Reader
 	}
 	if x.err = restrictToServer(ctx, &x.From, c); x.err == nil {
@@ -54,7 +54,7 @@ func (a *API) runCommand(ctx context.Context, from request.Caller, c *wire.Comma
 	x.From.Leased = wire.TermOf(c) != 0 && a.isBot(ctx, from.User)
 	switch {
 	case x.err != nil:
-	case hasUserRights(ctx) && !request.Of(c).IsRead():
+	case hasUserRights(ctx) && !request.IsRead(request.Of(c).Spec):
 		// The backend's checks come first: their errors name the request's fields, and they cover a bot's lease.
 		err := a.pipeline.Check(&x.Execution)
 		x.Finish(nil, cmp.Or(err, x.Restriction))

@@ -8,11 +8,9 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"muster/clients/wire"
 	"muster/edge/pipeline"
@@ -26,26 +24,7 @@ import (
 // Relay runs a command as if a client of the user had sent it, with a token that allows every command.
 type Relay func(from pipeline.Caller, c *wire.Command) (*wire.Reply, *wire.Error)
 
-type userRightsKey struct{} // context key: whether the request has rights=user
-
-func hasUserRights(ctx context.Context) bool { return ctx.Value(userRightsKey{}) != nil }
-
-type readerKey struct{} // context key: whether the request reads for its user, if it has one
-
-// clientOperations maps the ID of each operation that sends a command which clients can send too to that command.
-var clientOperations = sync.OnceValue(func() map[string]*request.Command {
-	commands := map[string]*request.Command{}
-	methods := new(wire.Command).ProtoReflect().Descriptor().Oneofs().ByName("method").Fields()
-	for _, command := range request.Table {
-		options := methods.ByName(protoreflect.Name(strings.ReplaceAll(command.Name, ".", "_"))).Options()
-		for _, route := range proto.GetExtension(options, wire.E_Http).([]*wire.Route) {
-			if command.Spec.Permission != wire.CommandSpec_BACKEND {
-				commands[route.Id] = command
-			}
-		}
-	}
-	return commands
-})
+func hasUserRights(ctx context.Context) bool { return callerOf(ctx).userRights }
 
 // misspellsUser reports whether a query has the parameter user or rights in another case.
 func misspellsUser(query url.Values) bool {
@@ -61,8 +40,8 @@ func misspellsUser(query url.Values) bool {
 func (a *API) addRights(op *huma.Operation, input reflect.Type) {
 	_, userInQuery := input.FieldByName("AsUser")
 	userInPath := strings.Contains(op.Path, "/users/{id}/")
-	command := clientOperations()[op.OperationID]
-	forUser := (userInQuery || userInPath) && command != nil
+	command := wire.SpecOfOperation(op.OperationID)
+	forUser := (userInQuery || userInPath) && command != nil && command.Permission != wire.CommandSpec_BACKEND
 	readsUser := slices.ContainsFunc(reflect.VisibleFields(input), func(f reflect.StructField) bool {
 		return f.Tag.Get("query") == "user" // also as a filter, as in an export
 	})
@@ -95,15 +74,13 @@ func (a *API) addRights(op *huma.Operation, input reflect.Type) {
 		case !userInPath && !query.Has("user"):
 			why = `"rights" requires the parameter user`
 		default:
-			ctx = huma.WithValue(ctx, userRightsKey{}, true)
+			callerOf(ctx.Context()).userRights = true
 		}
 		if why != "" {
 			_ = huma.WriteErr(a.huma, ctx, http.StatusBadRequest, "query: "+why)
 			return
 		}
-		if forUser && command.IsRead() && (userInQuery || rights != nil) {
-			ctx = huma.WithValue(ctx, readerKey{}, true)
-		}
+		callerOf(ctx.Context()).reader = forUser && request.IsRead(command) && (userInQuery || rights != nil)
 		next(ctx)
 	})
 }

@@ -34,7 +34,7 @@ func (p *Pipeline) dispatch(x *Execution) {
 	case entry.Here():
 		p.Handlers[entry.Name](x)
 	case lobby.Handles(x.Command):
-		x.newJoin().Start()
+		x.startJoin(nil)
 	case x.Command.GetRoomMembers().GetQuery() != "":
 		searchMembers(x)
 	default:
@@ -46,16 +46,15 @@ func (p *Pipeline) dispatch(x *Execution) {
 // reject ends a valid command with an error, unless its owner has already applied a copy.
 func (x *Execution) reject(err *wire.Error) {
 	if x.Command.GetRoomJoin().Seeks() {
-		x.newJoin().Reject(err)
+		x.startJoin(err)
 	} else {
 		x.RejectThroughOwner(x.From.Caller, err)
 	}
 }
 
-func (x *Execution) newJoin() *lobby.Join {
-	return &lobby.Join{
-		Run: &x.Run, From: x.From.Caller, Only: x.From.Only, Directory: x.Transport.Call, Session: x.From.Occupant,
-	}
+func (x *Execution) startJoin(veto *wire.Error) {
+	join := &lobby.Join{Run: &x.Run, From: x.From.Caller, Only: x.From.Only, Session: x.From.Occupant, Veto: veto}
+	join.Start()
 }
 
 // readBlockers finds out who has blocked the user that the backend writes for, if the room needs that.

@@ -50,7 +50,7 @@ type MemberSearch interface {
 // ReadAsUser drops the backend's rights if it reads for a user, so that it gets what that user would. The command's
 // owner then sees a client without a session. Writes keep the backend's rights, and so does a cast.
 func (from *Caller) ReadAsUser(l *Command) {
-	if l.IsRead() && from.User != "" && l.Spec.Owner != wire.CommandSpec_USER { // that actor has only their own data
+	if IsRead(l.Spec) && from.User != "" && l.Spec.Owner != wire.CommandSpec_USER { // that has only their own data
 		from.Session, from.Sessionless = "backend", true
 	}
 }
@@ -120,9 +120,9 @@ func (l *Command) Check(from Caller, c *wire.Command) *Fault {
 	return l.checkRoom(from, c)
 }
 
-// IsRead reports whether the command neither stores nor sends anything.
-func (l *Command) IsRead() bool {
-	return !l.Spec.GetWrites() && l.Spec.Permission != wire.CommandSpec_CLIENT_ROOMS
+// IsRead reports whether a command neither stores nor sends anything.
+func IsRead(spec *wire.CommandSpec) bool {
+	return !spec.GetWrites() && spec.Permission != wire.CommandSpec_CLIENT_ROOMS
 }
 
 // Here reports whether the edge node handles the command itself, instead of forwarding it.

@@ -54,12 +54,11 @@ type Config struct {
 
 // Features are the features that sessions use.
 type Features struct {
-	Watch     hub.PerHub[*watch.Service]
-	Rooms     hub.PerHub[*rooms.Service]
-	Chat      hub.PerHub[*chat.Service]
-	Profiles  hub.PerHub[*profiles.Service]
-	Directory lobby.Directory
-	Lists     *lobby.Lists
+	Watch    hub.PerHub[*watch.Service]
+	Rooms    hub.PerHub[*rooms.Service]
+	Chat     hub.PerHub[*chat.Service]
+	Profiles hub.PerHub[*profiles.Service]
+	Lists    *lobby.Lists
 }
 
 // Dispatcher is the half of the package that runs outside the hubs, mostly in the reading goroutines of sockets. It

@@ -1,6 +1,8 @@
 package session
 
 import (
+	"context"
+
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
@@ -94,7 +96,7 @@ func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
 }
 
 func (x *socketCommand) Call(up *link.Up) (*link.Down, error) {
-	d, err := x.home.all.features.Directory(up)
+	d, err := x.home.all.hubs.Call(context.Background(), up)
 	x.s.ChargeWork(d.Work())
 	return d, err
 }

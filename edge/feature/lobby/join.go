@@ -37,11 +37,11 @@ type Session interface {
 // A session is in the lobby before any change after the snapshot in its reply is published, and the reply is delivered
 // in order with the lobby's pushes. So the client misses no change. Only one stage is active at a time.
 type Join struct {
-	Run       *runner.Run
-	From      request.Caller
-	Only      request.Only // the rooms that the caller's token is restricted to
-	Directory Directory
-	Session   Session // nil if the caller has none
+	Run     *runner.Run
+	From    request.Caller
+	Only    request.Only // the rooms that the caller's token is restricted to
+	Session Session      // nil if the caller has none
+	Veto    *wire.Error  // if set, a join that seeks fails with it, unless its lobby has applied a copy
 
 	command  *wire.Command // names the room once that has been found
 	room     string        // where the user has been seated
@@ -59,6 +59,7 @@ type stage int
 
 const (
 	find    stage = iota // look up the lobby of a code, a friend or a quick join
+	veto                 // have that lobby record Veto
 	consent              // ask the shards of the users concerned, and of their party
 	seat                 // have the room admit the user
 	enter                // make the session an occupant, so that it receives the lobby's changes
@@ -78,35 +79,20 @@ func (j *Join) Start() {
 	}
 }
 
-// Reject ends a join that names no room with an error. It finds the lobby first, which knows of an earlier copy.
-func (j *Join) Reject(err *wire.Error) {
-	run, c := j.Run, proto.CloneOf(j.Run.Command)
-	var found *link.Down
-	run.Transport.Offload(func() { found = j.Directory.locate(j.From, c.GetRoomJoin()) }, func() {
-		room := found.GetAnswer().GetFound().GetRoom()
-		switch failure := run.Transport.Refusal(found); {
-		case failure.GetRetryable():
-			run.Transport.Finish(nil, failure)
-		case failure != nil || !j.Only.Has(room):
-			run.Transport.Finish(nil, err)
-		default:
-			c.GetRoomJoin().Room, run.Command = room, c
-			run.RejectThroughOwner(j.From, err)
-		}
-	})
-}
-
 // advance runs a stage. When its outcome arrives, the stage's after method picks the next one.
 func (j *Join) advance(next stage) {
 	run, transport, join := j.Run, j.Run.Transport, j.command.GetRoomJoin()
 	switch next {
 	case find:
 		var found *link.Down
-		transport.Offload(func() { found = j.Directory.locate(j.From, join) }, func() {
+		transport.Offload(func() { found = Directory(transport.Call).locate(j.From, join) }, func() {
 			if j.Session == nil || !j.Session.Ended() {
 				j.advance(j.afterFind(found))
 			}
 		})
+	case veto:
+		run.Command = j.command
+		run.RejectThroughOwner(j.From, j.Veto)
 	case consent:
 		run.Route(j.From, j.command)
 		act := run.Messages[0].GetAct()
@@ -124,7 +110,8 @@ func (j *Join) advance(next stage) {
 		run.Route(j.From, &wire.Command{Id: j.command.Id, Method: method})
 		run.Submit(func(reply *wire.Reply, err *wire.Error) { j.advance(j.afterGet(reply, err)) })
 	case suggest:
-		transport.Offload(func() { j.err.Lobbies = j.Directory.others(j.From.App, join) }, func() { j.advance(finish) })
+		directory := Directory(transport.Call)
+		transport.Offload(func() { j.err.Lobbies = directory.others(j.From.App, join) }, func() { j.advance(finish) })
 	case finish:
 		transport.Finish(j.reply, j.err)
 		if j.expelled {
@@ -136,6 +123,9 @@ func (j *Join) advance(next stage) {
 func (j *Join) afterFind(found *link.Down) stage {
 	room := found.GetAnswer().GetFound().GetRoom()
 	switch j.err = j.Run.Transport.Refusal(found); {
+	case j.Veto != nil && j.err != nil && !j.err.Retryable:
+		j.err = j.Veto
+		return finish
 	case j.turnedAway() && j.command.GetRoomJoin().Others != nil:
 		return suggest
 	case j.err != nil:
@@ -147,6 +137,9 @@ func (j *Join) afterFind(found *link.Down) stage {
 	}
 	j.command = proto.CloneOf(j.command) // it may have been sent to another lobby
 	j.command.GetRoomJoin().Room = room
+	if j.Veto != nil {
+		return veto
+	}
 	return consent
 }
 

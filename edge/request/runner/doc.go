@@ -1,8 +1,8 @@
 // Package runner takes a validated command to the core node that owns it, and turns the response into a reply. Sockets
 // and the HTTP API share it: each implements [Transport], which is how a [Run] reaches shards.
 //
-// Package request validates commands and builds their link messages. This package decides what is sent when. Package
-// lobby builds a join from the same steps.
+// Package request builds a command's link messages. This package has the last stages of package pipeline, which decide
+// what is sent when. Package lobby builds a join from the same steps.
 //
 //	run.go          the steps of a command: route, consult other shards, submit
 //	moderation.go   the moderation hook, which runs before a message is submitted

@@ -10,7 +10,8 @@ import (
 // replaced, and is not deleted while its upload exists. So it is enough for the room to check again that the uploads
 // exist. ensure may block.
 func (r *Run) submitWithFiles(
-	from request.Caller, hook *Moderation, ids []string, ensure func(room string, files []*wire.Attachment) *wire.Error,
+	from request.Caller, hook *Moderation, ids []string,
+	ensure func(from request.Caller, room string, files []*wire.Attachment) *wire.Error,
 ) {
 	query := request.AskUploads(from, r.Command, ids)
 	r.Transport.Hold() // or the sender's next message could overtake this one
@@ -20,22 +21,10 @@ func (r *Run) submitWithFiles(
 			r.reject(answer.GetCode(), err)
 			return
 		}
-		var err *wire.Error
-		r.Transport.Offload(func() { err = ensure(room, answer.Files) }, func() {
-			if err != nil {
-				r.reject(vetoCode(err), err)
-				return
-			}
+		r.require(func() *wire.Error { return ensure(from, room, answer.Files) }, func() {
 			r.links = func() (*wire.DownloadReply, error) { return downloadLinks(from, room, answer.Files) }
 			r.submitModerated(hook)
 		})
-	})
-}
-
-// verifyFiles submits a message whose sender has uploaded its files.
-func (r *Run) verifyFiles(from request.Caller, hook *Moderation) {
-	r.submitWithFiles(from, hook, r.Command.GetSend().Files, func(room string, files []*wire.Attachment) *wire.Error {
-		return checkStored(from, room, files)
 	})
 }
 

@@ -28,8 +28,8 @@ func (r *Run) forwardMessage(from request.Caller, hook *Moderation) {
 		}
 		if len(originals) > 0 {
 			r.copyFiles(from, hook, originals)
-		} else if !hook.intercept(r) {
-			r.Submit(nil)
+		} else {
+			r.submitModerated(hook)
 		}
 	})
 }
@@ -51,7 +51,7 @@ func (r *Run) copyFiles(from request.Caller, hook *Moderation, originals []*wire
 			}
 			act.Copies = append(act.Copies, d.GetResult().GetReply().GetUpload().GetFile().GetId())
 		}
-		r.submitWithFiles(from, hook, act.Copies, func(room string, copies []*wire.Attachment) *wire.Error {
+		storeCopies := func(from request.Caller, room string, copies []*wire.Attachment) *wire.Error {
 			switch err := from.Files.CopyFiles(from.App, source, originals, room, copies); {
 			case errors.Is(err, fs.ErrNotExist):
 				return wire.CodeUnknownTarget.Error("send.forward: a file of the message is not in the store", 0)
@@ -59,6 +59,7 @@ func (r *Run) copyFiles(from request.Caller, hook *Moderation, originals []*wire
 				return wire.CodeNotReady.Error("send.forward: the files have not been copied yet", request.RetryDelay)
 			}
 			return nil
-		})
+		}
+		r.submitWithFiles(from, hook, act.Copies, storeCopies)
 	})
 }

@@ -25,15 +25,13 @@ type Moderation struct {
 	Log     *slog.Logger
 }
 
-// intercept takes over a run whose command must be moderated, and reports whether it did.
-func (m *Moderation) intercept(r *Run) bool {
-	if m == nil || m.Ask == nil {
-		return false
+// submitModerated submits the command, after the hook, which may be nil, has approved its message if that is necessary.
+func (r *Run) submitModerated(m *Moderation) {
+	if m == nil || m.Ask == nil || wire.WrittenBy(r.Command) == nil {
+		r.Submit(nil)
+		return
 	}
 	written, act := wire.WrittenBy(r.Command), r.Messages[0].GetAct()
-	if written == nil {
-		return false
-	}
 	m.requireApproval(r)
 	if written.User != "" {
 		written.Room = wire.DirectRoom(act.User, written.User)
@@ -49,20 +47,13 @@ func (m *Moderation) intercept(r *Run) bool {
 	_, checksEnds := m.Content[wire.Content_STREAM_END]
 	switch {
 	case !moderated:
+		r.Submit(nil)
 	case r.Command.GetSend().GetOpen() && !checksStreams && !checksEnds:
 		r.Transport.Finish(nil, wire.CodePermissionDenied.Error("send.open: a moderated message cannot be streamed", 0))
 	default:
-		var err *wire.Error
 		r.Transport.Hold() // or the sender's next message could overtake this one
-		r.Transport.Offload(func() { err = m.moderate(r, written, failOpen) }, func() {
-			if err == nil {
-				r.Submit(nil)
-			} else {
-				r.reject(vetoCode(err), err)
-			}
-		})
+		r.require(func() *wire.Error { return m.moderate(r, written, failOpen) }, func() { r.Submit(nil) })
 	}
-	return moderated
 }
 
 // moderate calls the hook. It returns an error if the message must not be stored.

@@ -60,7 +60,7 @@ func (r *Run) Start(from request.Caller, hook *Moderation) {
 		r.Transport.Hold() // or a message could overtake the command that admits its sender
 		r.Consult(queries, func() { r.Submit(nil) })
 	case len(c.GetSend().GetFiles()) > 0 && !c.Cancel:
-		r.verifyFiles(from, hook)
+		r.submitWithFiles(from, hook, c.GetSend().Files, checkStored)
 	case c.GetSend().GetForward() != nil && !c.Cancel:
 		r.forwardMessage(from, hook)
 	case isSigned(c):
@@ -71,13 +71,6 @@ func (r *Run) Start(from request.Caller, hook *Moderation) {
 		hook.approveFinishedText(r, from, func() { r.submitModerated(hook) })
 	default:
 		r.submitModerated(hook)
-	}
-}
-
-// submitModerated submits the command, after the hook has approved its message if that is necessary.
-func (r *Run) submitModerated(hook *Moderation) {
-	if !hook.intercept(r) {
-		r.Submit(nil)
 	}
 }
 
@@ -118,6 +111,18 @@ func (r *Run) gatherAll(queries []*link.Up, then func([]*link.Down)) {
 			}
 		}
 		then(responses)
+	})
+}
+
+// require calls then if a check, which may block, finds no error. Otherwise it rejects the command.
+func (r *Run) require(check func() *wire.Error, then func()) {
+	var err *wire.Error
+	r.Transport.Offload(func() { err = check() }, func() {
+		if err != nil {
+			r.reject(vetoCode(err), err)
+		} else {
+			then()
+		}
 	})
 }
 
