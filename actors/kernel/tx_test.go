@@ -1,4 +1,3 @@
-//muster:kind pure
 package kernel
 
 import (
