@@ -82,6 +82,9 @@ func (s *Step) trimShared(n uint64) (next int64) {
 			h.Threads.TrimmedReplies = e.ThreadOnlyCount
 		}
 	}
+	if h.Offset > s.lastOffset {
+		return s.room.trimTime(s.Now)
+	}
 	return 0
 }
 
