@@ -147,7 +147,9 @@ func backendEndsSession(r *run) {
 // The application learns why, and until when: for a call, for a write from the stored queue, and for a connect.
 func errorsHaveReasons(r *run) {
 	cat := r.open("cat", team)
-	has := func(err object, reason string) bool { return err.str("reason") == reason && err.num("until") == farFuture }
+	has := func(err object, reason string) bool {
+		return err.str("reason") == reason && err.num("until") == farFuture
+	}
 	awaitReason := func(reason string) {
 		cat.awaitView("report the reason "+reason, func(view object) string {
 			found := slices.ContainsFunc(view.list("errors"), func(err object) bool { return has(err, reason) })
