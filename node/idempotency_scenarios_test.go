@@ -238,8 +238,8 @@ func roomWrites() map[string]keyedWrite {
 		},
 
 		"claim-bot-work": {
-			setup: steps(withBot, send), write: lease, later: steps(done), probe: renew, want: "!lease_ms",
-			current: true,
+			setup: steps(withBot, send), write: lease, later: steps(done, send), probe: renew, want: "!lease_ms",
+			current: true, lacks: "leases",
 		},
 		"renew-bot-lease": {setup: leased, write: renew},
 		"end-bot-lease":   {setup: leased, write: done, later: steps(send, lease), probe: renew, want: "lease_ms"},

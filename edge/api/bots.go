@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -37,6 +38,9 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 		m = in.Body.message()
 	}
 	m.Bot = in.Bot
+	if m.ClientId != "" { // as in every command, it replaces the key
+		callerOf(ctx).idempotency = nil
+	}
 	if err := a.checkCommand(ctx, &request.Caller{}, claimCommand(m)); err != nil {
 		return claimBotReply{}, err
 	}
@@ -46,9 +50,19 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 	if _, err := a.checkBotStanding(ctx, m.Bot); err != nil {
 		return claimBotReply{}, err
 	}
+	// A worker gets leases only after its key is recorded, so a retry starts no more work. Other leases expire.
+	claimed := new(wire.BotClaimReply)
+	var claimErr error
+	err := a.unlessFinished(ctx, func() bool {
+		claimed.Leases, claimErr = a.awaitLeases(ctx, m)
+		return len(claimed.Leases) > 0
+	})
+	return claimBotReply{claimed}, cmp.Or(claimErr, err)
+}
+
+func (a *API) awaitLeases(ctx context.Context, m *wire.BotClaim) ([]*wire.BotLease, error) {
 	if m.Room != "" {
-		leases, err := a.claimInRoom(ctx, m)
-		return claimBotReply{&wire.BotClaimReply{Leases: leases}}, err
+		return a.claimInRoom(ctx, m)
 	}
 	waiting, stop := a.waitFor(ctx, m.WaitMs, wire.MaxBotWaitMs)
 	defer stop()
@@ -67,7 +81,7 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 	if errors.Is(err, bots.ErrNoAnswer) {
 		err = Fail(wire.CodeNotReady, 200*time.Millisecond, "%v", err)
 	}
-	return claimBotReply{&wire.BotClaimReply{Leases: leases}}, err
+	return leases, err
 }
 
 // claimInRoom returns the leases that a room grants, one at a time.
