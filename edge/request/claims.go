@@ -63,10 +63,10 @@ func badText(s string) bool { return utf8.RuneCountInString(s) > wire.MaxText }
 // onlyHides reports whether a status makes the user invisible and leaves their claim as it is.
 func onlyHides(m *wire.Status) bool { return hidden(m) && saidIn(m) == (presence.Status{}) }
 
-// isOneAct reports whether the claim of a status also sets invisibility. That is for the backend, which, unlike an SDK,
-// may never repeat a command that has failed halfway.
+// isOneAct reports whether the claim of a status also sets invisibility. That is for callers over HTTP, which, unlike
+// an SDK, may never repeat a command that has failed halfway.
 func isOneAct(from Caller, m *wire.Status) bool {
-	return from.Backend && m.State != "" && !onlyHides(m) && from.Require(release.V06, "status") == nil
+	return (from.Backend || from.Sessionless) && m.State != "" && !onlyHides(m) && from.Require(release.V06, "status") == nil
 }
 
 // hide comes first, so that nothing of what follows is seen.
