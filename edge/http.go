@@ -145,9 +145,6 @@ func (e *Edge) postCommand(w http.ResponseWriter, p *post) *wire.Error {
 	if err != nil {
 		return wire.CodeBadRequest.Error("the body must be one command in JSON: "+err.Error(), 0)
 	}
-	if c.Method == nil {
-		return wire.CodeMethodNotFound.Error("", 0)
-	}
 	from := request.Caller{Device: p.URL.Query().Get("device_id"), Unknown: unknown}
 	r, bad := e.sessions.Request(pipeline.Caller{Caller: from, Rights: pipeline.Own}, &p.claims, c)
 	if bad == nil {

@@ -114,6 +114,7 @@ func TestRatesOverHTTP(t *testing.T) {
 	for command, request := range map[string]func() string{
 		"ping": alone(t, n, must(n.Token("ann")), "", `{"ping":{}}`),
 		"ack":  alone(t, n, must(n.Token("bob")), "", `{"ack":{"rooms":[{"room":"a:b"}]}}`),
+		"typo": alone(t, n, must(n.Token("dan")), "", `{"pign":{}}`),
 		"post": elsewhere.post(n, 1, "{}"),
 	} {
 		ctx := patient(t)

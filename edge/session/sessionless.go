@@ -41,6 +41,9 @@ func (d *Dispatcher) Request(from pipeline.Caller, claims *auth.Claims, c *wire.
 	if !s.JoinUser(user, conn.Live) {
 		return nil, unanswered()
 	}
+	if c.Method == nil {
+		return nil, cmp.Or(s.ChargeCommand(c), wire.CodeMethodNotFound.Error("", 0))
+	}
 	c.Id = sessionlessID
 	from.Bearer = &link.Bearer{User: user.ID, Jti: st.tokenID, Iat: st.issuedAt, Guest: st.guestMs() != 0}
 	d.newCommand(s, from, c).execute()
