@@ -168,10 +168,3 @@ func (s *Step) countBytes() {
 		s.WriteHead()
 	}
 }
-
-// trimOnSend trims a few entries with each new message, so that a full log does not grow however busy the room is.
-func (s *Step) trimOnSend() {
-	if s.isOverfull() {
-		s.trimLog(trimsPerSend)
-	}
-}

@@ -107,7 +107,9 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	if readMoved {
 		s.publishReadPosition(me)
 	}
-	s.trimOnSend()
+	if s.isOverfull() { // so that a full log does not grow, however busy the room is
+		s.trimLog(trimsPerSend)
+	}
 	if s.Env.Bots != nil {
 		s.Env.Bots.MessagePosted(s, message)
 	}
@@ -164,7 +166,7 @@ func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, onlyFor str
 			e.Payer = s.indexReactor(s.Sponsor)
 		}
 		s.threads.Posted(e, s.Env.BlockedBy)
-		s.measurePrivate(e) // before trimOnSend
+		s.measurePrivate(e) // before the log is trimmed
 	}
 	if id := &s.In.ClientID; !id.IsZero() {
 		s.recordClientID(&kernel.DedupeRecord{Offset: m.Offset, At: s.Now, Digest: s.In.Digest})

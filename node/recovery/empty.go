@@ -75,10 +75,8 @@ func (f *Founder) findBackup(ctx context.Context) (backups.Chain, error) {
 	switch {
 	case bucket.CauseOf(err) == bucket.MissingBucket:
 		return nil, nil
-	case err != nil:
+	case err != nil || len(catalog.Backups) == 0:
 		return nil, err
-	case len(catalog.Backups) == 0:
-		return nil, nil
 	case !f.Restores:
 		return nil, fmt.Errorf("%w: %s holds the backups of %s", backups.ErrFound, location, catalog)
 	}
