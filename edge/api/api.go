@@ -347,10 +347,13 @@ func (a *API) callUserShard(ctx context.Context, act *link.Act) (*link.Result, e
 
 // parallel calls f for 0 to n-1, in at most link.Shards goroutines, and waits for all calls. If f panics, parallel
 // panics in the calling goroutine, where ServeHTTP recovers.
-func parallel(n int, f func(i int)) {
+func parallel(n int, f func(i int)) { parallelUpTo(link.Shards, n, f) }
+
+// parallelUpTo is like parallel, with at most limit goroutines.
+func parallelUpTo(limit, n int, f func(i int)) {
 	var next atomic.Int64
 	var all errgroup.Group
-	for range min(n, link.Shards) {
+	for range min(n, limit) {
 		all.Go(func() (err error) {
 			defer func() {
 				if p := recover(); p != nil {

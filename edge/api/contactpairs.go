@@ -76,8 +76,8 @@ func (a *API) applyRelations(ctx context.Context, rows []ImportResult, direction
 	}
 	a.checkContactLimits(ctx, changes)
 	for _, ends := range []bool{true, false} { // the relationships that end make room for the others
-		parallel(len(changes), func(i int) {
-			if c := changes[i]; c.err == nil && c.ends() == ends {
+		eachContactChange(appOf(ctx), changes, func(c *contactChange) {
+			if c.err == nil && c.ends() == ends {
 				c.err = a.setContactPatiently(ctx, c, id)
 			}
 		})
@@ -88,6 +88,32 @@ func (a *API) applyRelations(ctx context.Context, rows []ImportResult, direction
 		}
 	}
 	return nil
+}
+
+// The more of a request's changes are in flight, the more of them share a commit. The limit for each shard keeps one
+// user with many contacts from overloading theirs.
+const (
+	contactsInFlight = 256
+	contactsPerShard = 64 // as the owner's shard, and again as the other user's
+)
+
+// eachContactChange calls f for each change in parallel, within the limits above.
+func eachContactChange(app string, changes []*contactChange, f func(*contactChange)) {
+	var owners, others [link.Shards]chan struct{}
+	for shard := range link.Shards {
+		owners[shard] = make(chan struct{}, contactsPerShard)
+		others[shard] = make(chan struct{}, contactsPerShard)
+	}
+	parallelUpTo(contactsInFlight, len(changes), func(i int) {
+		c := changes[i]
+		owner := owners[link.ShardOf(app, link.KindUser, c.owner)]
+		other := others[link.ShardOf(app, link.KindUser, c.other)]
+		owner <- struct{}{}
+		defer func() { <-owner }()
+		other <- struct{}{}
+		defer func() { <-other }()
+		f(c)
+	})
 }
 
 func (a *API) validatePair(user, contact string) *Error {
