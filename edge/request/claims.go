@@ -66,7 +66,8 @@ func onlyHides(m *wire.Status) bool { return hidden(m) && saidIn(m) == (presence
 // isOneAct reports whether the claim of a status also sets invisibility. That is for callers over HTTP, which, unlike
 // an SDK, may never repeat a command that has failed halfway.
 func isOneAct(from Caller, m *wire.Status) bool {
-	return (from.Backend || from.Sessionless) && m.State != "" && !onlyHides(m) && from.Require(release.V06, "status") == nil
+	overHTTP := from.Backend || from.Sessionless
+	return overHTTP && m.State != "" && !onlyHides(m) && from.Require(release.V06, "status") == nil
 }
 
 // hide comes first, so that nothing of what follows is seen.
