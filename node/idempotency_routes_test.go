@@ -10,6 +10,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -143,7 +144,8 @@ var scalarField = regexp.MustCompile(`"(\w+)":"?([^"{\[,}]+)`)
 // call sends a step, which must succeed unless an error is named, and remembers the fields of its response.
 func (r *keyedRun) call(t *testing.T, n *node.Node, key, step, fails string) string {
 	t.Helper()
-	got := sendStep(t, n, r.expand(step), "X-Muster-App", r.app, "Idempotency-Key", key)
+	got := sendStep(t, n, r.expand(step), "X-Muster-App", r.app, "Idempotency-Key", key,
+		"X-Muster-Strict", strconv.FormatBool(r.strict))
 	if strings.Contains(got, `"retryable"`) != (fails != "") || !strings.Contains(got, fails) {
 		t.Fatalf("%s: %s", step, got)
 	}
@@ -189,4 +191,14 @@ func sendStep(t *testing.T, n *node.Node, step string, header ...string) string 
 		}
 		return response
 	})
+}
+
+// A worker for 0.5 may send one key, such as a webhook's ID, with all of its claims.
+func TestBotClaimsCanShareAKeyByDefault(t *testing.T) {
+	t.Parallel()
+	n := start(t, node.Config{APIKey: []string{backendKey}, JWTKey: tokenSecret, Bots: []string{"helper"}})
+	run := &keyedRun{keyedWrite: keyedWrites()["claim-bot-work"], app: "default", fields: map[string]string{}}
+	run.strict = false
+	run.begin(t, n)
+	wantReply(t, run.call(t, n, "the key", run.write, ""), `"leases"`)
 }

@@ -17,6 +17,7 @@ type keyedWrite struct {
 
 	current bool   // a retry returns the current state instead of the first reply
 	lacks   string // text that this state must not contain
+	strict  bool   // the route honors the key only with X-Muster-Strict
 	fails   string // the error of the write, if the test's cluster cannot carry it out
 }
 
@@ -239,7 +240,7 @@ func roomWrites() map[string]keyedWrite {
 
 		"claim-bot-work": {
 			setup: steps(withBot, send), write: lease, later: steps(done, send), probe: renew, want: "!lease_ms",
-			current: true, lacks: "leases",
+			current: true, lacks: "leases", strict: true,
 		},
 		"renew-bot-lease": {setup: leased, write: renew},
 		"end-bot-lease":   {setup: leased, write: done, later: steps(send, lease), probe: renew, want: "lease_ms"},

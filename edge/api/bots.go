@@ -38,9 +38,8 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 		m = in.Body.message()
 	}
 	m.Bot = in.Bot
-	if m.ClientId != "" { // as in every command, it replaces the key
-		callerOf(ctx).idempotency = nil
-	}
+	// A worker for 0.5 may send one key with all of its claims. As in every command, a client ID replaces the key.
+	honorsKey := callerOf(ctx).strict && m.ClientId == ""
 	if err := a.checkCommand(ctx, &request.Caller{}, claimCommand(m)); err != nil {
 		return claimBotReply{}, err
 	}
@@ -50,7 +49,11 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 	if _, err := a.checkBotStanding(ctx, m.Bot); err != nil {
 		return claimBotReply{}, err
 	}
-	// A worker gets leases only after its key is recorded, so a retry starts no more work. Other leases expire.
+	if !honorsKey {
+		leases, err := a.awaitLeases(ctx, m)
+		return claimBotReply{&wire.BotClaimReply{Leases: leases}}, err
+	}
+	// If the key cannot be recorded, the worker gets an error instead of the leases, which then expire.
 	claimed := new(wire.BotClaimReply)
 	var claimErr error
 	err := a.unlessFinished(ctx, func() bool {
