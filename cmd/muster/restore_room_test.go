@@ -125,13 +125,14 @@ func TestRestoreRoom(t *testing.T) {
 		Data: "data", RoomDefaults: []string{"open:join=everyone"}, Search: []string{"team:/text"},
 		BackupLocation: "location", BackupInterval: time.Second,
 	})
-	s.connectGuest("gus")
+	// The users who must vanish have a 9 in their IDs, which a random file ID never contains.
+	s.connectGuest("gus9")
 	ann := testkit.Connect(t, s.url, "ann", "phone", "")
-	s.call("/rooms", `{"room":"team:a","members":["ann","bob","cid","gus"]}`)
+	s.call("/rooms", `{"room":"team:a","members":["ann","bob","cid9","gus9"]}`)
 	s.send("team:a", "ann", "first", "ann.txt")
 	s.send("team:a", "bob", "by bob", "")
-	s.send("team:a", "cid", "by cid", "cid.txt")
-	s.send("team:a", "gus", "by a guest", "")
+	s.send("team:a", "cid9", "by cid9", "cid9.txt")
+	s.send("team:a", "gus9", "by a guest", "")
 	ann.Command(fmt.Sprintf(`"send":{"user":"dan","client_id":%q,"body":"in private"}`, uuid.Must(uuid.NewV7())))
 	mustRun(t, "backup full --api "+s.api)
 	s.send("team:a", "ann", "second", "")
@@ -143,7 +144,7 @@ func TestRestoreRoom(t *testing.T) {
 	at := time.Now().UTC().Format(time.RFC3339Nano)
 
 	s.delete("/users/bob")
-	s.delete("/users/cid?messages=erase")
+	s.delete("/users/cid9?messages=erase")
 	s.delete("/rooms/team:a/messages/6")
 	s.send("team:a", "ann", "newer", "")
 	restoreCopies(s, ann)
@@ -151,12 +152,12 @@ func TestRestoreRoom(t *testing.T) {
 
 	other := startRoomServer(t, node.Config{Data: "other"})
 	other.restore("rows --room team:a", 1, `the file "ann.txt"`, "the room was restored, except for 2 files")
-	other.expect(other.export("team:a"), "by a guest", "!gus") // this cluster has no such guest, as after an expiry
+	other.expect(other.export("team:a"), "by a guest", "!gus9") // this cluster has no such guest, as after an expiry
 	wait.Until(t, "the ledger", func() bool { return countIn("location/ledger/*/*", `"erased"`) >= 2 })
 	for i, source := range []string{"location --at " + at, "full increment --backup-location location"} {
 		as := fmt.Sprint("team:", i)
 		other.restore(source+" --room team:a --as "+as, 0, "1 member and 5 messages", "usable files: 1")
-		other.expect(other.export(as), "second", "by bob", `!"bob"`, "!cid")
+		other.expect(other.export(as), "second", "by bob", `!"bob"`, "!cid9")
 	}
 	other.restore(old+" --room team:general --keep-forever", 0, "into team:general")
 	other.restore(old+" --room game:open", 1, "nothing was restored", "lobbies")
@@ -173,7 +174,7 @@ func TestRestoreRoom(t *testing.T) {
 func restoreCopies(s roomServer, ann *testkit.Device) {
 	s.restore("full increment --room team:a", 1, "nothing was restored", "--as")
 	s.restore("rows --room team:a --as open:copy", 0, "2 members and 5 messages", "usable files: 1")
-	s.expect(s.export("open:copy"), "second", `"from":"gus"`, "by bob", "!newer", `!"bob"`, "!cid", "!everyone")
+	s.expect(s.export("open:copy"), "second", `"from":"gus9"`, "by bob", "!newer", `!"bob"`, "!cid9", "!everyone")
 	s.expect(s.download("open:copy", 2), "ann.txt")
 	s.expect(s.export("team:a"), "newer", "!second")
 	s.restore("rows --room team:a --as open:copy", 0, "0 messages", "already had")
@@ -202,7 +203,7 @@ func restoreEndedRoom(s roomServer, ann *testkit.Device) {
 	s.restore("ended --room team:a", 1, "nothing was restored", "has already ended")
 
 	s.restore("full increment --room team:a", 0, "2 members and 5 messages", "removed erased users", "usable files: 1")
-	s.expect(s.export("team:a"), "first", "second", "by bob", `!"bob"`, "!cid")
+	s.expect(s.export("team:a"), "first", "second", "by bob", `!"bob"`, "!cid9")
 	s.expect(s.download("team:a", 2), "ann.txt")
 	for path, want := range map[string]string{
 		"/users/ann/conversations": `"team:a"`, "/rooms?prefix=team:a": `"team:a"`,
