@@ -190,7 +190,9 @@ func (p *player) write(ctx context.Context) {
 	})
 	if p.succeeded(err, wire.CodePermissionDenied) {
 		p.recordOp(s.Room, opWrite, call, lobbyValue{text: text})
-		p.recordSnapshot(opSnapshot, call, s)
+		if s.Lobby != nil { // a retry that follows the loss of the seat returns only the ID
+			p.recordSnapshot(opSnapshot, call, s)
+		}
 	}
 }
 
