@@ -90,10 +90,15 @@ func CallJSON[T any](t testing.TB, n *node.Node, path, body string) (response T)
 	return response
 }
 
-// CallMethod makes one request with any method and the dev key, and requires a 2xx status.
-func CallMethod(t testing.TB, method, url, body string) string {
+// CallMethod is Call with any method, and accepts any 2xx status.
+func CallMethod(t testing.TB, method, url, body string) (response string) {
 	t.Helper()
-	status, response, err := send(t.Context(), method, node.DevSecret, url, body)
+	var status int
+	var err error
+	wait.Until(t, url+" to be available", func() bool {
+		status, response, err = send(t.Context(), method, node.DevSecret, url, body)
+		return status != http.StatusServiceUnavailable
+	})
 	if err != nil || status/100 != 2 {
 		t.Fatalf("%s %s: %d %s %v", method, url, status, response, err)
 	}
