@@ -318,6 +318,15 @@ func (a *API) askShard(ctx context.Context, shard uint32, ask *link.Ask) (*link.
 	return a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
 }
 
+// queryShard is askShard for a query whose refusal is an error.
+func (a *API) queryShard(ctx context.Context, shard uint32, ask *link.Ask) (*link.Answer, error) {
+	down, err := a.askShard(ctx, shard, ask)
+	if refusal := refusalOf(down); err == nil && refusal != nil {
+		err = errorOf(refusal)
+	}
+	return down.GetAnswer(), err
+}
+
 // userShard returns the shard of a user in the request's app.
 func userShard(ctx context.Context, user string) uint32 {
 	return link.ShardOf(appOf(ctx), link.KindUser, user)

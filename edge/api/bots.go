@@ -40,7 +40,7 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 	m.Bot = in.Bot
 	// A worker for 0.5 may send one key with all of its claims. As in every command, a client ID replaces the key.
 	honorsKey := callerOf(ctx).strict && m.ClientId == ""
-	if err := a.checkCommand(ctx, &request.Caller{}, claimCommand(m)); err != nil {
+	if err := a.newCommand(ctx, request.Caller{}, claimCommand(m)).check(); err != nil {
 		return claimBotReply{}, err
 	}
 	if !a.isBot(ctx, m.Bot) {

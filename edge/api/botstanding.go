@@ -31,7 +31,7 @@ func (x *httpCommand) endLeaseIfRestricted(term uint64) error {
 	a, ctx := x.api, x.ctx
 	room, _, _ := request.Target(x.From.Caller, x.Command)
 	get := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: room}}}
-	r, err := a.sendOwnCommand(ctx, "", get)
+	r, err := a.newCommand(ctx, request.Caller{}, get).execute()
 	if failure, ok := errors.AsType[*Error](err); ok && !failure.Retryable {
 		return nil // the worker's command reports that the room has ended
 	}
@@ -49,9 +49,7 @@ func (x *httpCommand) endLeaseIfRestricted(term uint64) error {
 // it ends the lease and returns nil.
 func (a *API) withoutBannedAskers(ctx context.Context, lease *wire.BotLease) (*wire.BotLease, error) {
 	end := func(release bool) error {
-		done := &wire.BotDone{Room: lease.Room, Term: lease.Term, Release: release}
-		_, err := a.sendOwnCommand(ctx, "", &wire.Command{Method: &wire.Command_BotDone{BotDone: done}})
-		return err
+		return a.endLease(ctx, "", &wire.BotDone{Room: lease.Room, Term: lease.Term, Release: release})
 	}
 	banned := map[string]bool{"": false}
 	for _, m := range lease.Messages {
@@ -86,16 +84,11 @@ func (a *API) withoutBannedAskers(ctx context.Context, lease *wire.BotLease) (*w
 // denyLease ends a lease with the reason denied, if it belongs to a bot. A bot.done with a user means that.
 func (x *httpCommand) denyLease(bot string, term uint64) error {
 	room, _, _ := request.Target(x.From.Caller, x.Command)
-	done := &wire.Command{Method: &wire.Command_BotDone{BotDone: &wire.BotDone{Room: room, Term: term}}}
-	_, err := x.api.sendOwnCommand(x.ctx, bot, done)
-	return err
+	return x.api.endLease(x.ctx, bot, &wire.BotDone{Room: room, Term: term})
 }
 
-// sendOwnCommand runs a command that the request has not asked for, with the backend's rights.
-func (a *API) sendOwnCommand(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
-	x := a.newCommand(ctx, request.Caller{User: user}, c)
-	if x.err == nil {
-		a.pipeline.Execute(&x.Execution)
-	}
-	return x.reply, x.err
+func (a *API) endLease(ctx context.Context, user string, done *wire.BotDone) error {
+	c := &wire.Command{Method: &wire.Command_BotDone{BotDone: done}}
+	_, err := a.newCommand(ctx, request.Caller{User: user}, c).execute()
+	return err
 }

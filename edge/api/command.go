@@ -29,14 +29,20 @@ func (a *API) newCommand(ctx context.Context, from request.Caller, c *wire.Comma
 	return x
 }
 
-// checkCommand completes from, and runs the pipeline's checks for an operation that does the command's work itself.
-func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Command) error {
-	x := a.newCommand(ctx, *from, c)
+// check runs only the pipeline's checks, for an operation that does the command's work itself.
+func (x *httpCommand) check() error {
 	if x.err == nil {
-		x.Finish(nil, a.pipeline.Check(&x.Execution))
+		x.Finish(nil, x.api.pipeline.Check(&x.Execution))
 	}
-	*from = x.From.Caller
 	return x.err
+}
+
+// execute runs the command with the backend's rights, unless it has already failed.
+func (x *httpCommand) execute() (*wire.Reply, error) {
+	if x.err == nil {
+		x.api.pipeline.Execute(&x.Execution)
+	}
+	return x.reply, x.err
 }
 
 // sendCommand runs a command as a user or, if user is empty, as the backend itself, and returns its reply.
@@ -52,15 +58,11 @@ func (a *API) runCommand(ctx context.Context, from request.Caller, c *wire.Comma
 		x.err = x.endLeaseIfRestricted(term)
 	}
 	x.From.Leased = wire.TermOf(c) != 0 && a.isBot(ctx, from.User)
-	switch {
-	case x.err != nil:
-	case hasUserRights(ctx) && !request.IsRead(request.Of(c).Spec):
-		// The backend's checks come first: their errors name the request's fields, and they cover a bot's lease.
-		err := a.pipeline.Check(&x.Execution)
-		x.Finish(nil, cmp.Or(err, x.Restriction))
+	if !hasUserRights(ctx) || request.IsRead(request.Of(c).Spec) {
+		x.execute()
+	} else if x.check() == nil { // first, because its errors name the request's fields, and it covers a bot's lease
+		x.Finish(nil, x.Restriction)
 		x.relay()
-	default:
-		a.pipeline.Execute(&x.Execution)
 	}
 	if x.From.Leased && x.Restriction != nil {
 		_ = x.denyLease(from.User, wire.TermOf(c)) // if this fails, the next renewal does it
@@ -110,7 +112,10 @@ func (x *httpCommand) Send() {
 	}
 }
 
-func (*httpCommand) Refusal(d *link.Down) *wire.Error {
+func (*httpCommand) Refusal(d *link.Down) *wire.Error { return refusalOf(d) }
+
+// refusalOf returns the error in a core node's response, or nil if it reports success.
+func refusalOf(d *link.Down) *wire.Error {
 	switch {
 	case d == nil:
 		return wire.CodeNotReady.Error("the shard did not respond", request.RetryDelay)
@@ -141,17 +146,6 @@ func (x *httpCommand) markRefused(rows []Result) error {
 		if slices.Contains(limit.Users, rows[i].User) {
 			rows[i].Error = errorOf(limit)
 		}
-	}
-	return nil
-}
-
-// refusalOf returns the error in a core node's response, or nil if it reports success.
-func refusalOf(d *link.Down) error {
-	if d.GetResult() == nil && d.GetAnswer() == nil {
-		return unexpectedResponse()
-	}
-	if err := request.Refusal(d, coreRefusal); err != nil {
-		return errorOf(err)
 	}
 	return nil
 }

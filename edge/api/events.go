@@ -316,9 +316,8 @@ func (a *API) deadEvents(ctx context.Context, in *deadRequest) (deadReply, error
 func (a *API) fetchDeadEvents(ctx context.Context, shard uint32, from position, limit int) (f shardEvents) {
 	f = shardEvents{position: from}
 	letters := &link.DeadLettersPage{After: from.seq, Limit: uint32(limit)}
-	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_DeadLetters{DeadLetters: letters}})
-	answer := down.GetAnswer()
-	if err != nil || answer == nil || answer.Code != link.Code_OK {
+	answer, err := a.queryShard(ctx, shard, &link.Ask{What: &link.Ask_DeadLetters{DeadLetters: letters}})
+	if err != nil || answer == nil {
 		return f
 	}
 	f.ok, f.more = true, answer.More && len(answer.Events) > 0

@@ -142,17 +142,13 @@ func (a *API) useKey(ctx context.Context, key *idempotencyKey, content digest) (
 }
 
 func (a *API) askFirstUse(ctx context.Context, shard uint32, content digest, use *link.KeyUse) (*link.Answer, error) {
-	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_FirstUse{FirstUse: content[:16]}, KeyUse: use})
-	if err != nil {
-		return nil, err
-	}
-	answer := down.GetAnswer()
+	answer, err := a.queryShard(ctx, shard, &link.Ask{What: &link.Ask_FirstUse{FirstUse: content[:16]}, KeyUse: use})
 	if answer.GetCode() == link.Code_ID_REUSED {
 		reused := Fail(wire.CodeIDReused, 0, "%s: %s", idempotencyHeader, answer.Message)
 		reused.status = http.StatusUnprocessableEntity
 		return nil, reused
 	}
-	return answer, refusalOf(down)
+	return answer, err
 }
 
 // requestID returns the ID that all retries of a request share, for link.Act.Id, or nil if the request has no key.

@@ -40,8 +40,7 @@ func (a *API) eraseAt05(ctx context.Context, erase *link.Act) error {
 	m := &link.Erased{User: erase.User, Messages: erase.Messages}
 	errs := make([]error, link.Shards)
 	eachShard(allShards, func(shard uint32) {
-		down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Erased{Erased: m}})
-		errs[shard] = cmp.Or(err, refusalOf(down))
+		_, errs[shard] = a.queryShard(ctx, shard, &link.Ask{What: &link.Ask_Erased{Erased: m}})
 	})
 	return afterWrite(cmp.Or(errs...))
 }

@@ -29,11 +29,8 @@ func (a *API) explainLobby(ctx context.Context, in *explainLobbyRequest) (Docume
 		return nil, badRequest("path.room: must be the ID of a lobby, such as game:7")
 	}
 	shard := link.ShardOf(appOf(ctx), link.KindRoom, in.Room)
-	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Lobby{Lobby: in.Room}})
-	if err != nil {
-		return nil, err
-	}
-	return Document(down.GetAnswer().GetJson()), refusalOf(down)
+	answer, err := a.queryShard(ctx, shard, &link.Ask{What: &link.Ask_Lobby{Lobby: in.Room}})
+	return Document(answer.GetJson()), err
 }
 
 type lobbyListRequest struct {

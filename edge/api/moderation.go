@@ -138,15 +138,12 @@ func (in *removalRequest) shards(ctx context.Context) []uint32 {
 
 // askRemoval sends a query to some shards, and returns those in which the removal is in progress.
 func (a *API) askRemoval(ctx context.Context, shards []uint32, m *link.Removal) (pending []uint32, _ error) {
-	answers, errs := make([]*link.Down, len(shards)), make([]error, len(shards))
+	answers, errs := make([]*link.Answer, len(shards)), make([]error, len(shards))
 	parallel(len(shards), func(i int) {
-		answers[i], errs[i] = a.askShard(ctx, shards[i], &link.Ask{What: &link.Ask_Removal{Removal: m}})
-		if errs[i] == nil {
-			errs[i] = refusalOf(answers[i])
-		}
+		answers[i], errs[i] = a.queryShard(ctx, shards[i], &link.Ask{What: &link.Ask_Removal{Removal: m}})
 	})
-	for i, down := range answers {
-		if down.GetAnswer().GetMore() {
+	for i, answer := range answers {
+		if answer.GetMore() {
 			pending = append(pending, shards[i])
 		}
 	}

@@ -116,12 +116,8 @@ func (a *API) findReferrers(ctx context.Context, user string) (all []string, err
 	for _, shard := range allShards {
 		ask := &link.Naming{User: user}
 		for more := true; more; {
-			down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Naming{Naming: ask}})
+			answer, err := a.queryShard(ctx, shard, &link.Ask{What: &link.Ask_Naming{Naming: ask}})
 			if err != nil {
-				return nil, err
-			}
-			answer := down.GetAnswer()
-			if err := coreError(answer.GetCode(), answer.GetMessage()); err != nil {
 				return nil, err
 			}
 			for _, r := range answer.GetContacts() {

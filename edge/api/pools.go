@@ -26,15 +26,12 @@ func (a *API) addPoolRoutes() {
 
 // listPools can ask any shard, because all core nodes have the same pools.
 func (a *API) listPools(ctx context.Context, _ *struct{}) (poolList, error) {
-	down, err := a.askShard(ctx, 0, &link.Ask{What: &link.Ask_Pools{Pools: true}})
+	answer, err := a.queryShard(ctx, 0, &link.Ask{What: &link.Ask_Pools{Pools: true}})
 	if err != nil {
 		return poolList{}, err
 	}
-	if err := refusalOf(down); err != nil {
-		return poolList{}, err
-	}
 	var names []string
-	if json.Unmarshal([]byte(down.GetAnswer().GetJson()), &names) != nil {
+	if json.Unmarshal([]byte(answer.GetJson()), &names) != nil {
 		return poolList{}, unexpectedResponse()
 	}
 	return poolList{Pools: append([]string{}, names...)}, nil

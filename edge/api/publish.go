@@ -54,14 +54,15 @@ type publishReply struct {
 
 func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, error) {
 	b := &in.Body
-	from, entry := request.Caller{}, &wire.Publish{
+	entry := &wire.Publish{
 		ClientId: defaultID(ctx, b.ClientID), Body: string(b.Body), Class: b.Class, TtlMs: b.TTLMs,
 		CollapseKey: b.CollapseKey, AckMode: b.AckMode,
 	}
-	if err := a.checkCommand(ctx, &from, &wire.Command{Method: &wire.Command_Publish{Publish: entry}}); err != nil {
+	x := a.newCommand(ctx, request.Caller{}, &wire.Command{Method: &wire.Command_Publish{Publish: entry}})
+	if err := x.check(); err != nil {
 		return publishReply{}, err
 	}
-	p := request.Entry(from, entry)
+	p := request.Entry(x.From.Caller, entry)
 	reply := publishReply{Results: make([]Published, len(b.Users))}
 	first := map[string]int{}
 	for i, item := range b.Users {

@@ -86,18 +86,11 @@ func (a *API) addRights(op *huma.Operation, input reflect.Type) {
 }
 
 // relay runs the command with its user's own rights, unless it has already failed.
-func (x *httpCommand) relay() {
-	if x.err != nil {
-		return
+func (x *httpCommand) relay() (*wire.Reply, error) {
+	if x.err == nil {
+		x.From.Rights = pipeline.Relayed
+		x.Finish(x.api.cfg.Relay(x.From, proto.CloneOf(x.Command)))
 	}
-	x.From.Rights = pipeline.Relayed
-	x.Finish(x.api.cfg.Relay(x.From, proto.CloneOf(x.Command)))
-}
-
-// readAsClient relays a read that the API otherwise answers with queries of its own.
-func (a *API) readAsClient(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
-	x := a.newCommand(ctx, request.Caller{User: user}, c)
-	x.relay()
 	return x.reply, x.err
 }
 

@@ -11,6 +11,7 @@ import (
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/access"
+	"muster/edge/request"
 )
 
 type occupantsRequest struct {
@@ -66,7 +67,8 @@ func (a *API) addExplainRoute() {
 func (a *API) occupants(ctx context.Context, in *occupantsRequest) (occupantsReply, error) {
 	if in.User != "" {
 		window := &wire.RoomWindow{Room: in.ID, After: in.After, Limit: in.Limit}
-		r, err := a.readAsClient(ctx, in.User, &wire.Command{Method: &wire.Command_RoomWindow{RoomWindow: window}})
+		c := &wire.Command{Method: &wire.Command_RoomWindow{RoomWindow: window}}
+		r, err := a.newCommand(ctx, request.Caller{User: in.User}, c).relay()
 		if err != nil {
 			return occupantsReply{}, err
 		}

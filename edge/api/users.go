@@ -13,6 +13,7 @@ import (
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/access"
+	"muster/edge/request"
 )
 
 // UserPath is the path parameter of an operation on one user.
@@ -187,7 +188,8 @@ func (a *API) fillVisiblePresences(ctx context.Context, in *presenceRequest, ite
 			query.Users, byUser[p.User], p.State = append(query.Users, p.User), p, states[presence.Offline]
 		}
 	}
-	r, err := a.readAsClient(ctx, in.User, &wire.Command{Method: &wire.Command_Query{Query: query}})
+	c := &wire.Command{Method: &wire.Command_Query{Query: query}}
+	r, err := a.newCommand(ctx, request.Caller{User: in.User}, c).relay()
 	for _, p := range r.GetQuery().GetPresences() {
 		*byUser[p.User] = fromProtocol[Presence](p)
 	}

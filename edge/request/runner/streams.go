@@ -1,8 +1,6 @@
 package runner
 
 import (
-	"cmp"
-
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
@@ -66,9 +64,9 @@ func (m *Moderation) approveFinishedText(r *Run, from request.Caller, then func(
 func (r *Run) readStream(from request.Caller, room string, then func(stored *wire.RoomMessage)) {
 	chunk := r.Command.GetAppend()
 	r.Transport.Hold() // or the caller's next command could overtake this one
-	r.Transport.Gather(request.AskMessage(from, room, chunk.Offset), func(responses []*link.Down) {
+	r.gatherAll(request.AskMessage(from, room, chunk.Offset), func(responses []*link.Down) {
 		stored, err := messageOf(chunk, responses[0])
-		if err = cmp.Or(r.Transport.Refusal(responses[0]), err); err != nil {
+		if err != nil {
 			r.Transport.Finish(nil, err)
 			return
 		}
