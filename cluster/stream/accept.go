@@ -47,9 +47,6 @@ func (n *Net) admit(ctx context.Context) (h hello, socket net.Conn, member bool,
 		v, err = n.negotiateVersion(h)
 		h.wire = [2]uint8{v, v}
 	}
-	if err == nil {
-		err = n.cfg.Marked(h.self, h.mark)
-	}
 	if err != nil {
 		return h, nil, false, n.reject(h, err)
 	}
@@ -115,6 +112,7 @@ func (n *Net) acceptEpoch(s grpc.ServerStream) error {
 	e := n.newEpoch(n.ctx, h, min(h.classes, n.cfg.Classes))
 	e.setSocket(socket)
 	e.first = s.Context()
+	e.mark = h.mark
 	n.mu.Lock()
 	ready := n.started && n.accepted[e.id] == nil
 	if ready {
@@ -150,9 +148,19 @@ func (e *epoch) serve(s grpc.ServerStream, index int) error {
 	if !ok {
 		return status.Error(codes.Unavailable, "the epoch is over")
 	}
-	if complete && !e.net.offer(e) {
-		e.fail(errStopped)
+	if complete {
+		e.finishAccept()
 	}
 	e.run(s, index)
 	return status.Error(codes.Unavailable, "the epoch is over: "+context.Cause(e.ctx).Error())
+}
+
+// finishAccept checks the dialer's mark, and offers the epoch. The mark is about the node that the dialer expected at
+// this address, which may be a predecessor. The dialer opens the other streams only if the expected node has answered.
+func (e *epoch) finishAccept() {
+	if err := e.net.cfg.Marked(e.peer, e.mark); err != nil {
+		e.fail(e.net.reject(hello{self: e.peer}, err))
+	} else if !e.net.offer(e) {
+		e.fail(errStopped)
+	}
 }

@@ -35,6 +35,7 @@ type epoch struct {
 	cancel  context.CancelCauseFunc
 	conn    *grpc.ClientConn // nil if the peer dialed
 	first   context.Context  // the first stream's context, with the TLS state; nil if relayed
+	mark    string           // from the hello, if the peer dialed
 	via     *epoch           // the epoch with the relay node; nil if direct
 	farNode uint64           // the node at the other end of a relayed epoch
 	welcome chan hello       // receives the response if this node started a relayed epoch; else nil
