@@ -160,8 +160,8 @@ func (b Board) warn(e *evidence) {
 		r := b.Records[s.name]
 		for _, other := range serving {
 			cut := slices.Contains(s.unreachedBy, other.name) && slices.Contains(other.unreachedBy, s.name)
-			// After an outage, a node's links come back one by one.
-			reconnecting := min(r.WellFor, b.Records[other.name].WellFor) < reconnectTime
+			// After an outage, a node's links come back one by one. Only the silence since then shows a cut.
+			reconnecting := min(r.WellFor, b.Records[other.name].WellFor) < cutLinkAfter
 			if cut && !reconnecting && other.name < s.name {
 				r.Warning = CutLink
 				r.CutFrom = other.name

@@ -65,13 +65,10 @@ var silenceLimits = [Paths]time.Duration{
 const (
 	slowLimit     = 2500 * time.Millisecond // of waiting per window; reached if every answer takes about 100 ms
 	slowDiskLimit = 2 * time.Second         // reached if every commit takes about 80 ms
-	slowFactor    = 3                       // times the waiting that the other nodes cause
+	slowFactor    = 3                       // times the waiting that the other nodes cause, or the node's own work
 
 	gossipLimit  = 1500 * time.Millisecond // of repeated absence: a node that can only send keeps rejoining
 	cutLinkAfter = 7 * time.Second         // by then, a blocked port has shown which end is at fault
-
-	busyCPU   = 0.2 // a busy node uses at least this many processors,
-	busyShare = 0.8 // and at least this share of what the others use
 )
 
 // evidence is what the director knows at one moment.
@@ -187,7 +184,7 @@ func (e *evidence) diagnose(s *subject) Cause {
 		return RaftPort
 	case e.hasSlowDisk(s):
 		return SlowDisk
-	case (e.isSlow(s, Actor, slowLimit) || e.isSlow(s, Raft, slowLimit)) && !e.isBusy(s):
+	case e.answersSlowly(s):
 		return Slow
 	case e.isSilent(s, Gossip) || e.isSlow(s, Gossip, gossipLimit+actor.Total):
 		return GossipPort
@@ -234,15 +231,18 @@ func (e *evidence) isSlow(s *subject, path Path, limit time.Duration) bool {
 	return s.repeated[path] > max(limit, slowFactor*usual)
 }
 
+// answersSlowly reports whether probes wait for much longer than the node's own work explains.
+func (e *evidence) answersSlowly(s *subject) bool {
+	limit := max(slowLimit, slowFactor*s.Status.queued())
+	if e.bugs.ignoreLoad {
+		limit = slowLimit
+	}
+	return e.isSlow(s, Actor, limit) || e.isSlow(s, Raft, limit)
+}
+
 // hasSlowDisk reports whether commits are slow for a reason other than the network, the CPU or the cluster's load.
 func (e *evidence) hasSlowDisk(s *subject) bool {
 	overloaded := slices.ContainsFunc(e.others(s, Commit, true), func(o *subject) bool { return o.Status.Behind })
 	withoutDisk := max(s.Delays[Actor].Total, s.Delays[Raft].Total)
 	return !overloaded && e.isSlow(s, Commit, slowDiskLimit+2*withoutDisk)
-}
-
-// isBusy reports whether a node's work explains its slowness. That work would slow down any node that it moved to.
-func (e *evidence) isBusy(s *subject) bool {
-	usual := median(e.others(s, Actor, s.Core), func(other *subject) float64 { return other.Status.CPU })
-	return s.Status.CPU >= max(busyCPU, busyShare*usual) && !e.bugs.ignoreLoad
 }

@@ -9,6 +9,7 @@
 //	meter.go     the waits on one path
 //	delays.go    their encoding
 //	schedule.go  when to probe, and which probes to omit
+//	queued.go    the part of a wait that a node's own work explains
 //	monitor.go   one node's peers, and the messages between nodes
 //	diagnose.go  from observations to a symptom
 //	board.go     from symptoms to verdicts: relapses, and when the cluster can spare a node

@@ -22,9 +22,11 @@ type Status struct {
 	Incarnation uint64        `json:"incarnation,omitempty"` // 0 if unknown
 	Clients     bool          `json:"clients,omitempty"`     // its role is to take clients
 	Addrs       [Paths]string `json:"addrs,omitzero"`        // where to dial it; "" if peers must not
-	CPU         float64       `json:"cpu,omitempty"`         // the processors that it has used recently
 	Behind      bool          `json:"behind,omitempty"`      // writes arrive faster than its store can compact them
 	Yielding    bool          `json:"yielding,omitempty"`    // it cannot take over work, whatever its verdict
+
+	Queued *time.Duration `json:"queued,omitempty"` // set by the Monitor; see queued.go
+	CPU    float64        `json:"cpu,omitempty"`    // the processors that it has used recently; only 0.5 needs it
 }
 
 // Peer identifies another node. Nodes are known by name, because an edge node gets a new ID with each start.
@@ -61,6 +63,7 @@ type Monitor struct {
 	self  Peer
 	cores []string // the core nodes that count toward a majority
 	peers map[string]*peer
+	queue meter // this node's probes of itself
 
 	tickedAt  time.Duration
 	resumedAt time.Duration // when this process last resumed from a stall
@@ -98,14 +101,14 @@ type peer struct {
 type bugs struct {
 	oneWitness, absoluteLimits, ignoreLoad, noRelapses, spareAny, dropBoard, blameStops, neverCutOff bool
 
-	ignoreDoubts bool
+	ignoreDoubts, excusePauses bool
 }
 
 // NewMonitor returns the monitor of a process that has just started.
 func NewMonitor(self Peer) *Monitor { return &Monitor{self: self, peers: map[string]*peer{}} }
 
 // SetPeers sets the core nodes that count toward a majority, and the nodes to watch. A node that is no longer listed is
-// watched for a while longer, unless it has left gracefully.
+// watched for a while longer, unless it has left gracefully or is a core node that the cluster has removed.
 func (m *Monitor) SetPeers(now time.Duration, cores []string, listed []Peer) {
 	m.cores = cores
 	current := map[string]bool{}
@@ -121,7 +124,8 @@ func (m *Monitor) SetPeers(now time.Duration, cores []string, listed []Peer) {
 		current[p.Name] = true
 	}
 	maps.DeleteFunc(m.peers, func(name string, p *peer) bool {
-		gone := p.Leaving || now-p.heardAt > forgetAfter
+		removed := p.Core && !slices.Contains(cores, name)
+		gone := removed || p.Leaving || now-p.heardAt > forgetAfter
 		return gone && !current[name]
 	})
 }
@@ -178,7 +182,9 @@ func (m *Monitor) Probe(now time.Duration, to Peer) Probe {
 		board.Records = map[string]Record{to.Name: board.Records[to.Name]}
 		return Probe{Cores: m.cores, Board: board}
 	}
-	if !m.directing && board.allWell() {
+	status, _ := m.Status(to.Name)
+	restarted := status.Incarnation != board.Records[to.Name].Incarnation // it may be the next director
+	if !m.directing && board.allWell() && !restarted {
 		board = Board{}
 	}
 	return Probe{Board: board, Doubts: m.doubts(now), Testify: m.directing}
@@ -203,7 +209,7 @@ func (m *Monitor) Answer(now time.Duration, from string, probe Probe, own Status
 			p.doubtedUntil = now + doubtLife
 		}
 	}
-	answer := Answer{Status: own}
+	answer := Answer{Status: m.withQueued(now, own)}
 	if probe.Testify {
 		answer.Observations = m.observations(now)
 	}
@@ -287,7 +293,7 @@ func (m *Monitor) Tick(now time.Duration, own Status, term uint64) (convicted []
 func (m *Monitor) gatherEvidence(now time.Duration, own Status) *evidence {
 	testimonies := map[string]map[string]Observation{m.self.Name: m.observations(now)}
 	e := &evidence{cores: m.cores, bugs: m.bugs}
-	e.nodes = []*subject{{name: m.self.Name, Observation: Observation{Status: own, Core: true}}}
+	e.nodes = []*subject{{name: m.self.Name, Observation: Observation{Status: m.withQueued(now, own), Core: true}}}
 	for _, name := range slices.Sorted(maps.Keys(m.peers)) {
 		p := m.peers[name]
 		e.nodes = append(e.nodes, &subject{name: name, Observation: p.Observation})

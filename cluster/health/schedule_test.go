@@ -144,6 +144,30 @@ func TestOmittedProbesCountTowardTheTotal(t *testing.T) {
 	}
 }
 
+// A quarantine after 8 s leaves 2 s to hand over the shards.
+func TestDelayedNodeIsQuarantinedInTime(t *testing.T) {
+	for cores := 3; cores <= 9; cores += 2 {
+		w := calmWorld(1, cores)
+		underLoad(func(w *world) {
+			n := w.pick(anyNode)
+			w.run(8*second, func(since time.Duration) { delay(n, since) })
+			if !n.monitor.Standing().Quarantined {
+				t.Errorf("%d nodes: after 8 s, the operator sees %+v", cores, w.shown(n))
+			}
+		})(w)
+	}
+}
+
+func TestLossOfAZone(t *testing.T) {
+	for cores := 5; cores <= 9; cores++ {
+		simtest.Run(t, simtest.Options{Seeds: 1}, func(_ *testing.T, seed uint64) (_, failure string) {
+			defer simtest.Recover(&failure)
+			calmWorld(seed, cores).loseZone()
+			return "", ""
+		})
+	}
+}
+
 //muster:tier more
 func TestLargeClusterSim(t *testing.T) {
 	eachScenario := simtest.Options{Seeds: uint64(len(scenarios))}

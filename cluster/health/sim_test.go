@@ -23,12 +23,19 @@ func freeze(n *node, _ time.Duration)       { n.paused = true }
 func isolate(n *node, _ time.Duration)      { n.isolated = true }
 func hangDisk(n *node, _ time.Duration)     { n.diskStalled = true }
 func slowDisk(n *node, _ time.Duration)     { n.sync = 400 * time.Millisecond }
-func overload(n *node, _ time.Duration)     { n.lag = 400 * time.Millisecond }
+func overload(n *node, _ time.Duration)     { n.queue = 400 * time.Millisecond }
+func delay(n *node, _ time.Duration)        { n.lag = 150 * time.Millisecond }
 func stutter(n *node, since time.Duration)  { n.diskStalled = since%(31*step) < 30*step }
 func throttle(n *node, since time.Duration) { n.paused = since%(12*step) < 11*step }
 func block(path Path) fault                 { return func(n *node, _ time.Duration) { n.blocked[path] = true } }
 
 func keepRejoining(n *node, since time.Duration) { n.blocked[Gossip] = since%(4*second) < 50*step }
+
+func throttleUnderLoad(n *node, since time.Duration) {
+	throttle(n, since)
+	overload(n, since)
+	n.status.CPU = 0.05
+}
 
 func fallBehind(n *node, since time.Duration) {
 	slowDisk(n, since)
@@ -82,6 +89,14 @@ var scenarios = []struct {
 	{"overload slows one store first", overloadsStores(slowDisk)},
 	{"overload stalls one store first", overloadsStores(hangDisk)},
 	{"slow disk that falls behind", sickens(isCore, fallBehind, SlowDisk)},
+	{"network delay under load", underLoad(sickens(anyNode, delay, Slow))},
+	{"throttled CPU under load", underLoad(sickens(anyNode, throttleUnderLoad, Slow))},
+	{"hot room on shared processors", underLoad((*world).hotRoomAmongBusyNodes)},
+	{"most witnesses are overloaded", underLoad((*world).overloadWitnesses)},
+	{"hot room in 0.5", inPreviousRelease((*world).hotRoom)},
+	{"throttled CPU in 0.5", inPreviousRelease(sickens(anyNode, throttle, Slow))},
+	{"a zone loses power", (*world).loseZone},
+	{"one link is late after a repair", (*world).reconnectLate},
 }
 
 // The seeds run all scenarios on one layout after another. Separate roles come first, because on a node with both, the
@@ -370,6 +385,89 @@ func overloadsStores(inject fault) func(*world) {
 	}
 }
 
+// underLoad runs a scenario while all nodes have the same moderate load.
+func underLoad(scenario func(*world)) func(*world) {
+	return func(w *world) {
+		for _, n := range w.nodes {
+			n.status.CPU = 0.5
+			n.queue = 10 * time.Millisecond
+		}
+		w.runInnocent(window)
+		scenario(w)
+	}
+}
+
+// hotRoomAmongBusyNodes overloads a node that gets fewer processors than the others use.
+func (w *world) hotRoomAmongBusyNodes() {
+	n := w.pick(anyNode)
+	n.status.CPU = 0.3
+	overload(n, 0)
+	w.runInnocent(30 * second)
+}
+
+// overloadWitnesses requires that a quiet node is not blamed for the waits inside its witnesses.
+func (w *world) overloadWitnesses() {
+	quiet := w.pick(anyNode)
+	for _, n := range w.nodes {
+		if n.Core && n != quiet {
+			overload(n, 0)
+		}
+	}
+	w.runInnocent(30 * second)
+}
+
+// inPreviousRelease runs a scenario with nodes whose answers do not say how long they were queued.
+func inPreviousRelease(scenario func(*world)) func(*world) {
+	return func(w *world) {
+		for _, n := range w.nodes {
+			n.previous = true
+			n.monitor.queue = meter{}
+		}
+		scenario(w)
+	}
+}
+
+// loseZone stops every third node at once, and later starts them again.
+func (w *world) loseZone() {
+	var zone []*node
+	for i := w.rand.IntN(2); i < len(w.nodes); i += 3 {
+		zone = append(zone, w.nodes[i])
+		w.nodes[i].off = true
+	}
+	w.run(20*second, func(since time.Duration) {
+		w.checkInnocent(zone...)
+		for _, n := range zone {
+			if since >= 5*second {
+				w.checkOut(n, Unreachable)
+			}
+		}
+	})
+	for _, n := range zone {
+		w.start(n)
+	}
+	w.run(3*second, func(time.Duration) { w.checkInnocent(zone...) })
+	w.runInnocent(15 * second)
+}
+
+// reconnectLate repairs a Raft port. One link takes 5 s longer than the others, which does not make it a cut link.
+func (w *world) reconnectLate() {
+	n := w.pick(isCore)
+	n.blocked[Raft] = true
+	w.run(10*second, idle)
+	n.blocked[Raft] = false
+	n.cutFrom = w.pick(func(other *node) bool { return other != n && other.Core })
+	w.run(10*second, func(since time.Duration) {
+		if since >= 5*second {
+			n.cutFrom = nil
+		}
+		for _, other := range w.nodes {
+			if r := w.shown(other); r.Warning != "" {
+				simtest.Fail("%v: %s is innocent, but has %+v", w.now, other.Name, r)
+			}
+		}
+	})
+}
+
 func simulator(b bugs) simtest.Simulator {
 	return func(_ *testing.T, seed uint64) (trace, failure string) {
 		run := int(seed - 1)
@@ -406,6 +504,7 @@ func injectedBugs() []simtest.Bug {
 		bug("one witness convicts", "no false verdict", bugs{oneWitness: true}),
 		bug("limits ignore the other nodes", "no false verdict", bugs{absoluteLimits: true}),
 		bug("a busy node counts as slow", "no false verdict", bugs{ignoreLoad: true}),
+		bug("a pause counts as work", "sick node is out", bugs{excusePauses: true}),
 		bug("a graceful stop counts as a failure", "no false verdict", bugs{blameStops: true}),
 		bug("relapses are not counted", "sick node is out", bugs{noRelapses: true}),
 		bug("a new director drops the board", "sick node is out", bugs{dropBoard: true}),

@@ -92,6 +92,19 @@ func TestNewDirectorKeepsVerdicts(t *testing.T) {
 	})
 }
 
+func TestRestartedDirectorKeepsTheHistory(t *testing.T) {
+	w := calmWorld(1, 3)
+	n := w.director
+	w.start(n)
+	w.run(2*second, func(time.Duration) { w.preventElection() })
+	w.director = n
+	w.term++
+	w.run(2*second, idle)
+	if r := w.shown(n); r.Strikes != 1 {
+		t.Errorf("the crash was not counted: %+v", r)
+	}
+}
+
 func TestOlderBoardIsIgnored(t *testing.T) {
 	m := NewMonitor(Peer{Name: "n1", Core: true})
 	m.Answer(0, "n2", Probe{Board: Board{Term: 2, Seq: 1}}, Status{})
@@ -168,5 +181,23 @@ func TestLastNodeWaitsForRestartingPeers(t *testing.T) {
 	w.run(3*second, idle)
 	if serves(last) {
 		t.Error("it still serves after 9 s")
+	}
+}
+
+func TestRemovedCoreNodeHasNoVerdict(t *testing.T) {
+	w := calmWorld(1, 5)
+	removed := w.pick(func(n *node) bool { return n != w.director })
+	removed.off = true
+	w.run(5*second, idle)
+	if r := w.shown(removed); r.Cause != Unreachable {
+		t.Fatalf("before the removal, the operator sees %+v", r)
+	}
+	w.cores = slices.DeleteFunc(slices.Clone(w.cores), func(name string) bool { return name == removed.Name })
+	for _, n := range w.nodes {
+		n.monitor.SetPeers(w.now, w.cores, nil)
+	}
+	w.run(2*second, idle)
+	if r := w.shown(removed); r != (Record{}) {
+		t.Errorf("after the removal, the operator sees %+v", r)
 	}
 }

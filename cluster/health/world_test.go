@@ -34,7 +34,8 @@ type condition struct {
 	blocked               [Paths]bool
 	cutFrom               *node
 	blindTo               *node         // only its own probes of that node fail
-	lag, sync             time.Duration // the mean delay of an answer, and of a commit
+	lag, sync             time.Duration // the mean delay in its network, and of a commit
+	queue                 time.Duration // the mean wait behind its other work
 	diskStalled           bool
 }
 
@@ -48,12 +49,16 @@ type node struct {
 	tickAt  time.Duration
 	clock   time.Duration // offsets its rounds
 	sent    [Paths]int    // probes
+
+	self     probe // of itself
+	previous bool  // it runs release 0.5, which does not probe itself
 }
 
 type probe struct {
 	to      *node
 	path    Path
 	pending bool
+	began   time.Duration
 	due     time.Duration
 }
 
@@ -88,6 +93,7 @@ func (w *world) start(n *node) {
 	n.monitor = NewMonitor(n.Peer)
 	n.monitor.bugs = w.bugs
 	n.probes = nil
+	n.self = probe{}
 	if w.director == n {
 		w.director = nil
 	}
@@ -108,6 +114,11 @@ func (w *world) start(n *node) {
 
 func (w *world) between(least, most time.Duration) time.Duration {
 	return least + time.Duration(w.rand.Int64N(int64(most-least)+1))
+}
+
+// after returns the end of a random wait. It rounds to a step at random, so that short waits keep their mean.
+func (w *world) after(least, most time.Duration) time.Duration {
+	return (w.now + w.between(least, most+step-1)).Truncate(step)
 }
 
 func (w *world) pick(suits func(*node) bool) *node {
@@ -145,6 +156,7 @@ func (w *world) run(length time.Duration, each func(since time.Duration)) {
 			if n.runs() {
 				w.tick(n)
 				w.ping(n)
+				w.probeSelf(n)
 				for _, p := range n.probes {
 					w.advanceProbe(n, p)
 				}
@@ -205,8 +217,26 @@ func (w *world) ping(from *node) {
 	}
 	for _, to := range w.nodes {
 		if to.Core && to.runs() && connected(from, to, Raft) {
-			from.monitor.Pong(w.now-from.started, to.Name, from.lag+to.lag)
+			from.monitor.Pong(w.now-from.started, to.Name, roundTrip(from, to))
 		}
+	}
+}
+
+func roundTrip(from, to *node) time.Duration { return from.lag + from.queue + to.lag + to.queue }
+
+// probeSelf samples a node's queue. It errs on the low side, because a peer's probe also waits in a socket.
+func (w *world) probeSelf(n *node) {
+	p := &n.self
+	if n.previous || w.now < p.due {
+		return
+	}
+	if !p.pending {
+		*p = probe{pending: true, began: w.now, due: w.after(0, n.queue)}
+	}
+	if w.now >= p.due {
+		waited := w.now - p.began
+		n.monitor.Queued(w.now-n.started, waited, time.Duration(n.status.CPU*float64(waited)))
+		*p = probe{due: w.now + Pause(w.now+n.clock, Actor, true)}
 	}
 }
 
@@ -218,12 +248,12 @@ func (w *world) advanceProbe(from *node, p *probe) {
 			return
 		}
 		from.sent[p.path]++
-		delay := from.lag + to.lag
+		delay := roundTrip(from, to)
 		if p.path == Commit {
 			delay += to.sync
 		}
 		p.pending = true
-		p.due = w.now + w.between(delay/2, delay*3/2)
+		p.due = w.after(delay/2, delay*3/2)
 	}
 	held := to.paused || (p.path == Commit && to.diskStalled)
 	if w.now < p.due || held {

@@ -313,6 +313,7 @@ func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.En
 	n.running.Go(n.reconcileOnDisconnect)
 	n.running.Go(n.publishLevel)
 	n.running.Go(n.watchHealth)
+	n.running.Go(n.keepProbingSelf)
 	return nil
 }
 

@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"net"
+	"runtime"
 	"time"
 
 	"muster/cluster/gossip"
 	"muster/cluster/health"
 	"muster/cluster/stream"
+	"muster/internal/platform"
 	"muster/internal/sleep"
 )
 
@@ -18,6 +20,10 @@ const (
 
 	pathTimeout = 10 * time.Second
 	dialTimeout = 2 * time.Second
+
+	// probeHops is how many goroutines pass on a probe inside a node: they read the socket and the stream, answer, and
+	// write.
+	probeHops = 4
 )
 
 // target is a node that this core node probes.
@@ -163,8 +169,31 @@ func (n *Node) keepProbing(ctx context.Context, to gossip.Member, path health.Pa
 		if send && n.probePath(ctx, to, status, path) {
 			n.withMonitor(func(m *health.Monitor, now time.Duration) { m.End(now, to.Name, path) })
 		}
-		clock := time.Duration(time.Now().UnixNano()) + n.checker.roundOffset
-		sleep.For(ctx, health.Pause(clock, path, send))
+		n.awaitRound(ctx, path, send)
+	}
+}
+
+func (n *Node) awaitRound(ctx context.Context, path health.Path, sent bool) {
+	clock := time.Duration(time.Now().UnixNano()) + n.checker.roundOffset
+	sleep.For(ctx, health.Pause(clock, path, sent))
+}
+
+// keepProbingSelf measures how long a probe waits inside this node. The handler of a real probe cannot, because most of
+// the wait is over when it runs: a probe lies in the socket's buffer until the scheduler gets to the reader, which
+// waits in the same queue as a goroutine that yields.
+func (n *Node) keepProbingSelf() {
+	for n.ctx.Err() == nil {
+		began, used := time.Now(), platform.CPUTime()
+		for range probeHops {
+			runtime.Gosched()
+		}
+		if engine := n.engine.Load(); engine != nil {
+			_ = engine.ProbeLoop(n.ctx) // fails only when the node stops
+		}
+		n.withMonitor(func(m *health.Monitor, now time.Duration) {
+			m.Queued(now, time.Since(began), platform.CPUTime()-used)
+		})
+		n.awaitRound(n.ctx, health.Actor, true)
 	}
 }
 

@@ -99,7 +99,8 @@ func (n *Node) applyStanding(before, now health.Standing) {
 	}
 }
 
-// cpuMeter is a moving average of the processors that this process uses.
+// cpuMeter is a moving average of the processors that this process uses. A director of release 0.5 would take a busy
+// node for sick without it.
 type cpuMeter struct {
 	at      time.Time
 	used    time.Duration

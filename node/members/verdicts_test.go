@@ -2,15 +2,19 @@ package members
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"muster/cluster"
 	"muster/cluster/health"
+	"muster/cluster/stream"
 	"muster/persistence"
 	"muster/test/testkit/wait"
 )
@@ -74,4 +78,30 @@ func TestNodeReportsItsLoad(t *testing.T) {
 	if !status().Behind {
 		t.Error("a stalled store is not reported as behind")
 	}
+}
+
+func TestAnswerSaysHowLongProbesAreQueued(t *testing.T) {
+	n := &Node{startedAt: time.Now()}
+	n.ctx, n.stop = context.WithCancel(t.Context())
+	defer n.StopTasks()
+	n.checker.monitor = health.NewMonitor(health.Peer{Name: "e1"})
+	n.running.Go(n.keepProbingSelf)
+	for range 2 * runtime.GOMAXPROCS(0) {
+		n.running.Go(func() {
+			for n.ctx.Err() == nil { // keeps the scheduler's queue occupied
+				runtime.Gosched()
+			}
+		})
+	}
+	wait.Until(t, "an answer reports a wait", func() bool {
+		var answer health.Answer
+		response, err := n.answerProbe(n.ctx, stream.Peer{Name: "n1"}, []byte("{}"))
+		if err == nil {
+			err = json.Unmarshal(response, &answer)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return answer.Status.Queued != nil && *answer.Status.Queued > 0
+	})
 }
