@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/node"
+	"muster/test/testkit"
 	"muster/test/testkit/rawsocket"
 	"muster/test/testkit/wait"
 )
@@ -84,4 +86,43 @@ func TestNodeWithSickDiskIsQuarantined(t *testing.T) {
 		_, body := getText(t, front+"/readyz")
 		return !strings.Contains(body, "quarantined")
 	})
+}
+
+// The peers of a killed node keep dialing its address, and keep judging it until an operator removes it.
+//
+//muster:race release runs a whole cluster in one process
+func TestEmptyNodeReplacesAKilledOne(t *testing.T) {
+	t.Parallel()
+	cfg := node.Config{Bind: "127.0.0.1", APIKey: []string{backendKey}}
+	nodes := must(node.StartCluster(t.Context(), 3, cfg))
+	defer func() { nodes.Stop() }()
+	api := nodes[0].APIURL()
+	cfg.Join = []string{nodes[0].Gossip()}
+	cfg.RaftPort = must(strconv.Atoi(testkit.FreePort(t)))
+	start := func(name string) *node.Node {
+		cfg.NodeName = name
+		n := must(node.Start(t.Context(), cfg))
+		nodes = append(nodes, n)
+		good(t, n.Ready(t.Context()))
+		return n
+	}
+	old := start("old")
+	wait.Until(t, "the old node leads a shard", func() bool { return old.Disk().Leads() > 0 })
+	old.Kill()
+	successor := start("new")
+
+	showsVerdict := func() bool {
+		_, body := getText(t, api+"/metrics")
+		return strings.Contains(body, `muster_cluster_sick{cause="unreachable",name="old"} 1`)
+	}
+	wait.Until(t, "the old node is sick", showsVerdict)
+	wait.Until(t, "the old node is removed", func() bool {
+		req := must(http.NewRequestWithContext(t.Context(), http.MethodPost, api+"/v1/nodes/old/remove", nil))
+		req.Header.Set("Authorization", "Bearer "+backendKey)
+		resp := must(http.DefaultClient.Do(req))
+		defer resp.Body.Close()
+		return resp.StatusCode == http.StatusNoContent
+	})
+	wait.Until(t, "the verdict ends", func() bool { return !showsVerdict() })
+	good(t, successor.Err())
 }
