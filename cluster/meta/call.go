@@ -34,6 +34,7 @@ const (
 	methodView   = "meta.view"   // → View; to the leader
 	methodDrain  = "meta.drain"  // nodeRequest; to the leader
 	methodRemove = "meta.remove" // name or nodeRequest; to the leader
+	methodCopies = "meta.copies" // copiesRequest; to the leader; requires level 0.6
 	methodReport = "meta.report" // clusterTable → Report; from the leader
 	methodOrder  = "meta.order"  // termOrder; from the leader
 )
@@ -41,7 +42,7 @@ const (
 // Methods returns all methods that Handle answers.
 func Methods() []Method {
 	return []Method{{methodJoin, true}, {methodHold, false}, {methodView, false}, {methodDrain, false},
-		{methodRemove, false}, {methodReport, false}, {methodOrder, false}}
+		{methodRemove, false}, {methodCopies, false}, {methodReport, false}, {methodOrder, false}}
 }
 
 // answer is the JSON response to every call. Unknown fields are ignored.

@@ -65,6 +65,8 @@ type (
 	MarkComplete struct{}
 	// RaiseRecords raises the record version, and with it the cluster level. An older build can no longer join.
 	RaiseRecords struct{ Records uint8 }
+	// SetCopies sets Cluster.Copies to 3 or 5.
+	SetCopies struct{ Copies int }
 )
 
 func (Bootstrap) step()      {}
@@ -77,6 +79,7 @@ func (AdoptConfig) step()    {}
 func (AdoptRecovered) step() {}
 func (MarkComplete) step()   {}
 func (RaiseRecords) step()   {}
+func (SetCopies) step()      {}
 
 // change is a State that a command is modifying, with the set of rows that it has modified.
 type change struct {
@@ -127,6 +130,7 @@ func (cmd Bootstrap) apply(c *change) error {
 			ErrBadRequest, cmd.Cluster.ID, cmd.Cluster.Shards, c.Cluster.ID)
 	}
 	cmd.Cluster.Records = max(cmd.Cluster.Records, c.Cluster.Records) // a restored backup has rows of that version
+	cmd.Cluster.Copies = c.Cluster.Copies                             // and the operator's choice
 	c.State = State{Cluster: cmd.Cluster, Nodes: map[uint64]Node{}, Groups: slices.Clone(cmd.Groups)}
 	for _, n := range cmd.Nodes {
 		n.Since = c.now
@@ -310,5 +314,13 @@ func (cmd RaiseRecords) apply(c *change) error {
 		}
 	}
 	c.Cluster.Records, c.cluster = cmd.Records, true
+	return nil
+}
+
+func (cmd SetCopies) apply(c *change) error {
+	if cmd.Copies != minCopies && cmd.Copies != maxCopies {
+		return fmt.Errorf("%w: a cluster cannot keep %d copies", ErrBadRequest, cmd.Copies)
+	}
+	c.Cluster.Copies, c.cluster = cmd.Copies, true
 	return nil
 }

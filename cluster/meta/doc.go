@@ -22,6 +22,7 @@
 //	agent.go, round.go, director.go  the agent on each core node; the director on the leader of group 0
 //	report.go, call.go, handle.go    the calls between core nodes
 //	pack.go                          the compact form of reports
+//	copies.go, survival.go           how many voters the nodes can hold; which failures the cluster survives
 //	view.go, safety.go, progress.go  what operators see: live voters, whether a node may stop, progress of moves
 //
 // # Wiring
@@ -58,6 +59,12 @@
 // its old voters.
 //
 // A move has no time limit. It is canceled only if its target fails or receives nothing for ten minutes.
+//
+// # Copies and zones
+//
+// A shard has three voters, or five if the operator chooses so. Group 0 has five in either case. Any group has fewer
+// if the nodes cannot hold that many, or if one of three or more zones would then hold its majority. A group's voters
+// are spread over the zones as evenly as the nodes allow.
 //
 // # Balance
 //

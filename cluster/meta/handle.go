@@ -21,6 +21,7 @@ func init() {
 	handlers = map[string]handler{
 		methodJoin: (*Agent).join, methodHold: (*Agent).answerHoldings, methodView: (*Agent).view, methodDrain: (*Agent).drain,
 		methodRemove: (*Agent).remove, methodReport: (*Agent).answerReport, methodOrder: (*Agent).executeOrder,
+		methodCopies: (*Agent).setCopies,
 	}
 }
 

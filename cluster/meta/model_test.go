@@ -27,6 +27,8 @@ type model struct {
 	lost   map[uint64]bool      // an operator said so
 	given  map[[2]uint64]uint64 // group, replica id → node
 	wrong  []string
+
+	switchesCopies bool // among the faults, an operator changes the number of copies
 }
 
 type modelNode struct {

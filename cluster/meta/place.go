@@ -29,31 +29,23 @@ const (
 
 // placeReplicas begins the moves that groups need. If none needs one, it begins moves that improve the balance.
 func (p *planner) placeReplicas() {
-	var begins [noMove][]BeginMove
+	var needy [noMove][]*groupView
 	needed := false
 	for i := range p.groups {
 		if v := &p.groups[i]; !v.busy {
-			if b, why := p.neededMove(v); why < noMove {
-				begins[why] = append(begins[why], b)
+			if _, why := p.neededMove(v); why < noMove {
+				needy[why] = append(needy[why], v)
 				needed = needed || why < addStandby
 			}
 		}
 	}
-	for _, of := range begins {
-		for _, b := range of {
-			p.repickNodes(&b)
+	for _, v := range slices.Concat(needy[:]...) {
+		if b, why := p.neededMove(v); why < noMove { // planned again, because earlier moves have changed the load
 			p.beginMove(b)
 		}
 	}
 	if !needed {
 		p.balanceReplicas()
-	}
-}
-
-// repickNodes chooses a move's target nodes again, because earlier moves in this plan have changed their load.
-func (p *planner) repickNodes(b *BeginMove) {
-	if len(b.Nodes) > 0 && !b.Learner {
-		b.Nodes = p.pickNodes(&p.groups[b.Group], len(b.Nodes), b.Remove)
 	}
 }
 
@@ -111,7 +103,7 @@ func (p *planner) neededMove(v *groupView) (BeginMove, int) {
 		slices.SortStableFunc(going, func(a, b Replica) int { return cmp.Compare(p.liveness(v, a), p.liveness(v, b)) })
 		return p.replaceVoter(v, going, learners, full)
 	}
-	for _, to := range []int{full, min(full, shardVoters)} {
+	for _, to := range []int{full, min(full, minCopies)} {
 		k := to - voters
 		if k <= 0 {
 			continue
@@ -125,10 +117,13 @@ func (p *planner) neededMove(v *groupView) (BeginMove, int) {
 	if voters < full {
 		return BeginMove{}, noMove
 	}
+	if voters > full && full >= minCopies {
+		return p.reduceVoters(v, nil, full)
+	}
 	if voters%2 == 0 {
 		return p.reduceVoters(v, nil, voters-1)
 	}
-	if full >= shardVoters {
+	if full >= minCopies {
 		useless = append(useless, learners...)
 	}
 	if len(useless) > 0 {
@@ -161,8 +156,8 @@ func (p *planner) mayReconfigure(v *groupView, remove []uint64) bool {
 	return p.healthy(v, remove...)
 }
 
-// replaceVoter plans a move that replaces the first voter in going. If no node can take it, the move may reduce the
-// number of voters instead.
+// replaceVoter plans a move that replaces the first voter in going. If the remaining nodes cannot hold as many
+// voters, the move may reduce their number instead.
 func (p *planner) replaceVoter(v *groupView, going []Replica, learners []uint64, full int) (BeginMove, int) {
 	out, why := going[0], drainNode
 	if p.liveness(v, out) == 0 {
@@ -176,14 +171,15 @@ func (p *planner) replaceVoter(v *groupView, going []Replica, learners []uint64,
 	if voters%2 == 0 && voters > full {
 		return p.reduceVoters(v, remove, voters-1)
 	}
-	if len(learners) > 0 {
-		return BeginMove{Group: v.id, Promote: learners[:1], Remove: remove}, why
+	if voters <= full || full < minCopies {
+		if len(learners) > 0 {
+			return BeginMove{Group: v.id, Promote: learners[:1], Remove: remove}, why
+		}
+		if nodes := p.pickNodes(v, 1, remove); len(nodes) > 0 {
+			return BeginMove{Group: v.id, Nodes: nodes, Remove: remove}, why
+		}
 	}
-	if nodes := p.pickNodes(v, 1, remove); len(nodes) > 0 {
-		return BeginMove{Group: v.id, Nodes: nodes, Remove: remove}, why
-	}
-	reduce := slices.ContainsFunc(going, func(r Replica) bool { return p.Nodes[r.Node].Reduce })
-	if voters > full && (full >= shardVoters || reduce) {
+	if voters > full && p.mayShrink(going, full) {
 		return p.reduceVoters(v, remove, full)
 	}
 	for _, r := range going {
@@ -195,8 +191,17 @@ func (p *planner) replaceVoter(v *groupView, going []Replica, learners []uint64,
 	return BeginMove{}, noMove
 }
 
-// reduceVoters plans a move that leaves remain voters. It removes the given ones first, then those on departing nodes,
-// then unhealthy ones, and the leader last.
+// mayShrink reports whether a group may be left with remain voters when those in going depart. A drain needs Reduce to
+// go below the chosen copies. A lost node takes a group down to three, which survive more than five with dead voters.
+func (p *planner) mayShrink(going []Replica, remain int) bool {
+	return remain >= p.Cluster.ChosenCopies() || slices.ContainsFunc(going, func(r Replica) bool {
+		n := p.Nodes[r.Node]
+		lost := !n.Drain || n.State == Lost
+		return n.Reduce || lost && remain >= minCopies
+	})
+}
+
+// reduceVoters plans a move that leaves remain voters. It removes the given ones first.
 func (p *planner) reduceVoters(v *groupView, remove []uint64, remain int) (BeginMove, int) {
 	var others []Replica
 	for _, r := range v.g.Replicas {
@@ -204,22 +209,10 @@ func (p *planner) reduceVoters(v *groupView, remove []uint64, remain int) (Begin
 			others = append(others, r)
 		}
 	}
-	rank := func(r Replica) int {
-		switch {
-		case p.leaving(r.Node):
-			return 0
-		case p.liveness(v, r) == 0:
-			return 1
-		case r.ID != v.leader.ID:
-			return 2
-		}
-		return 3
-	}
-	slices.SortFunc(others, func(a, b Replica) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(p.load[b.Node], p.load[a.Node]), cmp.Compare(score(v.id, a.Node), score(v.id, b.Node)))
-	})
 	for len(others) > remain {
-		remove, others = append(remove, others[0].ID), others[1:]
+		out := p.pickVoterToRemove(v, others, p.votersByZone(v, remove))
+		remove = append(remove, out.ID)
+		others = slices.DeleteFunc(others, func(r Replica) bool { return r == out })
 	}
 	var stay []uint64
 	for _, r := range others {
@@ -229,6 +222,31 @@ func (p *planner) reduceVoters(v *groupView, remove []uint64, remain int) (Begin
 		return BeginMove{}, noMove
 	}
 	return BeginMove{Group: v.id, Remove: remove}, removeReplicas
+}
+
+// pickVoterToRemove chooses the voter that a group misses least. It prefers one on a departing node, then an unhealthy
+// one, then the zone with the most voters, then a follower, and then the node with the most replicas.
+func (p *planner) pickVoterToRemove(v *groupView, voters []Replica, zones map[string]int) Replica {
+	rank := func(r Replica) []int {
+		return []int{
+			trueFirst(p.leaving(r.Node)),
+			p.liveness(v, r),
+			-zones[p.Nodes[r.Node].Zone],
+			trueFirst(r.ID != v.leader.ID),
+			-p.load[r.Node],
+		}
+	}
+	return slices.MinFunc(voters, func(a, b Replica) int {
+		return cmp.Or(slices.Compare(rank(a), rank(b)), cmp.Compare(score(v.id, a.Node), score(v.id, b.Node)))
+	})
+}
+
+// trueFirst turns a condition into a sort key.
+func trueFirst(condition bool) int {
+	if condition {
+		return 0
+	}
+	return 1
 }
 
 // pickNodes chooses up to k nodes for new replicas. It prefers the zones with the fewest of the group's voters, then

@@ -17,8 +17,6 @@ const (
 	maxHealthyLag  = 4096 // the most entries that a healthy voter may lack
 	perNode        = 2    // the most learners that may be catching up on one node
 	perCluster     = 4    // the same for the whole cluster
-	shardVoters    = 3    // voters per shard
-	metaVoters     = 5    // voters of group 0, once the cluster has that many nodes
 )
 
 // Step is an action that Plan returns: a Command to commit, or an Order to send to a node.
@@ -60,6 +58,7 @@ type planner struct {
 	now          time.Time
 	ids          []uint64 // of all nodes, sorted
 	groups       []groupView
+	zones        zoneSizes
 	load         map[uint64]int // node → shard replicas that are not being removed
 	inbound      map[uint64]int // node → learners that have not caught up
 	totalInbound int            // the sum of inbound
@@ -101,21 +100,12 @@ func (p *planner) leaving(node uint64) bool {
 	return n.State == 0 || n.State == Lost || n.State == Left || n.Drain
 }
 
-// targetVoters returns how many voters a group should have. Nodes that are down count, because they may return.
+// targetVoters returns how many voters a group should have.
 func (p *planner) targetVoters(group uint32) int {
-	n := 0
-	for _, id := range p.ids {
-		if s := p.Nodes[id].State; (s == Active || s == Down) && !p.leaving(id) {
-			n++
-		}
+	if group == 0 {
+		return p.zones.fitVoters(maxCopies)
 	}
-	switch {
-	case group == 0 && n >= metaVoters:
-		return metaVoters
-	case n >= shardVoters:
-		return shardVoters
-	}
-	return 1
+	return p.zones.fitVoters(p.Cluster.ChosenCopies())
 }
 
 func (p *planner) markNodes() {
@@ -150,6 +140,7 @@ func (p *planner) markNode(id uint64, to NodeState) {
 }
 
 func (p *planner) observeGroups() {
+	p.zones = countZones(maps.Values(p.Nodes))
 	p.groups = make([]groupView, len(p.Groups))
 	for i := range p.Groups {
 		g := &p.Groups[i]
@@ -255,7 +246,7 @@ func (p *planner) markComplete() {
 	if p.Cluster.Whole || p.Cluster.Expect == 0 {
 		return
 	}
-	want := min(p.Cluster.Expect, shardVoters)
+	want := min(p.Cluster.Expect, minCopies)
 	if want == 2 {
 		want = 1
 	}

@@ -97,3 +97,27 @@ func (a *Agent) commitRequest(ctx context.Context, r nodeRequest, decide func(No
 	defer kick(a.roundDue)
 	return a.director.commit(ctx, requested{cmd, r.ID})
 }
+
+// copiesRequest is an operator's request to change the number of copies.
+type copiesRequest struct {
+	Copies int    `json:"copies"`
+	ID     string `json:"id,omitempty"` // the same in every retry
+}
+
+// SetCopies chooses 3 or 5 voters per shard. The caller must check that the cluster level is at least 0.6, because an
+// older leader of group 0 would drop the choice. requestID may be empty.
+func (a *Agent) SetCopies(ctx context.Context, copies int, requestID string) error {
+	return a.callLeader(ctx, methodCopies, copiesRequest{Copies: copies, ID: requestID}, new(struct{}))
+}
+
+func (a *Agent) setCopies(ctx context.Context, _ uint64, req json.RawMessage) (any, error) {
+	var r copiesRequest
+	if err := decodeRequest(req, &r); err != nil {
+		return nil, err
+	}
+	if err := a.director.load(ctx); err != nil {
+		return nil, err
+	}
+	defer kick(a.roundDue)
+	return struct{}{}, a.director.commit(ctx, requested{SetCopies{r.Copies}, r.ID})
+}

@@ -127,7 +127,8 @@ func (v *View) wantsReplica(s *ShardView, id uint64, load map[uint64]int) bool {
 	})
 }
 
-// needsVoter reports whether the shard has a voter to replace, or fewer voters than the cluster could give it.
+// needsVoter reports whether the shard has a voter to replace, or fewer than three in a cluster that can hold three.
+// Growth to five does not count, or a node that restarts meanwhile would be unready until all shards have grown.
 func (v *View) needsVoter(s *ShardView) bool {
 	active := 0
 	for _, n := range v.Nodes {
@@ -135,7 +136,7 @@ func (v *View) needsVoter(s *ShardView) bool {
 			active++
 		}
 	}
-	return v.lostVoters(s) > 0 || len(s.Voters) < shardVoters && active >= shardVoters
+	return v.lostVoters(s) > 0 || len(s.Voters) < minCopies && active >= minCopies
 }
 
 func (v *View) lostVoters(s *ShardView) (count int) {

@@ -230,6 +230,10 @@ func (m *model) faults() {
 		}
 	case 16:
 		m.groups[m.r.IntN(len(m.groups))].leader = 0 // an election
+	case 17:
+		if m.switchesCopies {
+			m.operate(SetCopies{[]int{3, 5, 5}[m.r.IntN(3)]})
+		}
 	}
 }
 
@@ -330,7 +334,7 @@ func (m *model) unfinished() error {
 			return fmt.Errorf("group %d: %+v, leader %d", i, g, mg.leader)
 		case !sameIDs(g.voters(), mg.conf().voters) || len(mg.conf().outgoing) > 0:
 			return fmt.Errorf("group %d: listed %v, configuration %+v", i, g.voters(), *mg.conf())
-		case i > 0 && n != 3, i == 0 && n != 5 && (n != 3 || len(active) >= 5):
+		case n != m.wantVoters(i):
 			return fmt.Errorf("group %d has %d voters", i, n)
 		case m.zones > 0 && i > 0 && len(in) < min(3, len(zones)):
 			return fmt.Errorf("group %d is in zones %v of %v", i, in, zones)
@@ -366,7 +370,10 @@ func (m *model) part() {
 
 // history is one: faults for ten minutes, then calm until all is well, then nothing may move any more.
 func history(seed uint64, bug string) *model {
-	m := newModel(seed, 6, int(seed%3)*2, bug) // 0, 2 or 4 zones
+	return newModel(seed, 6, int(seed%3)*2, bug).runHistory() // 0, 2 or 4 zones
+}
+
+func (m *model) runHistory() *model {
 	for range 300 + m.r.IntN(600) {
 		m.step()
 	}
@@ -380,7 +387,7 @@ func history(seed uint64, bug string) *model {
 		if quiet++; !m.step() {
 			quiet = 0
 		}
-		if i%60 == 0 && len(m.active()) < 3 {
+		if i%60 == 0 && (len(m.active()) < 3 || m.drainAwaitsNode()) {
 			m.join()
 		}
 		if why = m.unfinished(); len(m.wrong) > 0 {

@@ -8,8 +8,8 @@ import (
 // maxLeads is how many leaderships one plan transfers for balance.
 const maxLeads = 4
 
-// balanceReplicas moves replicas to even out zones and nodes. It terminates because each move either puts a group in
-// more zones, or keeps its zone count and narrows the gap between two nodes.
+// balanceReplicas moves replicas to even out zones and nodes. It terminates because each move either spreads a group
+// more evenly over the zones, or keeps it as even and narrows the gap between two nodes.
 func (p *planner) balanceReplicas() {
 	for i := range p.groups {
 		p.spreadZones(&p.groups[i])
@@ -20,20 +20,18 @@ func (p *planner) balanceReplicas() {
 
 func (p *planner) movable(v *groupView) bool { return !v.busy && p.healthy(v) && len(v.g.Replicas) > 1 }
 
+// spreadZones moves a voter from the group's fullest zone to one that has at least two fewer. Once no such move is
+// left, each of three zones holds a minority of the voters, because fitVoters allows no more voters than that takes.
 func (p *planner) spreadZones(v *groupView) {
 	if !p.movable(v) {
 		return
 	}
 	zones := p.votersByZone(v, nil)
-	for _, r := range v.g.Replicas {
-		if !r.Voter || zones[p.Nodes[r.Node].Zone] < 2 {
-			continue
-		}
-		nodes := p.pickNodes(v, 1, []uint64{r.ID})
-		if len(nodes) > 0 && zones[p.Nodes[nodes[0]].Zone] == 0 {
-			p.beginMove(BeginMove{Group: v.id, Nodes: nodes, Remove: []uint64{r.ID}})
-			return
-		}
+	voters := slices.DeleteFunc(slices.Clone(v.g.Replicas), func(r Replica) bool { return !r.Voter })
+	out := p.pickVoterToRemove(v, voters, zones)
+	nodes := p.pickNodes(v, 1, []uint64{out.ID})
+	if len(nodes) > 0 && zones[p.Nodes[out.Node].Zone]-zones[p.Nodes[nodes[0]].Zone] >= 2 {
+		p.beginMove(BeginMove{Group: v.id, Nodes: nodes, Remove: []uint64{out.ID}})
 	}
 }
 

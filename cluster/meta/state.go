@@ -97,7 +97,7 @@ func (v Versions) Check(written uint8) error {
 	return nil
 }
 
-// Cluster holds the cluster's properties. Only Whole and Records change after the bootstrap.
+// Cluster holds the cluster's properties. Only Whole, Records and Copies change after the bootstrap.
 type Cluster struct {
 	ID     string    `json:"id"`
 	Born   time.Time `json:"born"`
@@ -106,7 +106,11 @@ type Cluster struct {
 	Whole  bool      `json:"whole,omitempty"`  // set for good once every shard has had min(Expect, 3) voters
 
 	Records uint8 `json:"records,omitempty"` // determines the cluster level, and only rises; 0 means 1
+	Copies  int   `json:"copies,omitempty"`  // the operator's choice of voters per shard; 0 means 3; requires level 0.6
 }
+
+// ChosenCopies returns how many voters each shard should have, if the nodes allow it.
+func (c *Cluster) ChosenCopies() int { return max(c.Copies, minCopies) }
 
 // Writes returns the record version that all nodes write.
 func (c *Cluster) Writes() uint8 { return max(c.Records, 1) }

@@ -117,8 +117,10 @@ func (s *ShardView) LiveVoters() []uint64 {
 	return slices.DeleteFunc(slices.Clone(s.Voters), func(id uint64) bool { return !slices.Contains(s.Live, id) })
 }
 
-// UnderReplicated reports whether the shard has fewer than three live voters.
-func (s *ShardView) UnderReplicated() bool { return len(s.LiveVoters()) < shardVoters }
+// UnderReplicated reports whether a shard has fewer live voters than the operator has chosen.
+func (v *View) UnderReplicated(s *ShardView) bool {
+	return len(s.LiveVoters()) < v.Cluster.ChosenCopies()
+}
 
 func (s *ShardView) hasReplica(node uint64) bool {
 	return slices.Contains(s.Voters, node) || slices.Contains(s.Learners, node)

@@ -41,13 +41,16 @@ func (n *Node) View(ctx context.Context) (meta.View, error) {
 
 // Replication counts the groups at risk in the whole cluster: the shards and the meta group.
 type Replication struct {
-	UnderReplicated int // have fewer than three live voters
+	UnderReplicated int // have fewer live voters than the chosen copies
 	Leaderless      int
 }
 
 // Replication returns the counts as of a few seconds ago. While the meta group does not respond, nothing confirms
 // that any group is replicated, so all of them count as under-replicated.
 func (n *Node) Replication() Replication { return n.shares.replication() }
+
+// Survival returns what the cluster survived a few seconds ago, or meta.Unavailable if the meta group did not respond.
+func (n *Node) Survival() meta.Survival { return n.shares.survival() }
 
 // shares follows the meta group's view, for readiness and metrics.
 //
@@ -56,8 +59,9 @@ func (n *Node) Replication() Replication { return n.shares.replication() }
 type shares struct {
 	mu       sync.Mutex
 	hasShare bool
-	missing  string       // why hasShare is false; "" before the first view
-	counts   *Replication // nil: the last request for a view failed
+	missing  string        // why hasShare is false; "" before the first view
+	counts   *Replication  // nil: the last request for a view failed
+	survives meta.Survival // valid if counts is not nil
 }
 
 func (h *shares) follow(ctx context.Context, self uint64, fetch func(context.Context) (meta.View, error)) {
@@ -83,9 +87,9 @@ func (h *shares) record(self uint64, view meta.View, err error) {
 		h.counts, h.missing = nil, ""
 		return
 	}
-	h.counts = &Replication{}
+	h.counts, h.survives = &Replication{}, view.Survival()
 	for _, s := range view.Shards {
-		if s.UnderReplicated() {
+		if view.UnderReplicated(&s) {
 			h.counts.UnderReplicated++
 		}
 		if s.Leader == 0 {
@@ -115,4 +119,13 @@ func (h *shares) replication() Replication {
 		return Replication{UnderReplicated: link.Shards + 1, Leaderless: 1}
 	}
 	return *h.counts
+}
+
+func (h *shares) survival() meta.Survival {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.counts == nil {
+		return meta.Unavailable
+	}
+	return h.survives
 }
