@@ -30,7 +30,7 @@ groups:
         expr: max by (job) (muster_cluster_shards_under_replicated) > 0
         for: 2m
         labels: {severity: critical}
-        annotations: {summary: "{{ $value }} shards in {{ $labels.job }} have fewer than three live voters"}
+        annotations: {summary: "{{ $value }} shards in {{ $labels.job }} have fewer live voters than the chosen copies"}
       - alert: MusterFailover
         expr: sum by (job) (increase(muster_raft_failovers_total[10m])) > 0
         labels: {severity: warning}

@@ -38,6 +38,24 @@ type ClusterDoc struct {
 	Backup *BackupDoc `json:"backup,omitempty" doc:"The scheduled backups. Absent if the node has no backup location."`
 
 	Copy bool `json:"copy,omitempty" doc:"True if the cluster is a restored copy, which changes nothing outside itself."`
+
+	Copies        int    `json:"copies,omitempty" doc:"The chosen number of copies of each shard: 3 or 5. Absent on a standalone node."`
+	CopiesProblem string `json:"copies_problem,omitempty" doc:"Why the nodes cannot hold the five copies that were chosen."`
+
+	Survives SurvivalDoc `json:"survives" required:"false" doc:"The failures that the cluster survives right now. Absent before release 0.6."`
+}
+
+// SurvivalDoc describes which further failures leave every shard and the meta group with a majority of live voters.
+type SurvivalDoc struct {
+	_ struct{} `json:"-" additionalProperties:"true"`
+
+	Nodes   int    `json:"nodes" doc:"How many more core nodes can fail at once, whichever they are. -1 if a shard is already down."`
+	Zone    bool   `json:"zone" doc:"True if any one zone can fail instead."`
+	Summary string `json:"summary" doc:"The same in words, such as: one node, but not a zone."`
+}
+
+func survivalDoc(s meta.Survival) SurvivalDoc {
+	return SurvivalDoc{Nodes: s.Nodes, Zone: s.Zone, Summary: s.String()}
 }
 
 // ProgressDoc describes all shard moves that are in flight or still to begin.
@@ -119,6 +137,7 @@ func (n *Node) standaloneDoc() ClusterDoc {
 	id, name := n.durable.Store.Identity(), n.cfg.NodeName
 	doc := ClusterDoc{Cluster: id.Cluster, BornAt: id.BornAt, Meta: name, Records: n.level().Records()}
 	doc.Level = n.level().String()
+	doc.Survives = survivalDoc(meta.Survival{})
 	node := NodeDoc{
 		ID: nodeID(id.Node), Name: name, Role: n.cfg.Role, State: "active", Version: n.cfg.Version, Holds: link.Shards,
 	}
@@ -141,6 +160,8 @@ func nodeID(id uint64) string { return fmt.Sprintf("%016x", id) }
 func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 	doc := ClusterDoc{Cluster: v.Cluster.ID, BornAt: v.Cluster.Born.UnixMilli(), Records: v.Cluster.Writes()}
 	doc.Level = max(release.OfRecords(doc.Records), release.Previous).String()
+	doc.Copies, doc.CopiesProblem = v.Cluster.ChosenCopies(), v.CopiesProblem()
+	doc.Survives = survivalDoc(v.Survival())
 	at, names := map[uint64]int{}, map[uint64]string{}
 	for _, n := range v.Nodes {
 		at[n.ID], names[n.ID] = len(doc.Nodes), n.Name

@@ -341,6 +341,10 @@ func operatorWrites() map[string]keyedWrite {
 			write: nodes + "n3/undrain", later: steps(nodes + "n3/drain"),
 			probe: cluster, want: `"name":"n3"[^}]*"draining"`,
 		},
+		"set-copies": {
+			write: "POST /v1/cluster/copies?count=5", later: steps("POST /v1/cluster/copies?count=3"),
+			probe: cluster, want: `"copies":3`,
+		},
 		"remove-node": {write: nodes + "n9/remove", fails: "UNKNOWN_TARGET"},
 		"replay-events": {
 			setup: steps("GET /v1/events?cursor=now"), write: `POST /v1/events/replay {"cursor":"$cursor"}`,

@@ -195,11 +195,16 @@ func registerMembers(r prometheus.Registerer, m *members.Node) {
 		func() float64 { return float64(len(m.Missing())) })
 	if m.Meta() != nil {
 		registerGauge(r, "muster_cluster_shards_under_replicated",
-			"Shards in the cluster with fewer than three live voters, including the meta group.",
+			"Shards in the cluster with fewer live voters than the chosen copies, including the meta group.",
 			func() float64 { return float64(m.Replication().UnderReplicated) })
 		registerGauge(r, "muster_cluster_shards_without_leader",
 			"Shards in the cluster that have no leader, including the meta group.",
 			func() float64 { return float64(m.Replication().Leaderless) })
+		registerGauge(r, "muster_cluster_survives_nodes",
+			"How many more core nodes can fail at once, whichever they are. -1 if a shard or the meta group is down.",
+			func() float64 { return float64(m.Survival().Nodes) })
+		registerFlag(r, "muster_cluster_survives_zone", "1 if the cluster survives the loss of any one zone.",
+			func() bool { return m.Survival().Zone })
 	}
 	for i, g := range []struct{ name, help string }{
 		{"members", "Other nodes visible through gossip."},

@@ -39,6 +39,7 @@ func (n *Node) OperatorCalls(a *api.API) {
 	}, n.listReplicas)
 	n.addBackupRoutes(a)
 	n.addNodeRoutes(a)
+	n.addCopiesRoute(a)
 	addStopCheckRoute(a, n)
 	n.addGhostsRoute(a)
 	n.addUsageRoute(a)
@@ -55,6 +56,12 @@ const commandTimeout = 10 * time.Second // for the meta group to commit a comman
 func noDataError() error {
 	return api.Fail(wire.CodeNotAvailable, 0,
 		"this is an edge node, which stores no data; send the request to a core node")
+}
+
+// noMetaError is the answer to a command for the meta group, on a node that has no part in one.
+func noMetaError() error {
+	return api.Fail(wire.CodeNotAvailable, 0,
+		"this is a standalone node or an edge node; send the request to a core node of a cluster")
 }
 
 type nodeRequest struct {
@@ -108,8 +115,7 @@ func (n *Node) handleNodeCommand(do nodeCommand) nodeHandler {
 			api.ActionOf(ctx).Detail = "reduce"
 		}
 		if n.members == nil || n.members.Meta() == nil {
-			return nil, api.Fail(wire.CodeNotAvailable, 0,
-				"this is a standalone node or an edge node; send the request to a core node of a cluster")
+			return nil, noMetaError()
 		}
 		ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 		defer cancel()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -52,6 +53,17 @@ func clusterCommand() *cobra.Command {
 	return cmd
 }
 
+func fetchClusterDoc(ctx context.Context, client *apiClient) (doc node.ClusterDoc, err error) {
+	text, err := client.get(ctx, node.ClusterPath)
+	if err != nil {
+		return doc, err
+	}
+	if err := json.Unmarshal(text, &doc); err != nil {
+		return doc, faultf("cannot decode the server's response: %w", err)
+	}
+	return doc, nil
+}
+
 func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time) {
 	fmt.Fprintf(out, "cluster %s, created %s, meta group led by %s, record version %d",
 		doc.Cluster, time.UnixMilli(doc.BornAt).UTC().Format(time.DateTime), orNone(doc.Meta), doc.Records)
@@ -75,6 +87,7 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 		t.AppendRow(table.Row{n.Name, orNone(n.Role), state, since, n.Zone, n.Leads, n.Holds, n.Address, n.Version})
 	}
 	t.Render()
+	printSurvival(out, doc)
 	if len(doc.LevelHeldBy) > 0 {
 		fmt.Fprintf(out, "the level is held at %s by %s\n", doc.Level, strings.Join(doc.LevelHeldBy, ", "))
 	}
@@ -94,6 +107,15 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 		fmt.Fprintln(out, owner.ErrCopy)
 	} else if doc.Backup != nil {
 		printBackup(out, doc.Backup)
+	}
+}
+
+func printSurvival(out io.Writer, doc node.ClusterDoc) {
+	if doc.Survives.Summary != "" { // 0.5 does not report it
+		fmt.Fprintln(out, "right now, the cluster survives the loss of", doc.Survives.Summary)
+	}
+	if doc.CopiesProblem != "" {
+		fmt.Fprintln(out, doc.CopiesProblem)
 	}
 }
 
@@ -142,6 +164,7 @@ func printShards(out io.Writer, doc node.ClusterDoc, all bool) {
 	t.SetStyle(table.StyleLight)
 	t.AppendHeader(table.Row{"shard", "leader", "term", "voters", "learners", "lag", ""})
 	unled, few, moving := 0, 0, 0
+	copies := cmp.Or(doc.Copies, 3)
 	slowest := node.ShardDoc{}
 	for _, s := range doc.Shards {
 		note := ""
@@ -162,14 +185,15 @@ func printShards(out io.Writer, doc node.ClusterDoc, all bool) {
 		if s.Live == nil { // 0.1 and 0.2 do not report it
 			s.Live = s.Voters
 		}
-		if len(s.Live) < 3 {
+		if len(s.Live) < copies {
 			few++
 		}
 		if all || note != "" && len(doc.Shards) > 0 && t.Length() < 10 {
 			t.AppendRow(table.Row{s.Shard, orNone(s.Leader), s.Term, describeVoters(s), strings.Join(s.Learners, " "), s.Lag, note})
 		}
 	}
-	fmt.Fprintf(out, "\n%d shards: %d without a leader, %d moving, %d with fewer than 3 voters, largest lag %d", len(doc.Shards), unled, moving, few, slowest.Lag)
+	fmt.Fprintf(out, "\n%d shards: %d without a leader, %d moving, %d with fewer than %d voters, largest lag %d",
+		len(doc.Shards), unled, moving, few, copies, slowest.Lag)
 	if slowest.Lag > 0 {
 		fmt.Fprintf(out, " (shard %d)", slowest.Shard)
 	}

@@ -140,3 +140,18 @@ func TestClusterNamesSickNode(t *testing.T) {
 		}
 	}
 }
+
+func TestClusterSaysWhatItSurvives(t *testing.T) {
+	var out strings.Builder
+	doc := node.ClusterDoc{
+		Copies: 5, CopiesProblem: "five copies need five core nodes",
+		Survives: node.SurvivalDoc{Nodes: 1, Summary: "one node, but not a zone"},
+		Shards:   []node.ShardDoc{{Leader: "a", Live: []string{"a", "b", "c"}}},
+	}
+	printCluster(&out, doc, false, time.Now())
+	for _, want := range []string{"loss of one node, but not a zone", doc.CopiesProblem, "1 with fewer than 5 voters"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+}

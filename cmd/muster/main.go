@@ -61,7 +61,8 @@ func newRoot() *cobra.Command {
 		tokenCommand(), versionCommand())
 	addGroup(root, "Monitor and troubleshoot", topCommand(), watchCommand(), explainCommand(), ghostsCommand(),
 		pushCommand(), inspectCommand())
-	addGroup(root, "Manage a cluster", clusterCommand(), safeToStopCommand(), drainCommand(), removeCommand())
+	addGroup(root, "Manage a cluster", clusterCommand(), safeToStopCommand(), drainCommand(), removeCommand(),
+		copiesCommand())
 	addGroup(root, "Manage storage", diskUsageCommand(), filesCommand(), purgeCommand())
 	addGroup(root, "Back up and restore", backupCommand(), verifyCommand(), restoreCommand(), rehearseCommand(),
 		promoteCommand(), unsafeRecoverCommand())

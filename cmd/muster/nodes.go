@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -103,13 +102,9 @@ func drainCommand() *cobra.Command {
 
 func followDrain(cmd *cobra.Command, client *apiClient, name string, wait time.Duration) error {
 	err := waitFor(cmd, wait, func(ctx context.Context) error {
-		text, err := client.get(ctx, node.ClusterPath)
+		doc, err := fetchClusterDoc(ctx, client)
 		if err != nil {
 			return err
-		}
-		var doc node.ClusterDoc
-		if err := json.Unmarshal(text, &doc); err != nil {
-			return faultf("cannot decode the server's response: %w", err)
 		}
 		return drainStatus(doc, name)
 	})

@@ -88,6 +88,16 @@ func (c *Client) ClusterActions(ctx context.Context, r ClusterActionsRequest) (A
 	})
 }
 
+// SetCopies calls POST /v1/cluster/copies. Set the number of copies of each shard. With five copies, the
+// cluster survives the loss of any two core nodes. The shards are copied in the background, and keep three
+// copies until the nodes can hold five. GET /v1/cluster shows the progress.
+func (c *Client) SetCopies(ctx context.Context, r SetCopiesRequest) error {
+	return c.act(ctx, call{
+		method: "POST", path: "/v1/cluster/copies",
+		query: map[string]any{"count": r.Count},
+	})
+}
+
 // Replicas calls GET /v1/cluster/replicas. List this node's replicas with hashes of their data. Replicas of
 // one group must have the same hash at the same generation and applied index. The request reads every row of
 // the selected groups.
@@ -1722,6 +1732,10 @@ type ClusterDoc struct {
 	BornAt int64 `json:"born_at"`
 	// The cluster ID.
 	Cluster string `json:"cluster"`
+	// The chosen number of copies of each shard: 3 or 5. Absent on a standalone node.
+	Copies int64 `json:"copies,omitzero"`
+	// Why the nodes cannot hold the five copies that were chosen.
+	CopiesProblem string `json:"copies_problem,omitzero"`
 	// True if the cluster is a restored copy, which changes nothing outside itself.
 	Copy bool `json:"copy,omitzero"`
 	// The settings that must agree across nodes, but don't.
@@ -1740,6 +1754,8 @@ type ClusterDoc struct {
 	Records int64 `json:"records"`
 	// The shards, sorted by number.
 	Shards []ShardDoc `json:"shards"`
+	// The failures that the cluster survives right now. Absent before release 0.6.
+	Survives *SurvivalDoc `json:"survives,omitzero"`
 }
 
 // ClusterRequest holds the parameters of Cluster.
@@ -4981,6 +4997,12 @@ type SetContactsRequest struct {
 	Contacts []Subscription `json:"contacts"`
 }
 
+// SetCopiesRequest holds the parameters of SetCopies.
+type SetCopiesRequest struct {
+	// The number of copies: 3 or 5.
+	Count int64 `json:"-"`
+}
+
 // SetNotificationSettingsRequest holds the parameters of SetNotificationSettings.
 type SetNotificationSettingsRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
@@ -5131,6 +5153,15 @@ type Subscription struct {
 	Subscription string `json:"subscription"`
 	// The contact's user ID.
 	User string `json:"user"`
+}
+
+type SurvivalDoc struct {
+	// How many more core nodes can fail at once, whichever they are. -1 if a shard is already down.
+	Nodes int64 `json:"nodes"`
+	// The same in words, such as: one node, but not a zone.
+	Summary string `json:"summary"`
+	// True if any one zone can fail instead.
+	Zone bool `json:"zone"`
 }
 
 // ThreadsReply is one page of a room's threads.

@@ -151,6 +151,13 @@ var Operations = class {
 			query: ["before", "limit"]
 		}, request, options);
 	}
+	setCopies(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/cluster/copies",
+			query: ["count"]
+		}, request, options);
+	}
 	replicas(request, options) {
 		return this.call({
 			method: "GET",

@@ -101,6 +101,12 @@ declare abstract class Operations {
    */
   clusterActions(request?: ClusterActionsRequest, options?: CallOptions): Promise<ActionPage>;
   /**
+   * Set the number of copies of each shard. With five copies, the cluster survives the loss of any two core
+   * nodes. The shards are copied in the background, and keep three copies until the nodes can hold five. GET
+   * /v1/cluster shows the progress.
+   */
+  setCopies(request: SetCopiesRequest, options?: CallOptions): Promise<void>;
+  /**
    * List this node's replicas with hashes of their data. Replicas of one group must have the same hash at the
    * same generation and applied index. The request reads every row of the selected groups.
    */
@@ -943,6 +949,10 @@ interface ClusterDoc {
   born_at: number;
   /** The cluster ID. */
   cluster: string;
+  /** The chosen number of copies of each shard: 3 or 5. Absent on a standalone node. */
+  copies?: number;
+  /** Why the nodes cannot hold the five copies that were chosen. */
+  copies_problem?: string;
   /** True if the cluster is a restored copy, which changes nothing outside itself. */
   copy?: boolean;
   /** The settings that must agree across nodes, but don't. */
@@ -961,6 +971,8 @@ interface ClusterDoc {
   records: number;
   /** The shards, sorted by number. */
   shards: ShardDoc[];
+  /** The failures that the cluster survives right now. Absent before release 0.6. */
+  survives?: SurvivalDoc;
 }
 /** ClusterRequest holds the parameters of Cluster. */
 interface ClusterRequest {
@@ -4583,6 +4595,11 @@ interface SetContactsRequest {
   /** The relationships to set. */
   contacts: Subscription[];
 }
+/** SetCopiesRequest holds the parameters of SetCopies. */
+interface SetCopiesRequest {
+  /** The number of copies: 3 or 5. */
+  count: number;
+}
 /** SetNotificationSettingsRequest holds the parameters of SetNotificationSettings. */
 interface SetNotificationSettingsRequest {
   /**
@@ -4754,6 +4771,14 @@ interface Subscription {
   subscription: "none" | "to" | "from" | "both";
   /** The contact's user ID. */
   user: string;
+}
+interface SurvivalDoc {
+  /** How many more core nodes can fail at once, whichever they are. -1 if a shard is already down. */
+  nodes: number;
+  /** The same in words, such as: one node, but not a zone. */
+  summary: string;
+  /** True if any one zone can fail instead. */
+  zone: boolean;
 }
 /** ThreadsReply is one page of a room's threads. */
 interface ThreadsReply {
@@ -5276,4 +5301,4 @@ export declare class Webhook {
     end(): unknown;
   }) => Promise<void>;
 }
-export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppUsage, AppendReply, AppendRequest, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileRestoreDoc, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, ItemTransfer, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PromoteRequest, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportActivityRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, SeenItem, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SharedZone, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, TransferRule, UnreadThreadsReply, UnreadThreadsRequest, UpdateStatusRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, Vacancy, ValueDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };
+export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppUsage, AppendReply, AppendRequest, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileRestoreDoc, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, ItemTransfer, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PromoteRequest, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportActivityRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, SeenItem, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetCopiesRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SharedZone, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, SurvivalDoc, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, TransferRule, UnreadThreadsReply, UnreadThreadsRequest, UpdateStatusRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, Vacancy, ValueDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };

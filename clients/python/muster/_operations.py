@@ -85,6 +85,19 @@ class Operations(ABC):
         """
         return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit})))
 
+    def set_copies(
+        self,
+        *,
+        count: int,
+    ) -> None:
+        """
+        Set the number of copies of each shard. With five copies, the cluster survives the loss of any two core
+        nodes. The shards are copied in the background, and keep three copies until the nodes can hold five. GET
+        /v1/cluster shows the progress.
+        :param count: The number of copies: 3 or 5.
+        """
+        self._run(Call("POST", "/v1/cluster/copies", [], {"count": count}))
+
     def replicas(
         self,
         *,
@@ -2432,6 +2445,19 @@ class AsyncOperations(ABC):
         :param limit: The maximum number of actions to return.
         """
         return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit})))
+
+    async def set_copies(
+        self,
+        *,
+        count: int,
+    ) -> None:
+        """
+        Set the number of copies of each shard. With five copies, the cluster survives the loss of any two core
+        nodes. The shards are copied in the background, and keep three copies until the nodes can hold five. GET
+        /v1/cluster shows the progress.
+        :param count: The number of copies: 3 or 5.
+        """
+        await self._run(Call("POST", "/v1/cluster/copies", [], {"count": count}))
 
     async def replicas(
         self,

@@ -392,6 +392,14 @@ class ClusterDoc(TypedDict):
     """
     The cluster ID.
     """
+    copies: NotRequired[int]
+    """
+    The chosen number of copies of each shard: 3 or 5. Absent on a standalone node.
+    """
+    copies_problem: NotRequired[str]
+    """
+    Why the nodes cannot hold the five copies that were chosen.
+    """
     copy: NotRequired[bool]
     """
     True if the cluster is a restored copy, which changes nothing outside itself.
@@ -427,6 +435,10 @@ class ClusterDoc(TypedDict):
     shards: list[ShardDoc]
     """
     The shards, sorted by number.
+    """
+    survives: NotRequired[SurvivalDoc]
+    """
+    The failures that the cluster survives right now. Absent before release 0.6.
     """
 
 
@@ -4302,6 +4314,21 @@ class Subscription(TypedDict):
     user: str
     """
     The contact's user ID.
+    """
+
+
+class SurvivalDoc(TypedDict):
+    nodes: int
+    """
+    How many more core nodes can fail at once, whichever they are. -1 if a shard is already down.
+    """
+    summary: str
+    """
+    The same in words, such as: one node, but not a zone.
+    """
+    zone: bool
+    """
+    True if any one zone can fail instead.
     """
 
 

@@ -47,6 +47,9 @@ function Overview({ cluster }: { cluster: Watched }) {
           The last backup failed: {cluster.backup.error}
         </p>
       )}
+      {cluster.copies_problem && (
+        <p class="notice">The cluster has fewer copies than chosen: {cluster.copies_problem}.</p>
+      )}
       <Nodes cluster={cluster} now={now} />
       <div class="title">
         <h2>Last 5 minutes</h2>
@@ -78,13 +81,17 @@ function LastBackup({ last_at, age_ms = 0, overdue }: Backup) {
 function Summary({ cluster, now }: { cluster: Cluster; now: Interval[] }) {
   const nodes = cluster.nodes.filter((n) => !isGone(n));
   const changes = rate("changes")(now);
+  const { copies = 3, survives } = cluster;
   return (
     <Facts
       of={{
         "Active nodes": <Part are={nodes.filter((n) => stateOf(n) === "active").length} of={nodes.length} />,
         "Shards with a leader": <Part are={cluster.shards.filter((s) => s.leader).length} of={cluster.shards.length} />,
-        "Shards with 3 live voters": cluster.nodes.length > 1 && (
-          <Part are={cluster.shards.filter((s) => s.live.length >= 3).length} of={cluster.shards.length} />
+        [`Shards with ${copies} live voters`]: cluster.nodes.length > 1 && (
+          <Part are={cluster.shards.filter((s) => s.live.length >= copies).length} of={cluster.shards.length} />
+        ),
+        "Survives the loss of": cluster.nodes.length > 1 && survives && (
+          <span class={survives.nodes < (copies - 1) / 2 ? "short" : undefined}>{survives.summary}</span>
         ),
         "Last good backup": cluster.backup && <LastBackup {...cluster.backup} />,
         Sessions: count(level("sessions")(now) ?? undefined),

@@ -15,6 +15,11 @@ export interface Cluster {
   progress?: { moves: number; done: number; remaining_ms?: number };
   /** Absent without scheduled backups. */
   backup?: Backup;
+  /** Absent on a standalone node. */
+  copies?: number;
+  copies_problem?: string;
+  /** Absent before release 0.6. */
+  survives?: { nodes: number; summary: string };
 }
 
 export interface Backup {

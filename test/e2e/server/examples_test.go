@@ -65,6 +65,7 @@ var exampleSteps = map[string]exampleStep{
 	"/drain":        {fails: "NOT_AVAILABLE"},
 	"/undrain":      {fails: "NOT_AVAILABLE"},
 	"$NODE/remove":  {fails: "NOT_AVAILABLE"},
+	"?count=5":      {fails: "NOT_AVAILABLE"},
 	"store/restore": {fails: "NOT_AVAILABLE"},
 }
 

@@ -91,6 +91,15 @@ export abstract class Operations {
   }
 
   /**
+   * Set the number of copies of each shard. With five copies, the cluster survives the loss of any two core
+   * nodes. The shards are copied in the background, and keep three copies until the nodes can hold five. GET
+   * /v1/cluster shows the progress.
+   */
+  setCopies(request: SetCopiesRequest, options?: CallOptions): Promise<void> {
+    return this.call({ method: "POST", path: "/v1/cluster/copies", query: ["count"] }, request, options);
+  }
+
+  /**
    * List this node's replicas with hashes of their data. Replicas of one group must have the same hash at the
    * same generation and applied index. The request reads every row of the selected groups.
    */
@@ -1323,6 +1332,10 @@ export interface ClusterDoc {
   born_at: number;
   /** The cluster ID. */
   cluster: string;
+  /** The chosen number of copies of each shard: 3 or 5. Absent on a standalone node. */
+  copies?: number;
+  /** Why the nodes cannot hold the five copies that were chosen. */
+  copies_problem?: string;
   /** True if the cluster is a restored copy, which changes nothing outside itself. */
   copy?: boolean;
   /** The settings that must agree across nodes, but don't. */
@@ -1341,6 +1354,8 @@ export interface ClusterDoc {
   records: number;
   /** The shards, sorted by number. */
   shards: ShardDoc[];
+  /** The failures that the cluster survives right now. Absent before release 0.6. */
+  survives?: SurvivalDoc;
 }
 
 /** ClusterRequest holds the parameters of Cluster. */
@@ -5163,6 +5178,12 @@ export interface SetContactsRequest {
   contacts: Subscription[];
 }
 
+/** SetCopiesRequest holds the parameters of SetCopies. */
+export interface SetCopiesRequest {
+  /** The number of copies: 3 or 5. */
+  count: number;
+}
+
 /** SetNotificationSettingsRequest holds the parameters of SetNotificationSettings. */
 export interface SetNotificationSettingsRequest {
   /**
@@ -5344,6 +5365,15 @@ export interface Subscription {
   subscription: "none" | "to" | "from" | "both";
   /** The contact's user ID. */
   user: string;
+}
+
+export interface SurvivalDoc {
+  /** How many more core nodes can fail at once, whichever they are. -1 if a shard is already down. */
+  nodes: number;
+  /** The same in words, such as: one node, but not a zone. */
+  summary: string;
+  /** True if any one zone can fail instead. */
+  zone: boolean;
 }
 
 /** ThreadsReply is one page of a room's threads. */

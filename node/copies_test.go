@@ -1,0 +1,82 @@
+package node_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"muster/actors/link"
+	"muster/node"
+	"muster/test/testkit/wait"
+)
+
+// roomInEveryShard returns the IDs of rooms of the default app, indexed by their shard.
+func roomInEveryShard() (rooms [link.Shards]string) {
+	for i, found := 0, 0; found < link.Shards; i++ {
+		room := fmt.Sprint("team:", i)
+		if shard := link.ShardOf("default", link.KindRoom, room); rooms[shard] == "" {
+			rooms[shard] = room
+			found++
+		}
+	}
+	return rooms
+}
+
+// awaitSurvival waits until no shard needs to move, and the cluster and the node's metric report a number of nodes.
+func awaitSurvival(t *testing.T, n *node.Node, nodes int) (doc node.ClusterDoc) {
+	t.Helper()
+	wait.UntilNoError(t, 5*time.Minute, "the cluster has settled", func() error {
+		doc = node.ClusterDoc{}
+		good(t, json.Unmarshal([]byte(runStep(t, n, "", "GET /v1/cluster ")), &doc))
+		if doc.Survives.Nodes != nodes || doc.Progress != nil {
+			return fmt.Errorf("it survives %s; progress: %+v", doc.Survives.Summary, doc.Progress)
+		}
+		return nil
+	})
+	awaitAPI(patient(t), t, n, "GET", "/metrics", "", fmt.Sprintf("\nmuster_cluster_survives_nodes %d\n", nodes))
+	return doc
+}
+
+//muster:tier more
+//muster:race release runs a whole cluster in one process
+func TestFiveCopiesSurviveTwoNodes(t *testing.T) {
+	t.Parallel()
+	nodes := must(node.StartCluster(t.Context(), 5, node.Config{APIKey: []string{backendKey}}))
+	defer nodes.Stop()
+	survivor, rooms := nodes[4], roomInEveryShard()
+	send := func(room, text string) {
+		message := fmt.Sprintf(`{"client_id":%q,"body":%q}`, newID(), text)
+		runStep(t, survivor, "", "POST /v1/rooms/"+room+"/messages?user=ann "+message)
+	}
+	for _, room := range rooms {
+		runStep(t, survivor, "", fmt.Sprintf(`POST /v1/rooms {"room":%q,"members":["ann"]}`, room))
+		send(room, "with three copies")
+	}
+
+	wantReply(t, sendStep(t, survivor, "POST /v1/cluster/copies?count=4"), "BAD_REQUEST")
+	wantReply(t, sendStep(t, survivor, "POST /v1/cluster/copies?count=5"), "204")
+	awaitSurvival(t, survivor, 2)
+	nodes[0].Kill() // it created the cluster, so it probably leads the meta group
+	nodes[1].Kill()
+
+	for _, room := range rooms {
+		send(room, "without two nodes")
+		history := runStep(t, survivor, "", "GET /v1/rooms/"+room+"/messages ")
+		wantReply(t, history, "with three copies")
+		wantReply(t, history, "without two nodes")
+	}
+	if doc := awaitSurvival(t, survivor, 0); doc.Copies != 5 {
+		t.Errorf("the cluster is set to %d copies", doc.Copies)
+	}
+}
+
+func TestCopiesWaitForTheUpgrade(t *testing.T) {
+	t.Parallel()
+	n := must(node.Start(t.Context(), node.Config{Bind: "127.0.0.1", APIKey: []string{backendKey}, Newer: -1}))
+	defer n.Stop()
+	r := must(http.NewRequestWithContext(t.Context(), "POST", n.APIURL()+node.CopiesPath+"?count=5", nil))
+	r.Header.Set("Authorization", "Bearer "+backendKey)
+	wantReply(t, inWords(must(http.DefaultClient.Do(r))), "NOT_READY", "requires release 0.6")
+}
