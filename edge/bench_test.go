@@ -17,6 +17,7 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
+	"muster/edge/transport/conn"
 	"muster/test/testkit/rawsocket"
 	"muster/test/testkit/wait"
 )
@@ -48,6 +49,26 @@ func BenchmarkBytesPerIdleSocket(b *testing.B) {
 		wait.Until(b, "closed", func() bool { return r.edge.Stats().Conns == 0 })
 	}
 	b.ReportMetric(most, "B/socket")
+}
+
+// BenchmarkBeat measures the CPU time of beats to idle loopback sockets. Nobody reads them, so it includes the kernel's
+// delivery but no client. Each iteration lasts for one interval; use -benchtime 5x.
+func BenchmarkBeat(b *testing.B) {
+	const sockets = 3000
+	const interval = conn.BeatInterval * time.Millisecond
+	r := newRig(b)
+	for i := range sockets {
+		c := bareConnect(b, r.srv.Listener.Addr().String(), fmt.Sprint("u", i))
+		defer c.Close()
+		c.Write(rawsocket.TextFrame(`{"ping":{"beats":true}}`))
+	}
+	start := cpu()
+	for b.Loop() {
+		time.Sleep(interval)
+	}
+	perBeat := (cpu() - start).Seconds() * 1e6 / float64(b.N*sockets)
+	b.ReportMetric(perBeat, "cpu-µs/beat")
+	b.ReportMetric(perBeat/interval.Seconds(), "cpu-µs/user/s")
 }
 
 // bareConnect is a client of nothing but a conn.

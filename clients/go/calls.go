@@ -167,6 +167,12 @@ func (c *Client) SetInactive(ctx context.Context, inactive bool) error {
 	}, ignoreReply)
 }
 
+func (c *Client) isInactive() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.inactive
+}
+
 // SetAudience sets the user's privacy rules. Nil rules keep their current value.
 func (c *Client) SetAudience(ctx context.Context, a Audience) error {
 	return errOf(c.Commands().Audience(ctx, a.message()))

@@ -164,6 +164,7 @@ func (c *Client) idle() time.Duration {
 // connect reply is handled.
 func (c *Client) adoptSocket(s *socket, d *declaration, answer *wire.ConnectReply) {
 	s.setMaxSilence(cmp.Or(millis(answer.GetPingMs()), defaultPing)+pingSlack, true)
+	s.expectBeats(time.Duration(answer.GetBeatMs())*time.Millisecond, c.isInactive)
 	if !answer.GetResumed() {
 		c.markClaimsLost()
 	}

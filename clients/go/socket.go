@@ -247,6 +247,9 @@ func (s *socket) handleLine(line []byte) bool {
 }
 
 func (s *socket) handlePush(push *wire.Push) {
+	if push.Beat != nil {
+		return // like any frame, it is a sign of life
+	}
 	s.mu.Lock()
 	if d := push.GetDisconnect(); d != nil {
 		s.disconnect = d

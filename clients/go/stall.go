@@ -16,8 +16,9 @@ const (
 	minPatience      = 750 * time.Millisecond
 	maxPatience      = 5 * time.Second
 	patienceHalfLife = time.Minute
-	uploadPerByte    = time.Second / 4000 // on the thinnest line that the client allows for
-	quickSpares      = 3                  // each later spare gets twice as long to open as the one before
+	uploadPerByte    = time.Second / 4000     // on the thinnest line that the client allows for
+	quickSpares      = 3                      // from then on, even refused spares come half as often as before
+	beatSlack        = 500 * time.Millisecond // how late a beat may be
 )
 
 // patience is what a client has learned about its network. It outlives the sockets.
@@ -59,13 +60,16 @@ func (p *patience) forProbe(bytesAhead int) time.Duration {
 	return max(wait, stableAfter-time.Since(p.movedAt))
 }
 
-// stall tracks the silence of a socket that owes replies. The socket's mutex guards it.
+// stall tracks the silence of a socket that owes replies or beats. The socket's mutex guards it.
 type stall struct {
 	timer   *time.Timer
 	due     time.Time // of the next step; zero while no reply is awaited
 	owed    int       // bytes of the commands that await replies
 	probes  int       // since the last command
 	probing bool      // nothing has arrived since the last probe
+
+	beatTimer *time.Timer   // nil if the server sends no beats
+	beatWait  time.Duration // after which a beat is late
 
 	ctx context.Context // set once a probe is late; ends when data arrives or the socket dies
 	end context.CancelFunc
@@ -85,6 +89,38 @@ func (s *socket) expectReply(bytes int) {
 	}
 }
 
+// expectBeats asks for beats, if the server has announced their interval. None is due while inBackground returns true.
+func (s *socket) expectBeats(interval time.Duration, inBackground func() bool) {
+	if interval == 0 {
+		return
+	}
+	s.mu.Lock()
+	s.stall.beatWait = interval + beatSlack
+	s.stall.beatTimer = time.AfterFunc(s.stall.beatWait, func() {
+		if s.ctx.Err() == nil && !inBackground() {
+			s.handleLateBeat()
+		}
+	})
+	s.mu.Unlock()
+	s.post(s.ctx, s.pingCommand().AppendJSON(nil))
+}
+
+// pingCommand returns a ping. Each one asks for beats, because the server may have rate limited the first.
+func (s *socket) pingCommand() *wire.Command {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{Beats: s.stall.beatTimer != nil}}}
+}
+
+// handleLateBeat makes the probe due now, unless it has been sent.
+func (s *socket) handleLateBeat() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.stall.probing {
+		s.stall.schedule(0)
+	}
+}
+
 // recordLife notes that data has arrived.
 func (s *socket) recordLife() {
 	s.mu.Lock()
@@ -94,6 +130,9 @@ func (s *socket) recordLife() {
 	if st.ctx != nil {
 		st.end()
 		st.ctx = nil
+	}
+	if st.beatTimer != nil {
+		st.beatTimer.Reset(st.beatWait)
 	}
 	if st.owed > 0 {
 		st.schedule(s.patience.current() << min(st.probes, 2)) // a node that is merely busy gets fewer probes
@@ -109,7 +148,7 @@ func (s *socket) handleLateReply() {
 		return
 	}
 	sent := time.Now()
-	s.start(s.ctx, &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{}}}, func(*wire.Reply) bool {
+	s.start(s.ctx, s.pingCommand(), func(*wire.Reply) bool {
 		s.patience.recordRoundTrip(time.Since(sent))
 		return true
 	})
@@ -148,9 +187,9 @@ func (c *Client) openSpare(old *socket) *socket {
 	ctx, cancel := context.WithCancel(stalled)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
+	limit := 2 * c.patience.current() // less than Options.Timeout, because an attempt may be routed to the dead node
 	for n := 1; ctx.Err() == nil && !c.isLeaving(); n++ {
-		// The attempt may be routed to the dead node, so it gets less than Options.Timeout.
-		deadline := time.Now().Add(2 * c.patience.current() << max(n-quickSpares, 0))
+		deadline := time.Now().Add(limit)
 		attempt, stop := context.WithDeadline(ctx, deadline)
 		spare, err := c.dial(attempt)
 		stop()
@@ -158,6 +197,10 @@ func (c *Client) openSpare(old *socket) *socket {
 			c.o.Logger.Info("muster: the server stopped responding; moving to a new connection")
 			c.patience.recordMove()
 			return spare
+		}
+		// The clients of a dead node all open sockets at once, and would keep abandoning each other's slow handshakes.
+		if abandoned := !time.Now().Before(deadline); abandoned || n >= quickSpares {
+			limit *= 2
 		}
 		sleep(ctx, time.Until(deadline), nil)
 	}

@@ -21,9 +21,24 @@ type stallRig struct {
 	p     *peer
 	dials atomic.Int32 // since the first connection
 	hangs atomic.Int32 // how many of them never complete
+	delay atomic.Int64 // how long each of the others takes, in nanoseconds
 }
 
 func withStallRig(t *testing.T, test func(*testing.T, *stallRig)) {
+	withStallRigOf(t, `,"done":true`, test)
+}
+
+// withBeatRig runs a test with a server that offers beats, once the client has asked for them.
+func withBeatRig(t *testing.T, test func(*testing.T, *stallRig)) {
+	withStallRigOf(t, `,"beat_ms":2000,"done":true`, func(t *testing.T, r *stallRig) {
+		if !r.p.read().GetPing().GetBeats() {
+			t.Fatal("the client has not asked for beats")
+		}
+		test(t, r)
+	})
+}
+
+func withStallRigOf(t *testing.T, connectReply string, test func(*testing.T, *stallRig)) {
 	bubble(t, func(t *testing.T, srv *server) {
 		srv.manualPings = true
 		r := &stallRig{srv: srv}
@@ -35,9 +50,12 @@ func withStallRig(t *testing.T, test func(*testing.T, *stallRig)) {
 				unread, _ := net.Pipe()
 				return unread, nil
 			}
+			if !sleep(ctx, time.Duration(r.delay.Load()), nil) {
+				return nil, ctx.Err()
+			}
 			return dial(ctx, network, addr)
 		}
-		r.c, r.p, _ = srv.dial(o, `,"done":true`)
+		r.c, r.p, _ = srv.dial(o, connectReply)
 		defer r.c.Close()
 		r.dials.Store(0)
 		test(t, r)
@@ -60,7 +78,7 @@ func (r *stallRig) answer(id uint64) {
 }
 
 func TestLateReplyMovesTheSession(t *testing.T) {
-	for hangs, within := range []time.Duration{2 * time.Second, 4 * time.Second, 5 * time.Second, 7 * time.Second} {
+	for hangs, within := range []time.Duration{2 * time.Second, 4 * time.Second, 7 * time.Second, 13 * time.Second} {
 		withStallRig(t, func(t *testing.T, r *stallRig) {
 			r.hangs.Store(int32(hangs))
 			began := time.Now()
@@ -122,6 +140,38 @@ func TestLargeFramesOnAThinLine(t *testing.T) {
 		for range 12 {
 			fmt.Fprint(w, strings.Repeat(" ", 4096))
 			r.srv.quiet(time.Second)
+		}
+	})
+}
+
+func TestMissingBeatMovesTheSession(t *testing.T) {
+	// A handshake of 2 s is abandoned once.
+	for handshake, within := range map[time.Duration]time.Duration{0: 3500, 2 * time.Second: 7000} {
+		withBeatRig(t, func(t *testing.T, r *stallRig) {
+			r.delay.Store(int64(handshake))
+			for range 5 {
+				r.srv.quiet(2 * time.Second)
+				r.p.send(`{"push":{"beat":{}}}`)
+			}
+			if len(r.p.in) > 0 {
+				t.Error("the client has responded to beats")
+			}
+			began := time.Now()
+			_, connect := r.srv.next(`,"resumed":true,"done":true`)
+			if connect.SessionId != "s1" || time.Since(began) > within*time.Millisecond {
+				t.Errorf("handshakes of %v: session %q after %v", handshake, connect.SessionId, time.Since(began))
+			}
+		})
+	}
+}
+
+func TestBackgroundClientExpectsNoBeats(t *testing.T) {
+	withBeatRig(t, func(t *testing.T, r *stallRig) {
+		go r.c.SetInactive(t.Context(), true)
+		r.p.send(`{"id":%d,"client_state":{}}`, r.p.read().Id)
+		r.srv.quiet(15 * time.Second)
+		if len(r.p.in) > 0 {
+			t.Error("the client has sent a probe")
 		}
 	})
 }

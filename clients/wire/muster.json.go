@@ -1848,6 +1848,7 @@ func (x *Connect) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"max_frame_bytes":`, x.MaxFrameBytes)
 	b = putBool(b, start, `"websocket_pings":`, x.WebsocketPings)
 	b = putNumber(b, start, `"revision":`, x.Revision)
+	b = putBool(b, start, `"partial_conversations":`, x.PartialConversations)
 	return append(b, '}')
 }
 
@@ -1900,6 +1901,8 @@ func (x *Connect) decodeJSON(d *decoder) error {
 			f.boolean(18, "websocket_pings", &x.WebsocketPings)
 		case "revision":
 			number(&f, 19, "revision", &x.Revision)
+		case "partial_conversations":
+			f.boolean(20, "partial_conversations", &x.PartialConversations)
 		default:
 			f.unknown()
 		}
@@ -1959,6 +1962,7 @@ func (x *ConnectReply) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"revision":`, x.Revision)
 	b = putMessage(b, start, `"limits":`, x.Limits)
 	b = putString(b, start, `"app":`, x.App)
+	b = putNumber(b, start, `"beat_ms":`, x.BeatMs)
 	return append(b, '}')
 }
 
@@ -2014,6 +2018,8 @@ func (x *ConnectReply) decodeJSON(d *decoder) error {
 			}
 		case "app":
 			f.str(17, "app", &x.App)
+		case "beat_ms":
+			number(&f, 18, "beat_ms", &x.BeatMs)
 		default:
 			f.unknown()
 		}
@@ -2170,6 +2176,11 @@ func (x *Bye) decodeJSON(d *decoder) error {
 // AppendJSON appends the message as one JSON object without line breaks.
 func (x *Ping) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putBool(b, start, `"beats":`, x.Beats)
 	return append(b, '}')
 }
 
@@ -2177,6 +2188,8 @@ func (x *Ping) decodeJSON(d *decoder) error {
 	f := object(d)
 	for f.next() {
 		switch string(f.key()) {
+		case "beats":
+			f.boolean(0, "beats", &x.Beats)
 		default:
 			f.unknown()
 		}
@@ -4804,6 +4817,7 @@ func (x *LobbyList) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"running":`, x.Running)
 	b = putString(b, start, `"watch":`, x.Watch)
 	b = putBool(b, start, `"end":`, x.End)
+	b = putBool(b, start, `"partial":`, x.Partial)
 	return append(b, '}')
 }
 
@@ -4831,6 +4845,8 @@ func (x *LobbyList) decodeJSON(d *decoder) error {
 			f.str(8, "watch", &x.Watch)
 		case "end":
 			f.boolean(9, "end", &x.End)
+		case "partial":
+			f.boolean(10, "partial", &x.Partial)
 		default:
 			f.unknown()
 		}
@@ -4879,6 +4895,7 @@ func (x *LobbyPage) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"total":`, x.Total)
 	b = putString(b, start, `"next":`, x.Next)
 	b = putString(b, start, `"watch":`, x.Watch)
+	b = putBool(b, start, `"partial":`, x.Partial)
 	return append(b, '}')
 }
 
@@ -4894,6 +4911,8 @@ func (x *LobbyPage) decodeJSON(d *decoder) error {
 			f.str(2, "next", &x.Next)
 		case "watch":
 			f.str(3, "watch", &x.Watch)
+		case "partial":
+			f.boolean(4, "partial", &x.Partial)
 		default:
 			f.unknown()
 		}
@@ -8793,6 +8812,7 @@ func (x *Conversations) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"before":`, x.Before)
 	b = putNumber(b, start, `"limit":`, x.Limit)
 	b = putChoice(b, start, `"hidden":`, x.Hidden)
+	b = putBool(b, start, `"partial":`, x.Partial)
 	return append(b, '}')
 }
 
@@ -8806,6 +8826,8 @@ func (x *Conversations) decodeJSON(d *decoder) error {
 			number(&f, 1, "limit", &x.Limit)
 		case "hidden":
 			f.choice(2, "hidden", &x.Hidden)
+		case "partial":
+			f.boolean(3, "partial", &x.Partial)
 		default:
 			f.unknown()
 		}
@@ -8823,6 +8845,7 @@ func (x *ConversationsReply) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"conversations":`, x.Conversations)
 	b = putBool(b, start, `"more":`, x.More)
 	b = putMessages(b, start, `"pinned":`, x.Pinned)
+	b = putBool(b, start, `"partial":`, x.Partial)
 	return append(b, '}')
 }
 
@@ -8836,6 +8859,8 @@ func (x *ConversationsReply) decodeJSON(d *decoder) error {
 			f.boolean(1, "more", &x.More)
 		case "pinned":
 			messages(&f, 2, "pinned", &x.Pinned)
+		case "partial":
+			f.boolean(3, "partial", &x.Partial)
 		default:
 			f.unknown()
 		}
@@ -10529,6 +10554,7 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putStrings(b, start, `"scheduled":`, x.Scheduled)
 	b = putMessages(b, start, `"stale":`, x.Stale)
 	b = putMessage(b, start, `"part":`, x.Part)
+	b = putMessage(b, start, `"beat":`, x.Beat)
 	return append(b, '}')
 }
 
@@ -10618,6 +10644,35 @@ func (x *Push) decodeJSON(d *decoder) error {
 				x.Part = v
 				f.message("part", v)
 			}
+		case "beat":
+			if v := new(Beat); f.once(26, "beat") {
+				x.Beat = v
+				f.message("beat", v)
+			}
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Beat) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"next_bytes":`, x.NextBytes)
+	return append(b, '}')
+}
+
+func (x *Beat) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "next_bytes":
+			number(&f, 0, "next_bytes", &x.NextBytes)
 		default:
 			f.unknown()
 		}

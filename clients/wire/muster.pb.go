@@ -4873,9 +4873,11 @@ type Connect struct {
 	WebsocketPings bool `protobuf:"varint,421,opt,name=websocket_pings,json=websocketPings,proto3" json:"websocket_pings,omitempty"`
 	// The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like
 	// those of releases before 0.6.
-	Revision      uint32 `protobuf:"varint,142,opt,name=revision,proto3" json:"revision,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Revision uint32 `protobuf:"varint,142,opt,name=revision,proto3" json:"revision,omitempty"`
+	// If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command.
+	PartialConversations bool `protobuf:"varint,143,opt,name=partial_conversations,json=partialConversations,proto3" json:"partial_conversations,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *Connect) Reset() {
@@ -5048,6 +5050,13 @@ func (x *Connect) GetRevision() uint32 {
 	return 0
 }
 
+func (x *Connect) GetPartialConversations() bool {
+	if x != nil {
+		return x.PartialConversations
+	}
+	return false
+}
+
 // OutboxPosition records how far a device has read the user's outbox.
 type OutboxPosition struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5150,7 +5159,10 @@ type ConnectReply struct {
 	Limits *SessionLimits `protobuf:"bytes,141,opt,name=limits,proto3" json:"limits,omitempty"`
 	// The app from the token, or `default` if the token names none. The same user ID in another app is another user, so
 	// store a client's data under both. Absent on servers before 0.6.
-	App           string `protobuf:"bytes,142,opt,name=app,proto3" json:"app,omitempty"`
+	App string `protobuf:"bytes,142,opt,name=app,proto3" json:"app,omitempty"`
+	// The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent
+	// on servers before 0.6, which send no beats.
+	BeatMs        uint32 `protobuf:"varint,143,opt,name=beat_ms,json=beatMs,proto3" json:"beat_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5309,6 +5321,13 @@ func (x *ConnectReply) GetApp() string {
 		return x.App
 	}
 	return ""
+}
+
+func (x *ConnectReply) GetBeatMs() uint32 {
+	if x != nil {
+		return x.BeatMs
+	}
+	return 0
 }
 
 // SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can
@@ -5612,7 +5631,10 @@ func (*Bye) Descriptor() ([]byte, []int) {
 
 // Ping returns the server's current time. It also keeps proxies from closing an idle socket.
 type Ping struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If true, the server from now on sends a `beat` push whenever it has sent nothing else for the `beat_ms` of the
+	// `connect` reply, unless the client is in the background. It also sends one ahead of each large frame.
+	Beats         bool `protobuf:"varint,1,opt,name=beats,proto3" json:"beats,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5645,6 +5667,13 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
 	return file_clients_wire_muster_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Ping) GetBeats() bool {
+	if x != nil {
+		return x.Beats
+	}
+	return false
 }
 
 // PingReply holds the server's current time.
@@ -11667,7 +11696,10 @@ type LobbyList struct {
 	// have up to 8.
 	Watch string `protobuf:"bytes,9,opt,name=watch,proto3" json:"watch,omitempty"`
 	// If true, cancel the subscription that `watch` names.
-	End           bool `protobuf:"varint,10,opt,name=end,proto3" json:"end,omitempty"`
+	End bool `protobuf:"varint,10,opt,name=end,proto3" json:"end,omitempty"`
+	// If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page then has
+	// `partial`.
+	Partial       bool `protobuf:"varint,143,opt,name=partial,proto3" json:"partial,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11772,6 +11804,13 @@ func (x *LobbyList) GetEnd() bool {
 	return false
 }
 
+func (x *LobbyList) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
+}
+
 // LobbyFilter is a condition that a listed lobby must meet.
 type LobbyFilter struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -11848,7 +11887,10 @@ type LobbyPage struct {
 	// The cursor to pass as `after` for the next page. Absent on the last page.
 	Next string `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"`
 	// The name of the subscription, as given in `lobby.list`.
-	Watch         string `protobuf:"bytes,4,opt,name=watch,proto3" json:"watch,omitempty"`
+	Watch string `protobuf:"bytes,4,opt,name=watch,proto3" json:"watch,omitempty"`
+	// True if lobbies may be missing because shards are unavailable. Keep those that you already have. A subscription
+	// receives the complete page as a push. Only a request that allows a partial page gets one.
+	Partial       bool `protobuf:"varint,143,opt,name=partial,proto3" json:"partial,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11909,6 +11951,13 @@ func (x *LobbyPage) GetWatch() string {
 		return x.Watch
 	}
 	return ""
+}
+
+func (x *LobbyPage) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
 }
 
 // ListedLobby is the public summary of a listed lobby.
@@ -20781,7 +20830,10 @@ type Conversations struct {
 	// The number of conversations in a page. The default and the maximum are 100.
 	Limit uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
 	// If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.
-	Hidden        *bool `protobuf:"varint,155,opt,name=hidden,proto3,oneof" json:"hidden,omitempty"`
+	Hidden *bool `protobuf:"varint,155,opt,name=hidden,proto3,oneof" json:"hidden,omitempty"`
+	// If true, leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has
+	// `partial`.
+	Partial       bool `protobuf:"varint,143,opt,name=partial,proto3" json:"partial,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -20837,6 +20889,13 @@ func (x *Conversations) GetHidden() bool {
 	return false
 }
 
+func (x *Conversations) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
+}
+
 // ConversationsReply is one page of a user's conversation list.
 type ConversationsReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -20845,7 +20904,10 @@ type ConversationsReply struct {
 	// True if there is another page.
 	More bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
 	// On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them.
-	Pinned        []*Conversation `protobuf:"bytes,155,rep,name=pinned,proto3" json:"pinned,omitempty"`
+	Pinned []*Conversation `protobuf:"bytes,155,rep,name=pinned,proto3" json:"pinned,omitempty"`
+	// True if conversations may be missing because their shards are unavailable. Keep those that you already have, and
+	// fetch the list again later. Only a request that allows a partial list gets one.
+	Partial       bool `protobuf:"varint,143,opt,name=partial,proto3" json:"partial,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -20899,6 +20961,13 @@ func (x *ConversationsReply) GetPinned() []*Conversation {
 		return x.Pinned
 	}
 	return nil
+}
+
+func (x *ConversationsReply) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
 }
 
 // Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only
@@ -24624,7 +24693,9 @@ type Push struct {
 	// failed before it had sent a push.
 	Stale []*StaleQuery `protobuf:"bytes,142,rep,name=stale,proto3" json:"stale,omitempty"`
 	// A part of a reply or push that is longer than the `max_frame_bytes` of `connect`.
-	Part          *LinePart `protobuf:"bytes,420,opt,name=part,proto3" json:"part,omitempty"`
+	Part *LinePart `protobuf:"bytes,420,opt,name=part,proto3" json:"part,omitempty"`
+	// The connection is alive. Only a client that has asked for `beats` with the `ping` command receives this.
+	Beat          *Beat `protobuf:"bytes,143,opt,name=beat,proto3" json:"beat,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -24841,6 +24912,59 @@ func (x *Push) GetPart() *LinePart {
 	return nil
 }
 
+func (x *Push) GetBeat() *Beat {
+	if x != nil {
+		return x.Beat
+	}
+	return nil
+}
+
+// Beat is a sign of life from the server. It needs no answer.
+type Beat struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If set, the next frame is large, and has this many bytes. Allow time for it to arrive.
+	NextBytes     uint32 `protobuf:"varint,1,opt,name=next_bytes,json=nextBytes,proto3" json:"next_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Beat) Reset() {
+	*x = Beat{}
+	mi := &file_clients_wire_muster_proto_msgTypes[237]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Beat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Beat) ProtoMessage() {}
+
+func (x *Beat) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[237]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Beat.ProtoReflect.Descriptor instead.
+func (*Beat) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{237}
+}
+
+func (x *Beat) GetNextBytes() uint32 {
+	if x != nil {
+		return x.NextBytes
+	}
+	return 0
+}
+
 // LinePart is a part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line
 // between them.
 type LinePart struct {
@@ -24855,7 +24979,7 @@ type LinePart struct {
 
 func (x *LinePart) Reset() {
 	*x = LinePart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[237]
+	mi := &file_clients_wire_muster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24867,7 +24991,7 @@ func (x *LinePart) String() string {
 func (*LinePart) ProtoMessage() {}
 
 func (x *LinePart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[237]
+	mi := &file_clients_wire_muster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24880,7 +25004,7 @@ func (x *LinePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinePart.ProtoReflect.Descriptor instead.
 func (*LinePart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{237}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *LinePart) GetText() string {
@@ -24912,7 +25036,7 @@ type QueueRules_Undo struct {
 
 func (x *QueueRules_Undo) Reset() {
 	*x = QueueRules_Undo{}
-	mi := &file_clients_wire_muster_proto_msgTypes[238]
+	mi := &file_clients_wire_muster_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24924,7 +25048,7 @@ func (x *QueueRules_Undo) String() string {
 func (*QueueRules_Undo) ProtoMessage() {}
 
 func (x *QueueRules_Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[238]
+	mi := &file_clients_wire_muster_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25647,7 +25771,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x16\n" +
 	"\x06reason\x18\b \x01(\tR\x06reason\x12\x14\n" +
 	"\x05until\x18\t \x01(\x04R\x05until\x120\n" +
-	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xd2\x05\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\x8e\x06\n" +
 	"\aConnect\x12\x1a\n" +
 	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12!\n" +
 	"\tdevice_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bdeviceId\x12,\n" +
@@ -25670,7 +25794,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06strict\x18\x8d\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strict\x12-\n" +
 	"\x0fmax_frame_bytes\x18\xa4\x03 \x01(\rB\x04\xf0\xb6\x18\x05R\rmaxFrameBytes\x12.\n" +
 	"\x0fwebsocket_pings\x18\xa5\x03 \x01(\bB\x04\xf0\xb6\x18\x05R\x0ewebsocketPings\x12!\n" +
-	"\brevision\x18\x8e\x01 \x01(\rB\x04\xf0\xb6\x18\x03R\brevisionB\n" +
+	"\brevision\x18\x8e\x01 \x01(\rB\x04\xf0\xb6\x18\x03R\brevision\x12:\n" +
+	"\x15partial_conversations\x18\x8f\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x14partialConversationsB\n" +
 	"\n" +
 	"\b_idle_msB\v\n" +
 	"\t_grace_msB\n" +
@@ -25678,7 +25803,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\b_resends\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x81\x05\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x9b\x05\n" +
 	"\fConnectReply\x12#\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\tsessionId\x12\x18\n" +
@@ -25700,7 +25825,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\x12\x1b\n" +
 	"\brevision\x18\x8c\x01 \x01(\rR\brevision\x121\n" +
 	"\x06limits\x18\x8d\x01 \x01(\v2\x18.muster.v1.SessionLimitsR\x06limits\x12\x11\n" +
-	"\x03app\x18\x8e\x01 \x01(\tR\x03app\"\x9e\x02\n" +
+	"\x03app\x18\x8e\x01 \x01(\tR\x03app\x12\x18\n" +
+	"\abeat_ms\x18\x8f\x01 \x01(\rR\x06beatMs\"\x9e\x02\n" +
 	"\rSessionLimits\x126\n" +
 	"\bcommands\x18\x01 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\bcommands\x120\n" +
 	"\x05casts\x18\x02 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\x05casts\x12.\n" +
@@ -25718,8 +25844,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\fRefreshReply\x12\x15\n" +
 	"\x06exp_at\x18\x01 \x01(\x04R\x05expAt\x12\x17\n" +
 	"\x06denied\x18\x8c\x01 \x03(\tR\x06denied\"\x05\n" +
-	"\x03Bye\"\x06\n" +
-	"\x04Ping\".\n" +
+	"\x03Bye\"\"\n" +
+	"\x04Ping\x12\x1a\n" +
+	"\x05beats\x18\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x05beats\".\n" +
 	"\tPingReply\x12!\n" +
 	"\tserver_at\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\bserverAt\"\xda\x01\n" +
 	"\x05Watch\x12\x10\n" +
@@ -26265,7 +26392,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06create\x18\x04 \x01(\v2\x13.muster.v1.NewLobbyR\x06create\"t\n" +
 	"\bNewLobby\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
-	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xff\x01\n" +
+	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xa0\x02\n" +
 	"\tLobbyList\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x120\n" +
 	"\afilters\x18\x02 \x03(\v2\x16.muster.v1.LobbyFilterR\afilters\x12\x12\n" +
@@ -26277,16 +26404,18 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\arunning\x18\b \x01(\bR\arunning\x12\x14\n" +
 	"\x05watch\x18\t \x01(\tR\x05watch\x12\x10\n" +
 	"\x03end\x18\n" +
-	" \x01(\bR\x03end\"Y\n" +
+	" \x01(\bR\x03end\x12\x1f\n" +
+	"\apartial\x18\x8f\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\apartial\"Y\n" +
 	"\vLobbyFilter\x12\x16\n" +
 	"\x03key\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03key\x12\x0e\n" +
 	"\x02op\x18\x02 \x01(\tR\x02op\x12\"\n" +
-	"\x05value\x18\x03 \x01(\tB\f\x88\xb5\x18\x01\xa8\xb5\x18\x01\xc0\xb7\x18\x01R\x05value\"}\n" +
+	"\x05value\x18\x03 \x01(\tB\f\x88\xb5\x18\x01\xa8\xb5\x18\x01\xc0\xb7\x18\x01R\x05value\"\x98\x01\n" +
 	"\tLobbyPage\x120\n" +
 	"\alobbies\x18\x01 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\tR\x04next\x12\x14\n" +
-	"\x05watch\x18\x04 \x01(\tR\x05watch\"\x8a\x03\n" +
+	"\x05watch\x18\x04 \x01(\tR\x05watch\x12\x19\n" +
+	"\apartial\x18\x8f\x01 \x01(\bR\apartial\"\x8a\x03\n" +
 	"\vListedLobby\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12#\n" +
 	"\n" +
@@ -26983,16 +27112,18 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"f\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x87\x01\n" +
 	"\rConversations\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x04R\x06before\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x1c\n" +
-	"\x06hidden\x18\x9b\x01 \x01(\bH\x00R\x06hidden\x88\x01\x01B\t\n" +
-	"\a_hidden\"\x99\x01\n" +
+	"\x06hidden\x18\x9b\x01 \x01(\bH\x00R\x06hidden\x88\x01\x01\x12\x1f\n" +
+	"\apartial\x18\x8f\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\apartialB\t\n" +
+	"\a_hidden\"\xb4\x01\n" +
 	"\x12ConversationsReply\x12=\n" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x120\n" +
-	"\x06pinned\x18\x9b\x01 \x03(\v2\x17.muster.v1.ConversationR\x06pinned\"\xbb\x04\n" +
+	"\x06pinned\x18\x9b\x01 \x03(\v2\x17.muster.v1.ConversationR\x06pinned\x12\x19\n" +
+	"\apartial\x18\x8f\x01 \x01(\bR\apartial\"\xbb\x04\n" +
 	"\fConversation\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -27296,7 +27427,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"StaleQuery\x12\x1e\n" +
 	"\acommand\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\acommand\x12\x12\n" +
-	"\x04room\x18\x02 \x01(\tR\x04room\"\xd0\t\n" +
+	"\x04room\x18\x02 \x01(\tR\x04room\"\xf6\t\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -27326,7 +27457,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\atrimmed\x18\x8c\x01 \x03(\v2\x12.muster.v1.TrimmedR\atrimmed\x12\x1d\n" +
 	"\tscheduled\x18\x8d\x01 \x03(\tR\tscheduled\x12,\n" +
 	"\x05stale\x18\x8e\x01 \x03(\v2\x15.muster.v1.StaleQueryR\x05stale\x12(\n" +
-	"\x04part\x18\xa4\x03 \x01(\v2\x13.muster.v1.LinePartR\x04part\"8\n" +
+	"\x04part\x18\xa4\x03 \x01(\v2\x13.muster.v1.LinePartR\x04part\x12$\n" +
+	"\x04beat\x18\x8f\x01 \x01(\v2\x0f.muster.v1.BeatR\x04beat\"%\n" +
+	"\x04Beat\x12\x1d\n" +
+	"\n" +
+	"next_bytes\x18\x01 \x01(\rR\tnextBytes\"8\n" +
 	"\bLinePart\x12\x18\n" +
 	"\x04text\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\bR\x04last*\x8a\x01\n" +
@@ -27382,7 +27517,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 239)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 240)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -27636,9 +27771,10 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*SessionRevokedPush)(nil),        // 249: muster.v1.SessionRevokedPush
 	(*StaleQuery)(nil),                // 250: muster.v1.StaleQuery
 	(*Push)(nil),                      // 251: muster.v1.Push
-	(*LinePart)(nil),                  // 252: muster.v1.LinePart
-	(*QueueRules_Undo)(nil),           // 253: muster.v1.QueueRules.Undo
-	(*descriptorpb.FieldOptions)(nil), // 254: google.protobuf.FieldOptions
+	(*Beat)(nil),                      // 252: muster.v1.Beat
+	(*LinePart)(nil),                  // 253: muster.v1.LinePart
+	(*QueueRules_Undo)(nil),           // 254: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 255: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	5,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -27651,7 +27787,7 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	10,  // 7: muster.v1.CommandSpec.reaches:type_name -> muster.v1.CommandSpec.Reach
 	11,  // 8: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
 	12,  // 9: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
-	253, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	254, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
 	14,  // 11: muster.v1.Route.body:type_name -> muster.v1.Route.Body
 	24,  // 12: muster.v1.Command.connect:type_name -> muster.v1.Connect
 	29,  // 13: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
@@ -28050,25 +28186,26 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	84,  // 406: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
 	220, // 407: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
 	250, // 408: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
-	252, // 409: muster.v1.Push.part:type_name -> muster.v1.LinePart
-	13,  // 410: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
-	254, // 411: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	254, // 412: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	254, // 413: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	254, // 414: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	254, // 415: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	254, // 416: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	254, // 417: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	254, // 418: muster.v1.shown:extendee -> google.protobuf.FieldOptions
-	254, // 419: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
-	16,  // 420: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	19,  // 421: muster.v1.http:type_name -> muster.v1.Route
-	4,   // 422: muster.v1.shown:type_name -> muster.v1.Content.Kind
-	423, // [423:423] is the sub-list for method output_type
-	423, // [423:423] is the sub-list for method input_type
-	420, // [420:423] is the sub-list for extension type_name
-	411, // [411:420] is the sub-list for extension extendee
-	0,   // [0:411] is the sub-list for field type_name
+	253, // 409: muster.v1.Push.part:type_name -> muster.v1.LinePart
+	252, // 410: muster.v1.Push.beat:type_name -> muster.v1.Beat
+	13,  // 411: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	255, // 412: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	255, // 413: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	255, // 414: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	255, // 415: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	255, // 416: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	255, // 417: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	255, // 418: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	255, // 419: muster.v1.shown:extendee -> google.protobuf.FieldOptions
+	255, // 420: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
+	16,  // 421: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	19,  // 422: muster.v1.http:type_name -> muster.v1.Route
+	4,   // 423: muster.v1.shown:type_name -> muster.v1.Content.Kind
+	424, // [424:424] is the sub-list for method output_type
+	424, // [424:424] is the sub-list for method input_type
+	421, // [421:424] is the sub-list for extension type_name
+	412, // [412:421] is the sub-list for extension extendee
+	0,   // [0:412] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -28291,7 +28428,7 @@ func file_clients_wire_muster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      15,
-			NumMessages:   239,
+			NumMessages:   240,
 			NumExtensions: 9,
 			NumServices:   0,
 		},

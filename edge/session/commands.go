@@ -53,6 +53,9 @@ var localCommands = map[string]func(*Dispatcher, *conn.Socket, *wire.Command) (t
 	"activity":     (*Dispatcher).activityCommand,
 	"client_state": (*Dispatcher).clientStateCommand,
 	"ping": func(d *Dispatcher, s *conn.Socket, c *wire.Command) bool {
+		if c.GetPing().Beats {
+			s.StartBeats()
+		}
 		s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_Ping{Ping: &wire.PingReply{ServerAt: d.serverTime()}}})
 		return false
 	},

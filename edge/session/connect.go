@@ -301,7 +301,7 @@ func (sv *Service) finishConnect(o *opener) {
 			r.SessionId, r.Resumed, r.ExpAt = s.Session.ID, a.Resumed, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
 			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), true
-			r.Revision, r.Limits = wire.Revision, sv.all.limits
+			r.Revision, r.Limits, r.BeatMs = wire.Revision, sv.all.limits, conn.BeatInterval
 			if a.Self != nil {
 				r.Self = selfOf(o.attached.Term, a.Self)
 			}

@@ -152,6 +152,7 @@ func (*Dispatcher) clientStateCommand(s *conn.Socket, c *wire.Command) (toHub bo
 	s.Set(conn.Inactive, inactive)
 	if !inactive {
 		s.WakeHubs()
+		s.CheckTimers() // beats resume
 	}
 	return true
 }

@@ -1,10 +1,13 @@
 package conformance
 
-import "net/http"
+import (
+	"net/http"
+	"slices"
+)
 
 // stallStories are about connections that fall silent without closing. The servers ping so rarely that only a late
-// reply can reveal that.
-var stallStories = storiesOf(sharedServers, silentNode, latencySpike, unavailableNodes)
+// reply or beat can reveal that.
+var stallStories = storiesOf(sharedServers, silentNode, silentListener, latencySpike, unavailableNodes)
 
 // noAnswer in place of a status leaves a handshake waiting.
 const noAnswer = 0
@@ -48,15 +51,39 @@ func (t *tab) silence() {
 	}
 }
 
-// A sender leaves a dead node, although its first new socket leads there too, and catches up on what it has missed.
+// A sender leaves a dead node, although its first new socket leads there too, and catches up on what it has missed. It
+// needs no beats for that.
 func silentNode(r *run) {
 	ann := r.open("ann", team)
+	ann.goOffline()
+	ann.link.play(script{rewrite: func(output object) bool {
+		delete(output.obj("connect"), "beat_ms")
+		return true
+	}})
+	ann.goOnline()
 	r.checkViews()
 	session := ann.link.session()
 	ann.link.failHandshakes(noAnswer)
 	ann.silence()
 	r.post("bob", team)
 	r.awaitResult(ann.send(team))
+	r.checkViews()
+	if ann.link.session() != session {
+		r.fail("the client has not resumed its session")
+	}
+}
+
+// A client that only listens asks for beats, and leaves a node when they stop.
+func silentListener(r *run) {
+	ann := r.open("ann", team)
+	r.checkViews()
+	session := ann.link.session()
+	r.await("a request for beats", func() string {
+		_, commands := ann.link.sent()
+		return when(!slices.Contains(commands, `{"ping":{"beats":true}}`), "none yet")
+	})
+	ann.silence()
+	r.post("bob", team)
 	r.checkViews()
 	if ann.link.session() != session {
 		r.fail("the client has not resumed its session")

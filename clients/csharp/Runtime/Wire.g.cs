@@ -774,6 +774,8 @@ namespace Muster {
 		public bool WebsocketPings;
 		/// <summary>The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6.</summary>
 		public uint Revision;
+		/// <summary>If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command.</summary>
+		public bool PartialConversations;
 
 		internal override string Method => "connect";
 		internal override Repeat Repeat => Repeat.Never;
@@ -799,6 +801,7 @@ namespace Muster {
 			MaxFrameBytes = Codec.Uint32(json["max_frame_bytes"]),
 			WebsocketPings = Codec.Bool(json["websocket_pings"]),
 			Revision = Codec.Uint32(json["revision"]),
+			PartialConversations = Codec.Bool(json["partial_conversations"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -822,6 +825,7 @@ namespace Muster {
 			Codec.Put(json, "max_frame_bytes", MaxFrameBytes);
 			Codec.Put(json, "websocket_pings", WebsocketPings);
 			Codec.Put(json, "revision", Revision);
+			Codec.Put(json, "partial_conversations", PartialConversations);
 			return json;
 		}
 	}
@@ -883,6 +887,8 @@ namespace Muster {
 		public SessionLimits Limits;
 		/// <summary>The app from the token, or `default` if the token names none. The same user ID in another app is another user, so store a client's data under both. Absent on servers before 0.6.</summary>
 		public string App = "";
+		/// <summary>The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent on servers before 0.6, which send no beats.</summary>
+		public uint BeatMs;
 
 		public static ConnectReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConnectReply {
 			SessionId = Codec.String(json["session_id"]),
@@ -903,6 +909,7 @@ namespace Muster {
 			Revision = Codec.Uint32(json["revision"]),
 			Limits = Muster.SessionLimits.FromJson(json["limits"]),
 			App = Codec.String(json["app"]),
+			BeatMs = Codec.Uint32(json["beat_ms"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -924,6 +931,7 @@ namespace Muster {
 			Codec.Put(json, "revision", Revision);
 			Codec.Put(json, "limits", Limits);
 			Codec.Put(json, "app", App);
+			Codec.Put(json, "beat_ms", BeatMs);
 			return json;
 		}
 	}
@@ -1039,14 +1047,18 @@ namespace Muster {
 
 	/// <summary>Ping returns the server's current time. It also keeps proxies from closing an idle socket.</summary>
 	public sealed class PingRequest : Request<PingReply> {
+		/// <summary>If true, the server from now on sends a `beat` push whenever it has sent nothing else for the `beat_ms` of the `connect` reply, unless the client is in the background. It also sends one ahead of each large frame.</summary>
+		public bool Beats;
 
 		internal override string Method => "ping";
 		internal override Repeat Repeat => Repeat.Never;
 		internal override PingReply AnswerIn(Reply reply) => reply.Ping;
 		public static PingRequest FromJson(JsonValue json) => !Codec.Has(json) ? null : new PingRequest {
+			Beats = Codec.Bool(json["beats"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
+			Codec.Put(json, "beats", Beats);
 			return json;
 		}
 	}
@@ -3400,6 +3412,8 @@ namespace Muster {
 		public string Watch = "";
 		/// <summary>If true, cancel the subscription that `watch` names.</summary>
 		public bool End;
+		/// <summary>If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page then has `partial`.</summary>
+		public bool Partial;
 
 		internal override string Method => "lobby.list";
 		internal override Repeat Repeat => Repeat.AsItIs;
@@ -3415,6 +3429,7 @@ namespace Muster {
 			Running = Codec.Bool(json["running"]),
 			Watch = Codec.String(json["watch"]),
 			End = Codec.Bool(json["end"]),
+			Partial = Codec.Bool(json["partial"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3428,6 +3443,7 @@ namespace Muster {
 			Codec.Put(json, "running", Running);
 			Codec.Put(json, "watch", Watch);
 			Codec.Put(json, "end", End);
+			Codec.Put(json, "partial", Partial);
 			return json;
 		}
 	}
@@ -3465,12 +3481,15 @@ namespace Muster {
 		public string Next = "";
 		/// <summary>The name of the subscription, as given in `lobby.list`.</summary>
 		public string Watch = "";
+		/// <summary>True if lobbies may be missing because shards are unavailable. Keep those that you already have. A subscription receives the complete page as a push. Only a request that allows a partial page gets one.</summary>
+		public bool Partial;
 
 		public static LobbyPage FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyPage {
 			Lobbies = Codec.List(json["lobbies"], v => Muster.ListedLobby.FromJson(v)),
 			Total = Codec.Uint32(json["total"]),
 			Next = Codec.String(json["next"]),
 			Watch = Codec.String(json["watch"]),
+			Partial = Codec.Bool(json["partial"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3478,6 +3497,7 @@ namespace Muster {
 			Codec.Put(json, "total", Total);
 			Codec.Put(json, "next", Next);
 			Codec.Put(json, "watch", Watch);
+			Codec.Put(json, "partial", Partial);
 			return json;
 		}
 	}
@@ -6919,6 +6939,8 @@ namespace Muster {
 		public uint Limit;
 		/// <summary>If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.</summary>
 		public bool? Hidden;
+		/// <summary>If true, leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has `partial`.</summary>
+		public bool Partial;
 
 		internal override string Method => "conversations";
 		internal override Repeat Repeat => Repeat.Never;
@@ -6927,12 +6949,14 @@ namespace Muster {
 			Before = Codec.Uint64(json["before"]),
 			Limit = Codec.Uint32(json["limit"]),
 			Hidden = json["hidden"].IsNull ? (bool?)null : Codec.Bool(json["hidden"]),
+			Partial = Codec.Bool(json["partial"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "before", Before);
 			Codec.Put(json, "limit", Limit);
 			Codec.Put(json, "hidden", Hidden);
+			Codec.Put(json, "partial", Partial);
 			return json;
 		}
 	}
@@ -6945,17 +6969,21 @@ namespace Muster {
 		public bool More;
 		/// <summary>On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them.</summary>
 		public List<Conversation> Pinned = new List<Conversation>();
+		/// <summary>True if conversations may be missing because their shards are unavailable. Keep those that you already have, and fetch the list again later. Only a request that allows a partial list gets one.</summary>
+		public bool Partial;
 
 		public static ConversationsReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConversationsReply {
 			Conversations = Codec.List(json["conversations"], v => Muster.Conversation.FromJson(v)),
 			More = Codec.Bool(json["more"]),
 			Pinned = Codec.List(json["pinned"], v => Muster.Conversation.FromJson(v)),
+			Partial = Codec.Bool(json["partial"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "more", More);
 			Codec.Put(json, "pinned", Pinned);
+			Codec.Put(json, "partial", Partial);
 			return json;
 		}
 	}
@@ -8417,6 +8445,8 @@ namespace Muster {
 		public List<StaleQuery> Stale = new List<StaleQuery>();
 		/// <summary>A part of a reply or push that is longer than the `max_frame_bytes` of `connect`.</summary>
 		public LinePart Part;
+		/// <summary>The connection is alive. Only a client that has asked for `beats` with the `ping` command receives this.</summary>
+		public Beat Beat;
 
 		public static Push FromJson(JsonValue json) => !Codec.Has(json) ? null : new Push {
 			Presence = Codec.List(json["presence"], v => Muster.Presence.FromJson(v)),
@@ -8445,6 +8475,7 @@ namespace Muster {
 			Scheduled = Codec.List(json["scheduled"], v => Codec.String(v)),
 			Stale = Codec.List(json["stale"], v => Muster.StaleQuery.FromJson(v)),
 			Part = Muster.LinePart.FromJson(json["part"]),
+			Beat = Muster.Beat.FromJson(json["beat"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -8474,6 +8505,22 @@ namespace Muster {
 			Codec.Put(json, "scheduled", Scheduled);
 			Codec.Put(json, "stale", Stale);
 			Codec.Put(json, "part", Part);
+			Codec.Put(json, "beat", Beat);
+			return json;
+		}
+	}
+
+	/// <summary>Beat is a sign of life from the server. It needs no answer.</summary>
+	public sealed class Beat : Message {
+		/// <summary>If set, the next frame is large, and has this many bytes. Allow time for it to arrive.</summary>
+		public uint NextBytes;
+
+		public static Beat FromJson(JsonValue json) => !Codec.Has(json) ? null : new Beat {
+			NextBytes = Codec.Uint32(json["next_bytes"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "next_bytes", NextBytes);
 			return json;
 		}
 	}

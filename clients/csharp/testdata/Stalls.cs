@@ -41,6 +41,23 @@ static class Stalls {
 		Want.Equal($"{sim.All("ping").Count} {sim.Sockets.Count} {spare.Sent.Count} {spare.Closed}", "1 1 0 True");
 	}
 
+	public static void AnAnnouncedFrameGetsTimeAndEachAbandonedSpareDoublesTheNext() {
+		var sim = new Sim().Connected(more: ",'beat_ms':2000");
+		sim.SparesHang = true;
+		sim.Push("'beat':{'next_bytes':40000}");
+		Want.Between(sim.Until(() => sim.Sockets.Count == 2), 13250, 13350);
+		Want.Between(sim.Until(() => sim.Sockets.Count == 3), 1500, 1550);
+		Want.Between(sim.Until(() => sim.Sockets.Count == 4), 3000, 3050);
+	}
+
+	public static void AGameInTheBackgroundExpectsNoBeats() {
+		var sim = new Sim().Connected(more: ",'beat_ms':2000");
+		sim.Client.Background = true;
+		sim.Answer("client_state");
+		sim.Pass(15000);
+		Want.Equal($"{sim.All("ping").Count} {sim.Sockets.Count}", "1 1");
+	}
+
 	public static void ABusyNodeGetsFewProbes() {
 		var sim = Connected();
 		var began = sim.Monotonic;

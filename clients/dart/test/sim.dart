@@ -100,6 +100,7 @@ final class Sim implements Transport, MusterClock {
   FutureOr<String> Function()? token;
   int tokens = 0, tokenLifetime = 0, revision = 1;
   bool isReachable = true, resumes = true;
+  int beatMs = 0; // what the connect reply announces; the test sends the beats
   int openMs = 0; // how long a handshake takes
 
   @override
@@ -193,6 +194,7 @@ final class Sim implements Transport, MusterClock {
         expAt: expAt,
         serverAt: serverTime,
         pingMs: 20000,
+        beatMs: beatMs,
         revision: revision,
         rooms: [
           for (final room in rooms) RoomEnterReply(room: room.room, ver: const [1, 1]),

@@ -20,6 +20,31 @@ void main() {
     expect([for (final socket in sim.sockets) socket.isClosed], [true, true, false]);
   });
 
+  simTest('an announced frame gets time to arrive, and a slow handshake is abandoned only once', (sim) async {
+    sim.beatMs = 2000;
+    await sim.connected();
+    sim.socket.push(const Push(beat: Beat(nextBytes: 40000)));
+    await sim.elapse(10);
+    sim.socket.isDead = true;
+    sim.openMs = 2000;
+    await sim.elapse(13000);
+    expect(sim.sockets.length, 1);
+    await sim.elapse(4000);
+    expect([sim.sockets.length, sim.sent('connect').length], [3, 2]);
+  });
+
+  simTest('an app expects beats only in the foreground', (sim) async {
+    sim.beatMs = 2000;
+    final client = await sim.connected();
+    client.isBackground = true;
+    sim.socket.isDead = true;
+    await sim.elapse(10000);
+    expect(sim.sockets.length, 1);
+    client.isBackground = false;
+    await sim.elapse(3300);
+    expect(sim.sent('connect').length, 2);
+  });
+
   simTest('a late reply on a slow network costs one probe and one unused socket', (sim) async {
     final client = await sim.connected();
     sim.openMs = 5000;

@@ -1928,6 +1928,9 @@ type ConversationsReply struct {
 	Conversations []Conversation `json:"conversations,omitzero"`
 	// True if there is another page.
 	More bool `json:"more,omitzero"`
+	// True if conversations may be missing because their shards are unavailable. Keep those that you already have,
+	// and fetch the list again later. Only a request that allows a partial list gets one.
+	Partial bool `json:"partial,omitzero"`
 	// On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat
 	// them.
 	Pinned []Conversation `json:"pinned,omitzero"`
@@ -2806,6 +2809,9 @@ type ListLobbiesRequest struct {
 	Limit int64 `json:"limit,omitzero"`
 	// If true, include locked lobbies.
 	Locked bool `json:"locked,omitzero"`
+	// If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page
+	// then has `partial`.
+	Partial bool `json:"partial,omitzero"`
 	// If true, include lobbies whose game has started.
 	Running bool `json:"running,omitzero"`
 	// Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for descending order.
@@ -2950,6 +2956,9 @@ type LobbyList struct {
 	Limit int64 `json:"limit,omitzero"`
 	// If true, include locked lobbies.
 	Locked bool `json:"locked,omitzero"`
+	// If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page
+	// then has `partial`.
+	Partial bool `json:"partial,omitzero"`
 	// If true, include lobbies whose game has started.
 	Running bool `json:"running,omitzero"`
 	// Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for descending order.
@@ -3063,6 +3072,9 @@ type LobbyPage struct {
 	Lobbies []ListedLobby `json:"lobbies,omitzero"`
 	// The cursor to pass as `after` for the next page. Absent on the last page.
 	Next string `json:"next,omitzero"`
+	// True if lobbies may be missing because shards are unavailable. Keep those that you already have. A
+	// subscription receives the complete page as a push. Only a request that allows a partial page gets one.
+	Partial bool `json:"partial,omitzero"`
 	// The total number of lobbies that pass the filters.
 	Total int64 `json:"total,omitzero"`
 	// The name of the subscription, as given in `lobby.list`.

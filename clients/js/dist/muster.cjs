@@ -4848,6 +4848,7 @@ const MAX_PATIENCE_MS = 5e3;
 const HALF_LIFE_MS = 6e4;
 const AFTER_MOVE_MS = 1e4;
 const QUICK_SPARES = 3;
+const BEAT_SLACK_MS = 500;
 const since = (time) => Math.abs(Date.now() - time);
 var Patience = class {
 	#learned = 0;
@@ -4871,8 +4872,10 @@ var Stall = class {
 	#patience;
 	#socket;
 	#timer;
+	#beatTimer;
 	#probes = 0;
 	#spares = 0;
+	#openMs = 0;
 	constructor(patience, socket) {
 		this.#patience = patience;
 		this.#socket = socket;
@@ -4884,23 +4887,29 @@ var Stall = class {
 		this.#probes = 0;
 		this.#timer ??= setTimeout(() => this.#probe(), this.#patience.ms);
 	}
-	reset(owed) {
+	stop() {
 		clearTimeout(this.#timer);
+		clearTimeout(this.#beatTimer);
 		this.#spares = 0;
+	}
+	reset(owed) {
+		this.stop();
 		const wait = this.#patience.ms * 2 ** Math.min(this.#probes, 2);
 		this.#timer = owed ? setTimeout(() => this.#probe(), wait) : void 0;
+		const beatMs = this.#socket.beatMs();
+		if (beatMs) this.#beatTimer = setTimeout(() => this.#socket.beatMs() && this.#probe(), beatMs + BEAT_SLACK_MS);
 	}
 	#probe() {
+		this.stop();
 		const sentAt = Date.now();
 		this.#probes++;
-		this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.owedBytes()));
+		this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.bytesAhead()));
 		this.#socket.ping().then(() => this.#patience.recordRoundTrip(since(sentAt)), () => {});
 	}
 	#openSpare() {
-		this.#spares++;
-		const wait = 2 * this.#patience.ms * 2 ** Math.max(this.#spares - QUICK_SPARES, 0);
-		this.#timer = setTimeout(() => this.#openSpare(), wait);
-		this.#socket.openSpare();
+		if (!this.#spares++) this.#openMs = 2 * this.#patience.ms;
+		if (this.#socket.openSpare() || this.#spares > QUICK_SPARES) this.#openMs *= 2;
+		if (this.#spares) this.#timer = setTimeout(() => this.#openSpare(), this.#openMs);
 	}
 };
 // src/conn.ts
@@ -4935,6 +4944,8 @@ var Conn = class {
 	#calls = /* @__PURE__ */ new Map();
 	#id = 0;
 	#pingIntervalMs = 0;
+	#beatMs = 0;
+	#incomingBytes = 0;
 	#receivedAt = 0;
 	#sentAt = 0;
 	#watchdog;
@@ -4960,8 +4971,9 @@ var Conn = class {
 		this.#pace = pace;
 		this.#listener = on;
 		this.#stall = new Stall(patience, {
-			owedBytes: () => this.#owed().reduce((sum, call) => sum + size(call.text), 0),
-			ping: () => this.call("ping", {}, void 0, { unpaced: true }),
+			bytesAhead: () => this.#owed().reduce((sum, call) => sum + size(call.text), this.#incomingBytes),
+			beatMs: () => this.inactive ? 0 : this.#beatMs,
+			ping: () => this.call("ping", this.#beatMs ? { beats: true } : {}, void 0, { unpaced: true }),
 			openSpare: () => this.stalled && on.stalled(this)
 		});
 		ws.onopen = () => {
@@ -4991,6 +5003,10 @@ var Conn = class {
 	expectPings(ms) {
 		this.#pingIntervalMs = ms || 2e4;
 		this.#resetWatchdog();
+	}
+	expectBeats(ms = 0) {
+		this.#beatMs = ms;
+		if (ms) this.send({ ping: { beats: true } });
 	}
 	#resetWatchdog() {
 		this.#receivedAt = Date.now();
@@ -5109,7 +5125,8 @@ var Conn = class {
 	}
 	discard(code, unreadable = "") {
 		clearTimeout(this.#watchdog);
-		this.#stall.reset(false);
+		this.#beatMs = 0;
+		this.#stall.stop();
 		const ws = this.#ws;
 		ws.onopen = ws.onmessage = ws.onclose = null;
 		try {
@@ -5129,6 +5146,7 @@ var Conn = class {
 	}
 	#onFrame(data) {
 		this.#resetWatchdog();
+		this.#incomingBytes = 0;
 		for (const m of decode(data)) try {
 			this.#onMessage(m);
 		} catch (error) {
@@ -5140,6 +5158,7 @@ var Conn = class {
 	}
 	#onMessage(m) {
 		if (m.id) this.#onReply(m.id, m);
+		else if (m.push?.beat) this.#incomingBytes = m.push.beat.next_bytes ?? 0;
 		else if (m.push) this.#listener.push(this, m.push);
 		else if (!Object.keys(m).length) this.send(this.#listener.pong(this));
 		else if (m.error && m.error.code !== RATE_LIMITED) this.#listener.strayError(new MusterError(m.error));
@@ -5392,7 +5411,10 @@ var Session = class {
 			this.#next.discard();
 			this.#next = null;
 			this.dial(this.#spare);
-		} else if (!this.#next && !stalled.followed) this.dial(true);
+			return true;
+		}
+		if (!this.#next && !stalled.followed) this.dial(true);
+		return false;
 	}
 	#dropSpare() {
 		if (!this.#spare) return;
@@ -5453,6 +5475,7 @@ var Session = class {
 		conn.limits = reply.limits;
 		if (reply.limits) this.pace.setLimit(reply.limits.commands);
 		conn.expectPings(reply.ping_ms);
+		conn.expectBeats(reply.beat_ms);
 		this.conn?.handOver();
 		this.conn?.discard();
 		this.conn = conn;

@@ -14,7 +14,7 @@
  * without duplicates. See {@link Outbox}.
  */
 declare namespace wire_d_exports {
-  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, Grant, Histories, HistoriesReply, History, HistoryReply, ItemTransfer, JoinToken, LeaveReason, LinePart, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, SeenItem, Self, Send, SendReply, SessionLimits, SessionRevokedPush, SharedZone, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, TransferRule, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
+  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Beat, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, Grant, Histories, HistoriesReply, History, HistoryReply, ItemTransfer, JoinToken, LeaveReason, LinePart, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, SeenItem, Self, Send, SendReply, SessionLimits, SessionRevokedPush, SharedZone, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, TransferRule, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
 }
 /** State is a user's presence state. Only the user sees their own `invisible` state. `unknown` means that the cluster cannot report on the user at the moment. */
 type State = "online" | "away" | "dnd" | "offline" | "invisible" | "unknown";
@@ -306,6 +306,8 @@ interface Connect {
   websocket_pings?: boolean;
   /** The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6. */
   revision?: number;
+  /** If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command. */
+  partial_conversations?: boolean;
 }
 /** OutboxPosition records how far a device has read the user's outbox. */
 interface OutboxPosition {
@@ -352,6 +354,8 @@ interface ConnectReply {
   limits?: SessionLimits;
   /** The app from the token, or `default` if the token names none. The same user ID in another app is another user, so store a client's data under both. Absent on servers before 0.6. */
   app?: string;
+  /** The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent on servers before 0.6, which send no beats. */
+  beat_ms?: number;
 }
 /** SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can deliver commands closer together than they were sent. A client within these limits can still get `RATE_LIMITED`: it shares budgets with the user's other connections, and expensive commands and slow mode have limits of their own. */
 interface SessionLimits {
@@ -392,7 +396,10 @@ interface RefreshReply {
 /** Bye ends the session immediately, without a grace period. */
 type Bye = Record<string, never>;
 /** Ping returns the server's current time. It also keeps proxies from closing an idle socket. */
-type Ping = Record<string, never>;
+interface Ping {
+  /** If true, the server from now on sends a `beat` push whenever it has sent nothing else for the `beat_ms` of the `connect` reply, unless the client is in the background. It also sends one ahead of each large frame. */
+  beats?: boolean;
+}
 /** PingReply holds the server's current time. */
 interface PingReply {
   /** The server's current time, in Unix milliseconds. */
@@ -1366,6 +1373,8 @@ interface LobbyList {
   watch?: string;
   /** If true, cancel the subscription that `watch` names. */
   end?: boolean;
+  /** If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page then has `partial`. */
+  partial?: boolean;
 }
 /** LobbyFilter is a condition that a listed lobby must meet. */
 interface LobbyFilter {
@@ -1386,6 +1395,8 @@ interface LobbyPage {
   next?: string;
   /** The name of the subscription, as given in `lobby.list`. */
   watch?: string;
+  /** True if lobbies may be missing because shards are unavailable. Keep those that you already have. A subscription receives the complete page as a push. Only a request that allows a partial page gets one. */
+  partial?: boolean;
 }
 /** ListedLobby is the public summary of a listed lobby. */
 interface ListedLobby {
@@ -2778,6 +2789,8 @@ interface Conversations {
   limit?: number;
   /** If true, return only hidden (archived) conversations. If false, leave them out. By default, return both. */
   hidden?: boolean;
+  /** If true, leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has `partial`. */
+  partial?: boolean;
 }
 /** ConversationsReply is one page of a user's conversation list. */
 interface ConversationsReply {
@@ -2787,6 +2800,8 @@ interface ConversationsReply {
   more?: boolean;
   /** On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them. */
   pinned?: Conversation$1[];
+  /** True if conversations may be missing because their shards are unavailable. Keep those that you already have, and fetch the list again later. Only a request that allows a partial list gets one. */
+  partial?: boolean;
 }
 /** Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both. */
 interface Conversation$1 {
@@ -3420,6 +3435,13 @@ interface Push$1 {
   stale?: StaleQuery[];
   /** A part of a reply or push that is longer than the `max_frame_bytes` of `connect`. */
   part?: LinePart;
+  /** The connection is alive. Only a client that has asked for `beats` with the `ping` command receives this. */
+  beat?: Beat;
+}
+/** Beat is a sign of life from the server. It needs no answer. */
+interface Beat {
+  /** If set, the next frame is large, and has this many bytes. Allow time for it to arrive. */
+  next_bytes?: number;
 }
 /** LinePart is a part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line between them. */
 interface LinePart {

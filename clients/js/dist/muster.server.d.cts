@@ -1163,6 +1163,11 @@ interface ConversationsReply {
   /** True if there is another page. */
   more?: boolean;
   /**
+   * True if conversations may be missing because their shards are unavailable. Keep those that you already have,
+   * and fetch the list again later. Only a request that allows a partial list gets one.
+   */
+  partial?: boolean;
+  /**
    * On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat
    * them.
    */
@@ -2140,6 +2145,11 @@ interface ListLobbiesRequest {
   limit?: number;
   /** If true, include locked lobbies. */
   locked?: boolean;
+  /**
+   * If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page
+   * then has `partial`.
+   */
+  partial?: boolean;
   /** If true, include lobbies whose game has started. */
   running?: boolean;
   /**
@@ -2298,6 +2308,11 @@ interface LobbyList {
   limit?: number;
   /** If true, include locked lobbies. */
   locked?: boolean;
+  /**
+   * If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page
+   * then has `partial`.
+   */
+  partial?: boolean;
   /** If true, include lobbies whose game has started. */
   running?: boolean;
   /**
@@ -2432,6 +2447,11 @@ interface LobbyPage {
   lobbies?: ListedLobby[];
   /** The cursor to pass as `after` for the next page. Absent on the last page. */
   next?: string;
+  /**
+   * True if lobbies may be missing because shards are unavailable. Keep those that you already have. A
+   * subscription receives the complete page as a push. Only a request that allows a partial page gets one.
+   */
+  partial?: boolean;
   /** The total number of lobbies that pass the filters. */
   total?: number;
   /** The name of the subscription, as given in `lobby.list`. */

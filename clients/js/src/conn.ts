@@ -34,8 +34,11 @@ export interface Listener {
   strayError(error: MusterError): void;
   /** Sees the result of each command. `scope` is its room, or else its method. */
   answered?(method: Method, scope: string, error: wire.Error | undefined): void;
-  /** Asks for a spare socket, because this one does not answer a probe. It repeats while the silence lasts. */
-  stalled(conn: Conn): void;
+  /**
+   * Asks for a spare socket, because this one does not answer a probe. It repeats while the silence lasts. Returns
+   * whether an earlier spare was still opening.
+   */
+  stalled(conn: Conn): boolean;
   lost(conn: Conn, code: number, reason: string): void;
 }
 
@@ -111,6 +114,8 @@ export class Conn {
   #calls = new Map<number, Call>();
   #id = 0;
   #pingIntervalMs = 0; // the longest time between server pings; 0 until connected
+  #beatMs = 0; // the longest time between beats; 0 if the server sends none
+  #incomingBytes = 0; // the size of the next frame, if a beat has announced it
   #receivedAt = 0; // when the last frame was received
   #sentAt = 0; // when the last frame was sent
   #watchdog?: ReturnType<typeof setTimeout>; // fires if the next frame is late
@@ -143,8 +148,10 @@ export class Conn {
     this.#pace = pace;
     this.#listener = on;
     this.#stall = new Stall(patience, {
-      owedBytes: () => this.#owed().reduce((sum, call) => sum + size(call.text), 0),
-      ping: () => this.call("ping", {}, undefined, { unpaced: true }),
+      bytesAhead: () => this.#owed().reduce((sum, call) => sum + size(call.text), this.#incomingBytes),
+      beatMs: () => (this.inactive ? 0 : this.#beatMs),
+      // The server may have rate limited the first request for beats.
+      ping: () => this.call("ping", this.#beatMs ? { beats: true } : {}, undefined, { unpaced: true }),
       openSpare: () => this.stalled && on.stalled(this),
     });
     ws.onopen = () => {
@@ -180,6 +187,11 @@ export class Conn {
   expectPings(ms: number): void {
     this.#pingIntervalMs = ms || 20_000;
     this.#resetWatchdog();
+  }
+  /** Asks for beats, if the server has announced their interval. A missing beat triggers a probe. */
+  expectBeats(ms = 0): void {
+    this.#beatMs = ms;
+    if (ms) this.send({ ping: { beats: true } });
   }
   /**
    * Restarts the watchdog. Browsers run a timer on time in a hidden tab if an incoming frame started it, but only once
@@ -307,7 +319,8 @@ export class Conn {
    */
   discard(code?: number, unreadable = ""): void {
     clearTimeout(this.#watchdog);
-    this.#stall.reset(false);
+    this.#beatMs = 0; // a frame may still be being handled
+    this.#stall.stop();
     const ws = this.#ws;
     ws.onopen = ws.onmessage = ws.onclose = null;
     try {
@@ -329,6 +342,7 @@ export class Conn {
 
   #onFrame(data: unknown): void {
     this.#resetWatchdog();
+    this.#incomingBytes = 0;
     for (const m of decode(data)) {
       try {
         this.#onMessage(m);
@@ -344,6 +358,7 @@ export class Conn {
   }
   #onMessage(m: wire.Reply): void {
     if (m.id) this.#onReply(m.id, m);
+    else if (m.push?.beat) this.#incomingBytes = m.push.beat.next_bytes ?? 0;
     else if (m.push) this.#listener.push(this, m.push);
     else if (!Object.keys(m).length) this.send(this.#listener.pong(this));
     // A rate-limited command without an ID is transient, such as `typing`, and the next one replaces it.

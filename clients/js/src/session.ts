@@ -167,13 +167,19 @@ export class Session {
       this.#retry(0, String(asError(error).message), 0);
     }
   }
-  /** Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node. */
-  #openSpare(stalled: Conn): void {
+  /**
+   * Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node, and
+   * returns whether it did.
+   */
+  #openSpare(stalled: Conn): boolean {
     if (this.#next instanceof Conn && this.#next.opening) {
       this.#next.discard();
       this.#next = null;
       void this.dial(this.#spare);
-    } else if (!this.#next && !stalled.followed) void this.dial(true); // a failed `connect` has its own backoff
+      return true;
+    }
+    if (!this.#next && !stalled.followed) void this.dial(true); // a failed `connect` has its own backoff
+    return false;
   }
   #dropSpare(): void {
     if (!this.#spare) return;
@@ -239,6 +245,7 @@ export class Session {
     conn.limits = reply.limits;
     if (reply.limits) this.pace.setLimit(reply.limits.commands);
     conn.expectPings(reply.ping_ms);
+    conn.expectBeats(reply.beat_ms);
     this.conn?.handOver();
     this.conn?.discard(); // close the old socket only now that the new one is ready
     this.conn = conn;

@@ -4,7 +4,8 @@ const MIN_PATIENCE_MS = 750;
 const MAX_PATIENCE_MS = 5_000;
 const HALF_LIFE_MS = 60_000;
 const AFTER_MOVE_MS = 10_000;
-const QUICK_SPARES = 3; // each later spare gets twice as long to open as the one before
+const QUICK_SPARES = 3; // from then on, even refused spares come half as often as before
+const BEAT_SLACK_MS = 500; // how late a beat may be
 /** @internal The speed of the thinnest line that the client allows for. */
 export const BYTES_PER_MS = 4;
 
@@ -37,19 +38,24 @@ export class Patience {
 }
 
 interface Watched {
-  /** Returns the size of the commands that await replies. */
-  owedBytes(): number;
+  /** Returns the size of the commands that await replies, and of a frame that the server has announced. */
+  bytesAhead(): number;
+  /** Returns the longest time between beats, or 0 if the server sends none now. */
+  beatMs(): number;
   ping(): Promise<unknown>;
-  openSpare(): void;
+  /** Returns whether the new socket replaces one that has not opened in time. */
+  openSpare(): boolean;
 }
 
-/** @internal Tracks the silence of a socket that owes replies. */
+/** @internal Tracks the silence of a socket that owes replies or beats. */
 export class Stall {
   #patience: Patience;
   #socket: Watched;
   #timer: ReturnType<typeof setTimeout> | undefined;
+  #beatTimer: ReturnType<typeof setTimeout> | undefined;
   #probes = 0; // since the last command
   #spares = 0; // since the last data
+  #openMs = 0; // how long the latest spare may take to open
 
   constructor(patience: Patience, socket: Watched) {
     this.#patience = patience;
@@ -63,24 +69,31 @@ export class Stall {
     this.#probes = 0;
     this.#timer ??= setTimeout(() => this.#probe(), this.#patience.ms);
   }
-  /** Ends the silence. If replies are still owed, a new one begins. */
-  reset(owed: boolean): void {
+  stop(): void {
     clearTimeout(this.#timer);
+    clearTimeout(this.#beatTimer);
     this.#spares = 0;
+  }
+  /** Ends the silence. If replies or beats are still owed, a new one begins. */
+  reset(owed: boolean): void {
+    this.stop();
     const wait = this.#patience.ms * 2 ** Math.min(this.#probes, 2); // a node that is merely busy gets fewer probes
     this.#timer = owed ? setTimeout(() => this.#probe(), wait) : undefined;
+    const beatMs = this.#socket.beatMs();
+    if (beatMs) this.#beatTimer = setTimeout(() => this.#socket.beatMs() && this.#probe(), beatMs + BEAT_SLACK_MS);
   }
 
   #probe(): void {
+    this.stop();
     const sentAt = Date.now();
     this.#probes++;
-    this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.owedBytes()));
+    this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.bytesAhead()));
     this.#socket.ping().then(() => this.#patience.recordRoundTrip(since(sentAt)), () => {});
   }
   #openSpare(): void {
-    this.#spares++;
-    const wait = 2 * this.#patience.ms * 2 ** Math.max(this.#spares - QUICK_SPARES, 0);
-    this.#timer = setTimeout(() => this.#openSpare(), wait);
-    this.#socket.openSpare();
+    if (!this.#spares++) this.#openMs = 2 * this.#patience.ms;
+    // The clients of a dead node all open sockets at once, and would keep abandoning each other's slow handshakes.
+    if (this.#socket.openSpare() || this.#spares > QUICK_SPARES) this.#openMs *= 2;
+    if (this.#spares) this.#timer = setTimeout(() => this.#openSpare(), this.#openMs);
   }
 }

@@ -299,6 +299,8 @@ export interface Connect {
   websocket_pings?: boolean;
   /** The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6. */
   revision?: number;
+  /** If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command. */
+  partial_conversations?: boolean;
 }
 
 /** OutboxPosition records how far a device has read the user's outbox. */
@@ -347,6 +349,8 @@ export interface ConnectReply {
   limits?: SessionLimits;
   /** The app from the token, or `default` if the token names none. The same user ID in another app is another user, so store a client's data under both. Absent on servers before 0.6. */
   app?: string;
+  /** The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent on servers before 0.6, which send no beats. */
+  beat_ms?: number;
 }
 
 /** SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can deliver commands closer together than they were sent. A client within these limits can still get `RATE_LIMITED`: it shares budgets with the user's other connections, and expensive commands and slow mode have limits of their own. */
@@ -393,7 +397,10 @@ export interface RefreshReply {
 export type Bye = Record<string, never>;
 
 /** Ping returns the server's current time. It also keeps proxies from closing an idle socket. */
-export type Ping = Record<string, never>;
+export interface Ping {
+  /** If true, the server from now on sends a `beat` push whenever it has sent nothing else for the `beat_ms` of the `connect` reply, unless the client is in the background. It also sends one ahead of each large frame. */
+  beats?: boolean;
+}
 
 /** PingReply holds the server's current time. */
 export interface PingReply {
@@ -1434,6 +1441,8 @@ export interface LobbyList {
   watch?: string;
   /** If true, cancel the subscription that `watch` names. */
   end?: boolean;
+  /** If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page then has `partial`. */
+  partial?: boolean;
 }
 
 /** LobbyFilter is a condition that a listed lobby must meet. */
@@ -1456,6 +1465,8 @@ export interface LobbyPage {
   next?: string;
   /** The name of the subscription, as given in `lobby.list`. */
   watch?: string;
+  /** True if lobbies may be missing because shards are unavailable. Keep those that you already have. A subscription receives the complete page as a push. Only a request that allows a partial page gets one. */
+  partial?: boolean;
 }
 
 /** ListedLobby is the public summary of a listed lobby. */
@@ -2954,6 +2965,8 @@ export interface Conversations {
   limit?: number;
   /** If true, return only hidden (archived) conversations. If false, leave them out. By default, return both. */
   hidden?: boolean;
+  /** If true, leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has `partial`. */
+  partial?: boolean;
 }
 
 /** ConversationsReply is one page of a user's conversation list. */
@@ -2964,6 +2977,8 @@ export interface ConversationsReply {
   more?: boolean;
   /** On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them. */
   pinned?: Conversation[];
+  /** True if conversations may be missing because their shards are unavailable. Keep those that you already have, and fetch the list again later. Only a request that allows a partial list gets one. */
+  partial?: boolean;
 }
 
 /** Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both. */
@@ -3640,6 +3655,14 @@ export interface Push {
   stale?: StaleQuery[];
   /** A part of a reply or push that is longer than the `max_frame_bytes` of `connect`. */
   part?: LinePart;
+  /** The connection is alive. Only a client that has asked for `beats` with the `ping` command receives this. */
+  beat?: Beat;
+}
+
+/** Beat is a sign of life from the server. It needs no answer. */
+export interface Beat {
+  /** If set, the next frame is large, and has this many bytes. Allow time for it to arrive. */
+  next_bytes?: number;
 }
 
 /** LinePart is a part of a line that does not fit in one frame. The parts of a line arrive in order, with no other line between them. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Muster as PresenceOnly } from "../dist/muster.presence.js";
-import { Socket, Store, client, pass, turn, up, welcome } from "./harness.js";
+import { Socket, Store, client, page, pass, turn, up, welcome } from "./harness.js";
 
 async function elapse(ms) {
   await turn();
@@ -103,4 +103,49 @@ test("a refused spare is no error, and causes no fallback to a stream", async (t
   answer(socket, "contacts");
   await elapse(15_000);
   assert.deepEqual([Socket.all.length, fetch.mock.callCount(), m.events("error")], [2, 0, []]);
+});
+
+const beat = (socket, fields = {}) => socket.say({ push: { beat: fields } });
+const counts = (socket) => ({ pings: socket.of("ping").length, sockets: Socket.all.length });
+
+test("a listener moves when its beats stop, and a slow handshake is abandoned only once", async () => {
+  const socket = await up(client({ strict: true }), { beat_ms: 2_000 });
+  for (let i = 0; i < 5; i++) {
+    await elapse(2_000);
+    beat(socket);
+  }
+  assert.deepEqual(socket.sent.slice(1), [{ ping: { beats: true } }]);
+  await elapse(3_300);
+  assert.deepEqual(counts(socket), { pings: 2, sockets: 2 });
+  await elapse(4_400);
+  const [, abandoned, next] = Socket.all;
+  assert.deepEqual([abandoned.readyState, next.readyState], [3, 0]);
+  next.open();
+  await welcome(next, { resumed: true });
+  assert.deepEqual([next.of("connect")[0].connect.session_id, socket.readyState], ["s1", 3]);
+});
+
+test("an announced frame gets time to arrive, and only that frame", async () => {
+  const socket = await up(client(), { beat_ms: 2_000 });
+  beat(socket, { next_bytes: 40_000 });
+  await elapse(12_000);
+  assert.equal(Socket.all.length, 1);
+  beat(socket);
+  await elapse(3_300);
+  assert.equal(Socket.all.length, 2);
+});
+
+test("a client that was suspended probes before it opens a socket", async () => {
+  const socket = await up(client(), { beat_ms: 2_000 });
+  await pass(9_000);
+  await elapse(700);
+  assert.deepEqual(counts(socket), { pings: 2, sockets: 1 });
+});
+
+test("a hidden page expects no beats", async (t) => {
+  const browser = page(t);
+  const socket = await up(client(), { beat_ms: 2_000 });
+  browser.show(false);
+  await elapse(15_000);
+  assert.deepEqual(counts(socket), { pings: 1, sockets: 1 });
 });

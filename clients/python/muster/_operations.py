@@ -285,6 +285,7 @@ class Operations(ABC):
         kind: str | None = None,
         limit: int | None = None,
         locked: bool | None = None,
+        partial: bool | None = None,
         running: bool | None = None,
         sort: list[str] | None = None,
     ) -> t.LobbyPage:
@@ -297,11 +298,13 @@ class Operations(ABC):
         :param kind: The room kind to list. Required unless `end` is set.
         :param limit: The maximum number of lobbies to return. At most 200; defaults to 50.
         :param locked: If true, include locked lobbies.
+        :param partial: If true, leave out the lobbies that are unknown while shards are unavailable, instead of
+        failing. The page then has `partial`.
         :param running: If true, include lobbies whose game has started.
         :param sort: Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for
         descending order. Ties go to the oldest lobby.
         """
-        return typing.cast("t.LobbyPage", self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "running": running, "sort": sort})))
+        return typing.cast("t.LobbyPage", self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort})))
 
     def lobby_move(
         self,
@@ -2646,6 +2649,7 @@ class AsyncOperations(ABC):
         kind: str | None = None,
         limit: int | None = None,
         locked: bool | None = None,
+        partial: bool | None = None,
         running: bool | None = None,
         sort: list[str] | None = None,
     ) -> t.LobbyPage:
@@ -2658,11 +2662,13 @@ class AsyncOperations(ABC):
         :param kind: The room kind to list. Required unless `end` is set.
         :param limit: The maximum number of lobbies to return. At most 200; defaults to 50.
         :param locked: If true, include locked lobbies.
+        :param partial: If true, leave out the lobbies that are unknown while shards are unavailable, instead of
+        failing. The page then has `partial`.
         :param running: If true, include lobbies whose game has started.
         :param sort: Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for
         descending order. Ties go to the oldest lobby.
         """
-        return typing.cast("t.LobbyPage", await self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "running": running, "sort": sort})))
+        return typing.cast("t.LobbyPage", await self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort})))
 
     async def lobby_move(
         self,

@@ -613,6 +613,11 @@ class ConversationsReply(TypedDict):
     """
     True if there is another page.
     """
+    partial: NotRequired[bool]
+    """
+    True if conversations may be missing because their shards are unavailable. Keep those that you already have,
+    and fetch the list again later. Only a request that allows a partial list gets one.
+    """
     pinned: NotRequired[list[Conversation]]
     """
     On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat
@@ -1758,6 +1763,11 @@ class LobbyList(TypedDict):
     """
     If true, include locked lobbies.
     """
+    partial: NotRequired[bool]
+    """
+    If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page
+    then has `partial`.
+    """
     running: NotRequired[bool]
     """
     If true, include lobbies whose game has started.
@@ -1848,6 +1858,11 @@ class LobbyPage(TypedDict):
     next: NotRequired[str]
     """
     The cursor to pass as `after` for the next page. Absent on the last page.
+    """
+    partial: NotRequired[bool]
+    """
+    True if lobbies may be missing because shards are unavailable. Keep those that you already have. A
+    subscription receives the complete page as a push. Only a request that allows a partial page gets one.
     """
     total: NotRequired[int]
     """

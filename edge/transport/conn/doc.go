@@ -20,6 +20,7 @@
 //	cork.go                             letting frames share a write
 //	failure.go                          which sockets end through a failure of this node
 //	wheel.go, drain.go                  pings and deadlines; graceful shutdown
+//	beats.go                            signs of life for clients that only listen
 //	stream.go                           the transport for server-sent events
 //	dialect.go, shallow.go              sockets that speak another protocol; clients of the first release
 package conn

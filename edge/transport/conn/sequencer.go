@@ -31,9 +31,10 @@ type sequencer struct {
 	waiting uint64          // a bit for each hub to wake when the queue is empty
 	fullAt  int64           // clock ms at which the queue reached its limit; 0 while it is below
 
-	bytes       int32 // in the queue
-	inFlight    int32 // frames at the head of the queue that the goroutine is writing now
-	beforePause int32 // frames at the head of the queue that precede the pause and may still be written
+	bytes       int32  // in the queue
+	beforePause int32  // frames at the head of the queue that precede the pause and may still be written
+	inFlight    int16  // frames at the head of the queue that the goroutine is writing now
+	wroteIn     uint16 // the tick of the last text frame; it wraps, which at worst delays one beat
 
 	paused   bool
 	writing  bool // the goroutine is running
@@ -70,6 +71,9 @@ func (q *sequencer) writeLocked(b []byte, shared bool, now int64) outcome {
 		return q.writeAfterCorked(b, shared, now)
 	case len(b) == 0:
 		return written
+	}
+	if b[0] == opText { // a client's code does not see control frames
+		q.wroteIn = uint16(now / tick)
 	}
 	if q.direct() {
 		n, err := q.writeNow(b)
@@ -189,6 +193,14 @@ func (q *sequencer) fullSince() int64 {
 	return q.fullAt
 }
 
+// lastWrite returns the start of the tick in which a text frame was last written or queued.
+func (q *sequencer) lastWrite() int64 {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	now := q.owner.server.Now() / tick // read under the lock, so that no write is later
+	return (now - int64(uint16(now)-q.wroteIn)) * tick
+}
+
 // overflowed reports whether the queue is so far over its limit that waiting is pointless. The first frame does not
 // count, because a reply that lists many full rooms may exceed the limit by itself.
 func (q *sequencer) overflowed() bool {
@@ -232,7 +244,7 @@ func (q *sequencer) drain() {
 			return
 		}
 		batch := slices.Clone(q.queue[:n])
-		q.inFlight = n
+		q.inFlight = int16(n)
 		q.mu.Unlock()
 
 		err := q.writeAll(batch)

@@ -35,6 +35,7 @@ const (
 	ShallowJSON    // the client cannot read deeply nested JSON; see shallow.go
 	capped         // the client has limited the size of frames; see parts.go
 	controlPings   // the client is pinged with WebSocket ping frames
+	wantsBeats     // see beats.go
 	polled         // the poller watches the descriptor
 	midFrame       // the next bytes are the rest of an oversized message, not the start of a frame
 	disconnected   // the descriptor is closed
@@ -45,6 +46,9 @@ var lastFlag = disconnected
 // NewFlag reserves a flag for a feature's own use. Call it only to initialize a package-level variable.
 func NewFlag() Flag {
 	lastFlag <<= 1
+	if lastFlag == 0 {
+		panic("conn: all flags are taken")
+	}
 	return lastFlag
 }
 

@@ -127,14 +127,15 @@ func (s *Socket) runTimers(now int64) int64 {
 
 // nextVisit returns the earliest deadline of an open socket, given that of its heartbeat.
 func (s *Socket) nextVisit(now, next int64) int64 {
-	var idle, slow int64
+	var idle, beat, slow int64
 	if s.Phase() == Live {
 		idle = s.server.handler.CheckIdle(s, now)
+		beat = s.runBeat(now)
 	}
 	if fullAt := s.out.fullSince(); fullAt != 0 {
 		slow = fullAt + slowTimeout
 	}
-	for _, at := range [...]int64{idle, slow, s.expires.Load(), s.deadline.Load()} {
+	for _, at := range [...]int64{idle, beat, slow, s.expires.Load(), s.deadline.Load()} {
 		if at != 0 {
 			next = min(next, at)
 		}

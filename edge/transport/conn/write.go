@@ -61,12 +61,15 @@ func (s *Socket) adapt(frames []byte) []byte {
 	switch {
 	case s.speaker != nil:
 		return s.translate(frames)
-	case !s.Is(ShallowJSON | capped):
-		return frames
 	case s.Is(capped):
-		return splitFrames(frames, s.frameCap())
+		frames = splitFrames(frames, s.frameCap())
+	case s.Is(ShallowJSON):
+		frames = flattenFrames(frames)
 	}
-	return flattenFrames(frames)
+	if s.Is(wantsBeats) {
+		return announceLargeFrames(frames)
+	}
+	return frames
 }
 
 // Pause queues all further frames until Resume.

@@ -59,10 +59,14 @@ namespace Muster.Internal {
 		ulong lastId;
 		long receivedAt, sentAt; // when the last frame was received and sent
 		long silentAt; // the deadline of the running liveness check, or 0
+		int incomingBytes; // the size of the next frame, if a beat has announced it
 		bool gone;
 
 		/// <summary>The longest time between server pings. It is 0 until the server has accepted connect.</summary>
 		public long PingMs;
+		/// <summary>The longest time between beats, or 0 if the server sends none.</summary>
+		public long BeatMs { get; private set; }
+		public bool BeatsAreDue => BeatMs > 0 && !session.InBackground;
 		/// <summary>The reason that the server gave before it closed the socket.</summary>
 		public DisconnectPush Parting;
 		/// <summary>The error that the server replied to connect with.</summary>
@@ -72,8 +76,9 @@ namespace Muster.Internal {
 		/// <summary>Whether it is followed because it has stalled.</summary>
 		public bool Abandoned;
 		public bool Stalled => stall.Active;
-		/// <summary>The size of the commands that await replies.</summary>
-		public int OwedBytes => calls.Values.Where(c => c.Owed).Sum(c => Encoding.UTF8.GetByteCount(c.Body.ToString()));
+		/// <summary>The size of the commands that await replies, and of a frame that a beat has announced.</summary>
+		public int BytesAhead =>
+			incomingBytes + calls.Values.Where(c => c.Owed).Sum(c => Encoding.UTF8.GetByteCount(c.Body.ToString()));
 		/// <summary>Whether the WebSocket handshake has succeeded.</summary>
 		public bool Opened { get; private set; }
 
@@ -101,6 +106,7 @@ namespace Muster.Internal {
 				if (frame == null) break;
 				receivedAt = loop.Now;
 				silentAt = 0;
+				incomingBytes = 0;
 				foreach (var line in frame.Split('\n')) Take(line);
 				RecordLife();
 				// A ping may be stuck behind a backlog of frames, so answer it in advance.
@@ -114,6 +120,12 @@ namespace Muster.Internal {
 			}
 			if ((socket as NetSocket)?.TakeProgress() == true) RecordLife();
 			if (!gone) stall.Poll();
+		}
+
+		/// <summary>Asks for beats, if the server has announced their interval.</summary>
+		public void ExpectBeats(long ms) {
+			BeatMs = ms;
+			if (ms > 0) Tell(new PingRequest { Beats = true });
 		}
 
 		void RecordLife() => stall.Reset(calls.Count > 0 && calls.Values.Any(c => c.Owed));
@@ -225,6 +237,7 @@ namespace Muster.Internal {
 				var json = JsonValue.Parse(line);
 				var reply = Reply.FromJson(json) ?? throw new FormatException("null");
 				if (reply.Id != 0) Answer(reply);
+				else if (reply.Push?.Beat != null) incomingBytes = (int)reply.Push.Beat.NextBytes;
 				else if (reply.Push != null) session.Pushed(this, reply.Push);
 				else if (reply.Error != null) TakeError(reply.Error);
 				else if (json.Members.Count == 0) Write("{}");

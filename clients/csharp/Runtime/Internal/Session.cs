@@ -63,6 +63,7 @@ namespace Muster.Internal {
 
 		public long ServerTime => loop.Now + serverAhead;
 		public bool Begun => Connection.State != ConnectionState.Idle && Connection.State != ConnectionState.Closed;
+		public bool InBackground => client.Activity.Background;
 		public void Report(MusterException error) => client.Report(error);
 		/// <summary>The server has accepted a new token, which does not allow the denied subscriptions.</summary>
 		public void Refreshed(List<string> denied) => client.Refreshed(denied);
@@ -136,17 +137,21 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node.
+		/// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node,
+		/// and returns whether it did.
 		/// </summary>
-		public void OpenSpare() {
+		public bool OpenSpare() {
 			if (next != null && !next.Opened) {
 				next.Discard();
 				Open();
-			} else if (token.Current != null && dial == null && !Link.Followed) { // a failed connect has its backoff
+				return true;
+			}
+			if (token.Current != null && dial == null && !Link.Followed) { // a failed connect has its backoff
 				nextIsSpare = true;
 				tokenIsNew = false;
 				Open();
 			}
+			return false;
 		}
 
 		void DropSpare() {
@@ -229,6 +234,7 @@ namespace Muster.Internal {
 
 		void Welcome(Link link, Connect connect, ConnectReply reply) {
 			link.PingMs = reply.PingMs > 0 ? (long)reply.PingMs : 20000;
+			link.ExpectBeats(reply.BeatMs);
 			Link?.Discard(); // close the old socket only now that the new one is ready
 			Link = link;
 			next = null;

@@ -31,15 +31,19 @@ namespace Muster.Internal {
 	}
 
 	/// <summary>
-	/// Tracks the silence of a socket that owes replies. See "Late replies" in docs/internals/writing-an-sdk.md.
+	/// Tracks the silence of a socket that owes replies or beats. See "Late replies" in
+	/// docs/internals/writing-an-sdk.md.
 	/// </summary>
 	sealed class Stall {
-		const int QuickSpares = 3; // each later spare gets twice as long to open as the one before
+		const int QuickSpares = 3; // from then on, even refused spares come half as often as before
+		const int BeatSlackMs = 500; // how late a beat may be
 
 		readonly Link link;
 		readonly Session session;
 		readonly Loop loop;
 		long? due; // of the next step
+		long silentSince;
+		long openMs; // how long the latest spare may take to open
 		bool probing; // nothing has arrived since the last probe
 		int probes; // since the last command
 		int spares; // since the last data
@@ -58,15 +62,17 @@ namespace Muster.Internal {
 			due = due ?? loop.Now + session.Patience.Ms;
 		}
 
-		/// <summary>Ends the silence. If replies are still owed, a new one begins.</summary>
+		/// <summary>Ends the silence. If replies or beats are still owed, a new one begins.</summary>
 		public void Reset(bool owed) {
 			probing = false;
 			spares = 0;
+			silentSince = loop.Now;
 			due = null;
 			if (owed) due = loop.Now + (session.Patience.Ms << Math.Min(probes, 2)); // a busy node gets fewer probes
 		}
 
 		public void Poll() {
+			if (!probing && link.BeatsAreDue && loop.Now >= silentSince + link.BeatMs + BeatSlackMs) due = loop.Now;
 			if (due == null || loop.Now < due) return;
 			if (probing) OpenSpare();
 			else Probe();
@@ -76,9 +82,10 @@ namespace Muster.Internal {
 			var sentAt = loop.Now;
 			probing = true;
 			probes++;
-			due = sentAt + session.Patience.ForProbe(link.OwedBytes);
+			due = sentAt + session.Patience.ForProbe(link.BytesAhead);
+			var ping = new PingRequest { Beats = link.BeatMs > 0 }; // the first request may have been rate limited
 			link.Start(new Link.Pending {
-				Method = "ping", Body = new PingRequest().Freeze(), Transient = true, Failed = error => { },
+				Method = "ping", Body = ping.Freeze(), Transient = true, Failed = error => { },
 				Take = reply => {
 					session.Patience.RecordRoundTrip(loop.Now - sentAt);
 					return true;
@@ -87,9 +94,10 @@ namespace Muster.Internal {
 		}
 
 		void OpenSpare() {
-			spares++;
-			due = loop.Now + ((2 * session.Patience.Ms) << Math.Max(spares - QuickSpares, 0));
-			session.OpenSpare();
+			if (spares++ == 0) openMs = 2 * session.Patience.Ms;
+			// The clients of a dead node all open sockets at once, and would keep abandoning their slow handshakes.
+			if (session.OpenSpare() || spares > QuickSpares) openMs *= 2;
+			due = loop.Now + openMs;
 		}
 	}
 }

@@ -345,6 +345,7 @@ final class Connect extends Request<ConnectReply> {
     this.maxFrameBytes = 0,
     this.websocketPings = false,
     this.revision = 0,
+    this.partialConversations = false,
   });
 
   factory Connect.fromJson(Json json) => Connect(
@@ -368,6 +369,7 @@ final class Connect extends Request<ConnectReply> {
     maxFrameBytes: readInt(json['max_frame_bytes']),
     websocketPings: readBool(json['websocket_pings']),
     revision: readInt(json['revision']),
+    partialConversations: readBool(json['partial_conversations']),
   );
 
   /// A JWT signed by your backend. Its `sub` claim is the user ID and its `app` claim is the app (tenant).
@@ -430,6 +432,9 @@ final class Connect extends Request<ConnectReply> {
   /// The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6.
   final int revision;
 
+  /// If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command.
+  final bool partialConversations;
+
   @override
   RequestSpec<ConnectReply> get spec => const RequestSpec('connect', ConnectReply.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
@@ -455,6 +460,7 @@ final class Connect extends Request<ConnectReply> {
     int? maxFrameBytes,
     bool? websocketPings,
     int? revision,
+    bool? partialConversations,
   }) => Connect(
     token: token ?? this.token,
     deviceId: deviceId ?? this.deviceId,
@@ -476,6 +482,7 @@ final class Connect extends Request<ConnectReply> {
     maxFrameBytes: maxFrameBytes ?? this.maxFrameBytes,
     websocketPings: websocketPings ?? this.websocketPings,
     revision: revision ?? this.revision,
+    partialConversations: partialConversations ?? this.partialConversations,
   );
 
   @override
@@ -500,6 +507,7 @@ final class Connect extends Request<ConnectReply> {
     if (maxFrameBytes != 0) 'max_frame_bytes': maxFrameBytes,
     if (websocketPings != false) 'websocket_pings': websocketPings,
     if (revision != 0) 'revision': revision,
+    if (partialConversations != false) 'partial_conversations': partialConversations,
   };
 }
 
@@ -558,6 +566,7 @@ final class ConnectReply extends Message {
     this.revision = 0,
     this.limits,
     this.app = '',
+    this.beatMs = 0,
   });
 
   factory ConnectReply.fromJson(Json json) => ConnectReply(
@@ -579,6 +588,7 @@ final class ConnectReply extends Message {
     revision: readInt(json['revision']),
     limits: json['limits'] == null ? null : SessionLimits.fromJson(readObject(json['limits'])),
     app: readString(json['app']),
+    beatMs: readInt(json['beat_ms']),
   );
 
   /// The session ID. Store it and send it in the next `connect` to resume the session.
@@ -635,6 +645,9 @@ final class ConnectReply extends Message {
   /// The app from the token, or `default` if the token names none. The same user ID in another app is another user, so store a client's data under both. Absent on servers before 0.6.
   final String app;
 
+  /// The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent on servers before 0.6, which send no beats.
+  final int beatMs;
+
   /// Returns a copy in which the given fields are replaced.
   ConnectReply copyWith({
     String? sessionId,
@@ -655,6 +668,7 @@ final class ConnectReply extends Message {
     int? revision,
     SessionLimits? limits,
     String? app,
+    int? beatMs,
   }) => ConnectReply(
     sessionId: sessionId ?? this.sessionId,
     resumed: resumed ?? this.resumed,
@@ -674,6 +688,7 @@ final class ConnectReply extends Message {
     revision: revision ?? this.revision,
     limits: limits ?? this.limits,
     app: app ?? this.app,
+    beatMs: beatMs ?? this.beatMs,
   );
 
   @override
@@ -696,6 +711,7 @@ final class ConnectReply extends Message {
     if (revision != 0) 'revision': revision,
     'limits': ?limits?.toJson(),
     if (app != '') 'app': app,
+    if (beatMs != 0) 'beat_ms': beatMs,
   };
 }
 
@@ -885,15 +901,31 @@ final class Bye extends Request<Empty> {
 
 /// Returns the server's current time. It also keeps proxies from closing an idle socket.
 final class Ping extends Request<PingReply> {
-  const Ping();
+  const Ping({
+    this.beats = false,
+  });
 
-  factory Ping.fromJson(Json json) => Ping();
+  factory Ping.fromJson(Json json) => Ping(
+    beats: readBool(json['beats']),
+  );
+
+  /// If true, the server from now on sends a `beat` push whenever it has sent nothing else for the `beat_ms` of the `connect` reply, unless the client is in the background. It also sends one ahead of each large frame.
+  final bool beats;
 
   @override
   RequestSpec<PingReply> get spec => const RequestSpec('ping', PingReply.fromJson, Retry.never, skipsBackoff: true);
 
+  /// Returns a copy in which the given fields are replaced.
+  Ping copyWith({
+    bool? beats,
+  }) => Ping(
+    beats: beats ?? this.beats,
+  );
+
   @override
-  Json toJson() => {};
+  Json toJson() => {
+    if (beats != false) 'beats': beats,
+  };
 }
 
 /// Holds the server's current time.
@@ -5198,6 +5230,7 @@ final class LobbyList extends Request<LobbyPage> {
     this.running = false,
     this.watch = '',
     this.end = false,
+    this.partial = false,
   });
 
   factory LobbyList.fromJson(Json json) => LobbyList(
@@ -5211,6 +5244,7 @@ final class LobbyList extends Request<LobbyPage> {
     running: readBool(json['running']),
     watch: readString(json['watch']),
     end: readBool(json['end']),
+    partial: readBool(json['partial']),
   );
 
   /// The room kind to list. Required unless `end` is set.
@@ -5243,6 +5277,9 @@ final class LobbyList extends Request<LobbyPage> {
   /// If true, cancel the subscription that `watch` names.
   final bool end;
 
+  /// If true, leave out the lobbies that are unknown while shards are unavailable, instead of failing. The page then has `partial`.
+  final bool partial;
+
   @override
   RequestSpec<LobbyPage> get spec => const RequestSpec('lobby.list', LobbyPage.fromJson, Retry.idempotent, lastWins: true);
 
@@ -5258,6 +5295,7 @@ final class LobbyList extends Request<LobbyPage> {
     bool? running,
     String? watch,
     bool? end,
+    bool? partial,
   }) => LobbyList(
     kind: kind ?? this.kind,
     filters: filters ?? this.filters,
@@ -5269,6 +5307,7 @@ final class LobbyList extends Request<LobbyPage> {
     running: running ?? this.running,
     watch: watch ?? this.watch,
     end: end ?? this.end,
+    partial: partial ?? this.partial,
   );
 
   @override
@@ -5283,6 +5322,7 @@ final class LobbyList extends Request<LobbyPage> {
     if (running != false) 'running': running,
     if (watch != '') 'watch': watch,
     if (end != false) 'end': end,
+    if (partial != false) 'partial': partial,
   };
 }
 
@@ -5335,6 +5375,7 @@ final class LobbyPage extends Message {
     this.total = 0,
     this.next = '',
     this.watch = '',
+    this.partial = false,
   });
 
   factory LobbyPage.fromJson(Json json) => LobbyPage(
@@ -5342,6 +5383,7 @@ final class LobbyPage extends Message {
     total: readInt(json['total']),
     next: readString(json['next']),
     watch: readString(json['watch']),
+    partial: readBool(json['partial']),
   );
 
   /// The lobbies on this page.
@@ -5356,17 +5398,22 @@ final class LobbyPage extends Message {
   /// The name of the subscription, as given in `lobby.list`.
   final String watch;
 
+  /// True if lobbies may be missing because shards are unavailable. Keep those that you already have. A subscription receives the complete page as a push. Only a request that allows a partial page gets one.
+  final bool partial;
+
   /// Returns a copy in which the given fields are replaced.
   LobbyPage copyWith({
     List<ListedLobby>? lobbies,
     int? total,
     String? next,
     String? watch,
+    bool? partial,
   }) => LobbyPage(
     lobbies: lobbies ?? this.lobbies,
     total: total ?? this.total,
     next: next ?? this.next,
     watch: watch ?? this.watch,
+    partial: partial ?? this.partial,
   );
 
   @override
@@ -5375,6 +5422,7 @@ final class LobbyPage extends Message {
     if (total != 0) 'total': total,
     if (next != '') 'next': next,
     if (watch != '') 'watch': watch,
+    if (partial != false) 'partial': partial,
   };
 }
 
@@ -11684,12 +11732,14 @@ final class Conversations extends Request<ConversationsReply> {
     this.before = 0,
     this.limit = 0,
     this.hidden,
+    this.partial = false,
   });
 
   factory Conversations.fromJson(Json json) => Conversations(
     before: readInt(json['before']),
     limit: readInt(json['limit']),
     hidden: json['hidden'] == null ? null : readBool(json['hidden']),
+    partial: readBool(json['partial']),
   );
 
   /// Return only conversations whose last activity was before this time, in Unix milliseconds. For the next page, pass the `at` of the last conversation that you have.
@@ -11701,6 +11751,9 @@ final class Conversations extends Request<ConversationsReply> {
   /// If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.
   final bool? hidden;
 
+  /// If true, leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has `partial`.
+  final bool partial;
+
   @override
   RequestSpec<ConversationsReply> get spec => const RequestSpec('conversations', ConversationsReply.fromJson, Retry.never);
 
@@ -11709,10 +11762,12 @@ final class Conversations extends Request<ConversationsReply> {
     int? before,
     int? limit,
     bool? hidden,
+    bool? partial,
   }) => Conversations(
     before: before ?? this.before,
     limit: limit ?? this.limit,
     hidden: hidden ?? this.hidden,
+    partial: partial ?? this.partial,
   );
 
   @override
@@ -11720,6 +11775,7 @@ final class Conversations extends Request<ConversationsReply> {
     if (before != 0) 'before': before,
     if (limit != 0) 'limit': limit,
     'hidden': ?hidden,
+    if (partial != false) 'partial': partial,
   };
 }
 
@@ -11729,12 +11785,14 @@ final class ConversationsReply extends Message {
     this.conversations = const [],
     this.more = false,
     this.pinned = const [],
+    this.partial = false,
   });
 
   factory ConversationsReply.fromJson(Json json) => ConversationsReply(
     conversations: readList(json['conversations'], (v) => Conversation.fromJson(readObject(v))),
     more: readBool(json['more']),
     pinned: readList(json['pinned'], (v) => Conversation.fromJson(readObject(v))),
+    partial: readBool(json['partial']),
   );
 
   /// The conversations, most recently active first.
@@ -11746,15 +11804,20 @@ final class ConversationsReply extends Message {
   /// On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them.
   final List<Conversation> pinned;
 
+  /// True if conversations may be missing because their shards are unavailable. Keep those that you already have, and fetch the list again later. Only a request that allows a partial list gets one.
+  final bool partial;
+
   /// Returns a copy in which the given fields are replaced.
   ConversationsReply copyWith({
     List<Conversation>? conversations,
     bool? more,
     List<Conversation>? pinned,
+    bool? partial,
   }) => ConversationsReply(
     conversations: conversations ?? this.conversations,
     more: more ?? this.more,
     pinned: pinned ?? this.pinned,
+    partial: partial ?? this.partial,
   );
 
   @override
@@ -11762,6 +11825,7 @@ final class ConversationsReply extends Message {
     if (conversations.isNotEmpty) 'conversations': [for (final v in conversations) v.toJson()],
     if (more != false) 'more': more,
     if (pinned.isNotEmpty) 'pinned': [for (final v in pinned) v.toJson()],
+    if (partial != false) 'partial': partial,
   };
 }
 
@@ -14383,6 +14447,7 @@ final class Push extends Message {
     this.scheduled = const [],
     this.stale = const [],
     this.part,
+    this.beat,
   });
 
   factory Push.fromJson(Json json) => Push(
@@ -14412,6 +14477,7 @@ final class Push extends Message {
     scheduled: readList(json['scheduled'], (v) => readString(v)),
     stale: readList(json['stale'], (v) => StaleQuery.fromJson(readObject(v))),
     part: json['part'] == null ? null : LinePart.fromJson(readObject(json['part'])),
+    beat: json['beat'] == null ? null : Beat.fromJson(readObject(json['beat'])),
   );
 
   /// The new presence of watched users.
@@ -14492,6 +14558,9 @@ final class Push extends Message {
   /// A part of a reply or push that is longer than the `max_frame_bytes` of `connect`.
   final LinePart? part;
 
+  /// The connection is alive. Only a client that has asked for `beats` with the `ping` command receives this.
+  final Beat? beat;
+
   /// Returns a copy in which the given fields are replaced.
   Push copyWith({
     List<Presence>? presence,
@@ -14520,6 +14589,7 @@ final class Push extends Message {
     List<String>? scheduled,
     List<StaleQuery>? stale,
     LinePart? part,
+    Beat? beat,
   }) => Push(
     presence: presence ?? this.presence,
     self: self ?? this.self,
@@ -14547,6 +14617,7 @@ final class Push extends Message {
     scheduled: scheduled ?? this.scheduled,
     stale: stale ?? this.stale,
     part: part ?? this.part,
+    beat: beat ?? this.beat,
   );
 
   @override
@@ -14577,6 +14648,33 @@ final class Push extends Message {
     if (scheduled.isNotEmpty) 'scheduled': [for (final v in scheduled) v],
     if (stale.isNotEmpty) 'stale': [for (final v in stale) v.toJson()],
     'part': ?part?.toJson(),
+    'beat': ?beat?.toJson(),
+  };
+}
+
+/// A sign of life from the server. It needs no answer.
+final class Beat extends Message {
+  const Beat({
+    this.nextBytes = 0,
+  });
+
+  factory Beat.fromJson(Json json) => Beat(
+    nextBytes: readInt(json['next_bytes']),
+  );
+
+  /// If set, the next frame is large, and has this many bytes. Allow time for it to arrive.
+  final int nextBytes;
+
+  /// Returns a copy in which the given fields are replaced.
+  Beat copyWith({
+    int? nextBytes,
+  }) => Beat(
+    nextBytes: nextBytes ?? this.nextBytes,
+  );
+
+  @override
+  Json toJson() => {
+    if (nextBytes != 0) 'next_bytes': nextBytes,
   };
 }
 

@@ -16,8 +16,8 @@ type area struct {
 // areas is in reading order. Each name must match exactly one area.
 var areas = []area{
 	{"sessions", "Sessions", "connecting, refreshing a token and disconnecting",
-		`connect|refresh|bye|ping|push (reconnect|disconnect|session_revoked|stale|part)|` +
-			`Error|SessionLimits|RateLimit|StaleQuery|LinePart`},
+		`connect|refresh|bye|ping|push (reconnect|disconnect|session_revoked|stale|part|beat)|` +
+			`Error|SessionLimits|RateLimit|StaleQuery|LinePart|Beat`},
 	{"presence", "Presence", "[presence](../presence.md), statuses, typing, occupants and [profiles](../profiles.md)",
 		`watch|query|status.*|claim.*|activity|client_state|audience|typing|room\.(enter|leave|window)|profile.*|` +
 			`push (presence|self|typing|room|profiles)|Presence|Self|Claim|Audience|Rule|Grant|Occupant|Profile|` +

@@ -59,7 +59,8 @@ func writeJSMethods(p *protogen.Plugin, commands []command) {
 			params = fmt.Sprintf(`Omit<%s, "client_id"> & { client_id?: string }`, params)
 		}
 		comment(g, "  ", describe(c.field.Message.GoIdent.GoName, c.field.Message.Comments.Leading))
-		g.P("  ", camel(string(c.field.Desc.Name())), "(params", when(len(c.field.Message.Fields) == 0, "?"), ": ",
+		optional := len(c.field.Message.Fields) == 0 || c.name == "ping" // ping was released without fields
+		g.P("  ", camel(string(c.field.Desc.Name())), "(params", when(optional, "?"), ": ",
 			params, ", options?: { signal?: AbortSignal }): Promise<wire.", c.reply.Message.GoIdent.GoName, ">;")
 	}
 	g.P("}\n\n// The commands above, by their retry rule.")

@@ -65,13 +65,17 @@ final class Link implements SocketListener {
   late final _stall = Stall(
     _scheduler,
     _session.patience,
-    owedBytes: () => _owed.fold(0, (sum, call) => sum + utf8.encode(jsonEncode(call._body)).length),
-    ping: (onReply) => call(const Ping(), urgent: true, onReply: (_) => onReply()),
+    bytesAhead: () => _owed.fold(_incomingBytes, (sum, call) => sum + utf8.encode(jsonEncode(call._body)).length),
+    beatMs: () => _closed || _session.engine.activity.isBackground ? 0 : _beatMs,
+    // The server may have rate limited the first request for beats.
+    ping: (onReply) => call(Ping(beats: _beatMs > 0), urgent: true, onReply: (_) => onReply()),
     openSpare: _session.openSpare,
   );
   late Alarm _watchdog;
   int _lastId = 0, _receivedAt = 0, _sentAt = 0;
   int _pingMs = 0; // 0 until the server has accepted the connect
+  int _beatMs = 0; // the longest time between beats; 0 if the server sends none
+  int _incomingBytes = 0; // the size of the next frame, if a beat has announced it
   bool _probing = false, _closed = false;
 
   bool isOpen = false;
@@ -91,9 +95,17 @@ final class Link implements SocketListener {
 
   Iterable<Call> get _owed => _calls.values.where((call) => call._isOwed);
 
-  void accept(int pingMs) {
-    _pingMs = pingMs > 0 ? pingMs : 20000;
+  void accept(ConnectReply reply) {
+    _pingMs = reply.pingMs > 0 ? reply.pingMs : 20000;
+    _beatMs = reply.beatMs;
+    if (_beatMs > 0) notify(const Ping(beats: true));
     _watch();
+  }
+
+  /// Tells the server whether the app is in the background, where it gets no beats.
+  void reportState({required bool inactive}) {
+    notify(ClientState(inactive: inactive));
+    _stall.expectBeat();
   }
 
   /// Sends a command when the rate limit allows it. A [bulk] command does not delay the others, and an [urgent] one
@@ -207,6 +219,7 @@ final class Link implements SocketListener {
   void onFrame(String frame) {
     if (_closed) return;
     _receivedAt = _scheduler.now;
+    _incomingBytes = 0;
     if (_probing) _watch();
     for (final line in frame.split('\n')) {
       if (_closed || line.isEmpty) continue;
@@ -230,7 +243,12 @@ final class Link implements SocketListener {
       if (call._round case final round? when error?.code != Codes.rateLimited) _pacer.record(round, call._scope, error);
       error == null ? _complete(call, json) : _reject(call, error);
     } else if (json['push'] != null) {
-      _session.pushed(this, Push.fromJson(readObject(json['push'])));
+      final push = Push.fromJson(readObject(json['push']));
+      if (push.beat case final beat?) {
+        _incomingBytes = beat.nextBytes;
+      } else {
+        _session.pushed(this, push);
+      }
     } else if (error != null) {
       // Commands without an ID, such as `typing`, are not worth repeating.
       if (error.code != Codes.rateLimited && error.code != Codes.busy) _session.engine.report(error);

@@ -178,15 +178,18 @@ final class Session {
     _next = _fetching = null;
   }
 
-  /// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node.
-  void openSpare() {
+  /// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node,
+  /// and returns whether it did.
+  bool openSpare() {
     if (_next case final next? when !next.isOpen) {
       next.discard();
       _next = null;
       _dial(spare: _isSpare);
-    } else if (_fetching == null && link?.superseded == false) {
-      _dial(spare: true); // once a connect has been sent, its failure has its own backoff
+      return true;
     }
+    // Once a connect has been sent, its failure has its own backoff.
+    if (_fetching == null && link?.superseded == false) _dial(spare: true);
+    return false;
   }
 
   void _dropSpare() {
@@ -270,7 +273,7 @@ final class Session {
     }
     link?.discard();
     pacer.adopt(reply.limits);
-    link = accepted..accept(reply.pingMs);
+    link = accepted..accept(reply);
     _next = null;
     _id = reply.sessionId;
     revision = reply.revision;

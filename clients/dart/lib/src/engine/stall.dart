@@ -28,20 +28,34 @@ final class Patience {
   int forProbe(int bytesAhead) => max(ms + bytesAhead ~/ _bytesPerMs, _staysUntil - _scheduler.now);
 }
 
-/// Tracks the silence of a socket that owes replies.
+/// Tracks the silence of a socket that owes replies or beats.
 final class Stall {
-  Stall(this._scheduler, this._patience, {required this.owedBytes, required this.ping, required this.openSpare});
+  Stall(
+    this._scheduler,
+    this._patience, {
+    required this.bytesAhead,
+    required this.beatMs,
+    required this.ping,
+    required this.openSpare,
+  });
 
-  static const _quickSpares = 3; // each later spare gets twice as long to open as the one before
+  static const _quickSpares = 3; // from then on, even refused spares come half as often as before
+  static const _beatSlackMs = 500; // how late a beat may be
 
   final Scheduler _scheduler;
   final Patience _patience;
 
-  /// Returns the size of the commands that await replies.
-  final int Function() owedBytes;
+  /// Returns the size of the commands that await replies, and of a frame that the server has announced.
+  final int Function() bytesAhead;
+
+  /// Returns the longest time between beats, or 0 if the server sends none now.
+  final int Function() beatMs;
   final void Function(void Function() onReply) ping;
-  final void Function() openSpare;
-  Alarm? _alarm;
+
+  /// Returns whether the new socket replaces one that has not opened in time.
+  final bool Function() openSpare;
+  Alarm? _alarm, _beatAlarm;
+  int _openMs = 0; // how long the latest spare may take to open
   int _probes = 0; // since the last command
   int _spares = 0; // since the last data
 
@@ -53,24 +67,34 @@ final class Stall {
     _alarm ??= _scheduler.after(_patience.ms, _probe);
   }
 
-  /// Ends the silence. If replies are still [owed], a new one begins.
+  /// Starts the wait for the next beat, or ends it if the server sends none now.
+  void expectBeat() {
+    _beatAlarm?.cancel();
+    if (beatMs() > 0) _beatAlarm = _scheduler.after(beatMs() + _beatSlackMs, _probe);
+  }
+
+  /// Ends the silence. If replies are still [owed], or beats, a new one begins.
   void reset({required bool owed}) {
     _alarm?.cancel();
     _spares = 0;
+    expectBeat();
     // A node that is merely busy gets fewer probes.
     _alarm = owed ? _scheduler.after(_patience.ms << min(_probes, 2), _probe) : null;
   }
 
   void _probe() {
     final sentAt = _scheduler.now;
+    _alarm?.cancel();
+    _beatAlarm?.cancel();
     _probes++;
-    _alarm = _scheduler.after(_patience.forProbe(owedBytes()), _nextSpare);
+    _alarm = _scheduler.after(_patience.forProbe(bytesAhead()), _nextSpare);
     ping(() => _patience.recordRoundTrip(_scheduler.now - sentAt));
   }
 
   void _nextSpare() {
-    _spares++;
-    _alarm = _scheduler.after((2 * _patience.ms) << max(_spares - _quickSpares, 0), _nextSpare);
-    openSpare();
+    if (_spares++ == 0) _openMs = 2 * _patience.ms;
+    // The clients of a dead node all open sockets at once, and would keep abandoning each other's slow handshakes.
+    if (openSpare() || _spares > _quickSpares) _openMs *= 2;
+    if (isActive) _alarm = _scheduler.after(_openMs, _nextSpare);
   }
 }

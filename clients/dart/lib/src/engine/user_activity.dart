@@ -30,7 +30,7 @@ final class UserActivity {
   set isBackground(bool value) {
     if (_isBackground == value) return;
     _isBackground = value;
-    _engine.session.link?.notify(ClientState(inactive: value));
+    _engine.session.link?.reportState(inactive: value);
   }
 
   /// Notes input. With [report] false, it is a command from which the server learns of the input anyway.
@@ -75,7 +75,7 @@ final class UserActivity {
   void connected(Link link, Connect connect) {
     _cancelLateReport();
     _reportedAt = _declaredAt;
-    if (connect.inactive != _isBackground) link.notify(ClientState(inactive: _isBackground));
+    if (connect.inactive != _isBackground) link.reportState(inactive: _isBackground);
     if (_inputAt != _declaredAt) _report();
   }
 }
