@@ -80,7 +80,7 @@ func New(cfg Config) (*Edge, error) {
 	f.Chat = chat.New(chat.Config{AllowedRooms: session.AllowedRooms, Allows: allows}, e.hubs, f.Rooms, f.Watch)
 	f.Profiles = profiles.New(e.hubs, session.AllowedRooms)
 	call := func(up *link.Up) (*link.Down, error) { return e.Call(context.Background(), up) }
-	f.Lists = lobby.NewLists(call, conns.Done())
+	f.Lists = lobby.NewLists(call, e.hubs.CallNow, conns.Done())
 	e.rosters = members.New(call)
 	e.sessions = session.New(session.Config{
 		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, Level: cfg.Level, ClientRooms: cfg.ClientRooms,

@@ -17,6 +17,9 @@ import (
 const (
 	stay = time.Minute // after the last question
 
+	// A new directory hears from all shards within this time, unless some are unavailable.
+	settling = 500 * time.Millisecond
+
 	// A page answers equal queries for so long, however much changes.
 	shared   = 100 * time.Millisecond
 	maxPages = 256 // of one list, in a second
@@ -34,6 +37,7 @@ type Directory struct {
 	sources [link.Shards]source
 	heard   int                // of them, that have announced all once
 	lists   map[core.Key]*list // by application and kind
+	created time.Time
 	asked   time.Time
 	owed    time.Duration // what pages have taken of the time to come, …
 	paged   time.Time     // … as of then
@@ -74,10 +78,18 @@ type page struct {
 }
 
 // New makes a directory, which knows nothing until its Beat is answered.
-func New(now time.Time) *Directory { return &Directory{lists: map[core.Key]*list{}, asked: now} }
+func New(now time.Time) *Directory {
+	return &Directory{lists: map[core.Key]*list{}, created: now, asked: now}
+}
 
-// Settled reports that all shards have announced their lobbies. Until then it must not be asked.
+// Settled reports that all shards have announced their lobbies.
 func (d *Directory) Settled() bool { return d.heard == link.Shards }
+
+// CanAnswer reports whether the directory may be asked a query. Only a list that may be partial need not wait for the
+// unavailable shards.
+func (d *Directory) CanAnswer(now time.Time, m *link.Find) bool {
+	return d.Settled() || m.GetList().GetPartial() && now.Sub(d.created) >= settling
+}
 
 // Use notes that somebody wants to ask.
 func (d *Directory) Use(now time.Time) { d.asked = now }
@@ -222,6 +234,7 @@ func (d *Directory) Page(now time.Time, app string, m *wire.LobbyList) (_ *wire.
 	}
 	lobbies, visits := l.candidates(q, false)
 	result := q.Page(lobbies)
+	result.Partial = !d.Settled()
 	d.owed += visit * time.Duration(d.countVisits(q, visits))
 	if l.pages == nil || len(l.pages) == maxPages {
 		l.pages = map[string]page{}

@@ -129,6 +129,7 @@ func (c *Client) buildConnect(token string) (*declaration, *wire.Command) {
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
 		Resends: new(false), Strict: c.o.Strict, Revision: declaredRevision(c.o.Strict),
 	}
+	connect.PartialConversations = connect.Conversations && connect.Revision >= partialRevision
 	if c.lastInput.IsZero() {
 		connect.IdleMs = nil
 		connect.Away = true

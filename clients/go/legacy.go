@@ -14,6 +14,7 @@ const (
 	cancelRevision        = 1 // an older server ignores Command.Cancel, and applies the write
 	unreadVisibleRevision = 1 // an older server reports only one unread count
 	ageRevision           = 3 // an older server rejects a strict command with an age
+	partialRevision       = 3 // an older server rejects a strict command that allows a partial list
 )
 
 // declaredRevision returns Connect.Revision. A 0.5 server rejects a strict connect that has the field.

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"time"
 
 	"muster/clients/wire"
 )
@@ -141,6 +142,9 @@ type listRequest struct {
 	s    *socket
 	sent uint64 // the list's clock when the request began
 	seen map[string]bool
+
+	partial bool // one of its pages was
+	tries   int  // earlier requests on this socket, which were all partial
 }
 
 // startSync loads the list on a new socket. first is the page from the connect reply, or nil if it has none. The
@@ -163,7 +167,8 @@ func (l *ConversationList) startSync(s *socket, first *wire.ConversationsReply) 
 
 func (q *listRequest) requestPage(before uint64) {
 	q.l.c.retryOnOr(q.s, func() (*wire.Command, func(*wire.Reply) bool) {
-		cmd := &wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{Before: before}}}
+		ask := &wire.Conversations{Before: before, Partial: q.l.c.serverRevision() >= partialRevision}
+		cmd := &wire.Command{Method: &wire.Command_Conversations{Conversations: ask}}
 		return cmd, func(r *wire.Reply) bool {
 			q.applyPage(r.GetConversations())
 			return true
@@ -172,6 +177,18 @@ func (q *listRequest) requestPage(before uint64) {
 		q.l.c.report(fmt.Errorf("muster: cannot load the conversations: %w", err))
 		q.l.fail(q.s, err)
 	})
+}
+
+// repeatLater requests the whole list again after a backoff.
+func (q *listRequest) repeatLater() {
+	l := q.l
+	if !sleep(q.s.ctx, l.c.o.Backoff.random(q.tries, time.Second), q.s.retired) {
+		return
+	}
+	l.mu.Lock()
+	next := &listRequest{l: l, s: q.s, sent: l.clock, seen: map[string]bool{}, tries: q.tries + 1}
+	l.mu.Unlock()
+	next.requestPage(0)
 }
 
 // fail empties the list until the next connect, if s is still its socket.
@@ -204,7 +221,7 @@ func (l *ConversationList) end(err error, discard bool) {
 }
 
 // applyPage applies one page of the list. After the last page, it removes the rooms that were on no page, unless a push
-// has updated them since the request began.
+// has updated them since the request began. If a page was partial, it removes none and repeats the request.
 func (q *listRequest) applyPage(m *wire.ConversationsReply) {
 	l := q.l
 	l.mu.Lock()
@@ -228,7 +245,8 @@ func (q *listRequest) applyPage(m *wire.ConversationsReply) {
 	}
 	l.loaded = true
 	l.wakeStatusReaders()
-	if l.complete = !m.GetMore(); l.complete {
+	q.partial = q.partial || m.GetPartial()
+	if l.complete = !m.GetMore() && !q.partial; l.complete {
 		l.c.saved.keepOnly(q.seen)
 		maps.DeleteFunc(l.rows, func(room string, r *listRow) bool {
 			gone := !q.seen[room] && r.updatedAt <= q.sent
@@ -241,6 +259,8 @@ func (q *listRequest) applyPage(m *wire.ConversationsReply) {
 	l.unlockAndRefresh()
 	if list := m.GetConversations(); m.GetMore() && len(list) > 0 {
 		q.requestPage(list[len(list)-1].At)
+	} else if q.partial {
+		l.c.background.Go(q.repeatLater)
 	}
 }
 

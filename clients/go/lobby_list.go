@@ -1,9 +1,11 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"iter"
+	"slices"
 
 	"muster/clients/wire"
 )
@@ -29,6 +31,8 @@ func (c *Client) ListLobbies(ctx context.Context, q *LobbyQuery) (page *LobbyPag
 // WatchLobbies yields the first page, then again whenever it changes, at most once a second and across reconnects. A
 // slow reader gets the latest page. The iterator ends with an error when ctx ends, the client stops or the server
 // rejects the query.
+//
+// While shards are unavailable, a page has Partial, and keeps the lobbies of the previous one.
 func (c *Client) WatchLobbies(ctx context.Context, q *LobbyQuery) iter.Seq2[*LobbyPage, error] {
 	return func(yield func(*LobbyPage, error) bool) {
 		q := overlay(new(LobbyQuery), q)
@@ -41,9 +45,15 @@ func (c *Client) WatchLobbies(ctx context.Context, q *LobbyQuery) iter.Seq2[*Lob
 			}
 		})()
 		lost, err := c.watchLobbies(ctx, q, pages)
-		for page := (*LobbyPage)(nil); err == nil; {
-			if page, err = pages.next(ctx, c, lost, nil); page != nil && !yield(page, nil) {
-				return
+		var page *LobbyPage
+		var shown []*ListedLobby
+		for err == nil {
+			if page, err = pages.next(ctx, c, lost, nil); page != nil {
+				keepEarlierLobbies(page, shown, q.Limit)
+				shown = slices.Clone(page.Lobbies)
+				if !yield(page, nil) {
+					return
+				}
 			}
 			if page == nil && err == nil {
 				lost, err = c.watchLobbies(ctx, q, pages)
@@ -51,6 +61,21 @@ func (c *Client) WatchLobbies(ctx context.Context, q *LobbyQuery) iter.Seq2[*Lob
 		}
 		yield(nil, err)
 	}
+}
+
+// keepEarlierLobbies fills a partial page with the lobbies that were shown before, which may merely be unavailable.
+func keepEarlierLobbies(page *LobbyPage, earlier []*ListedLobby, limit uint32) {
+	const defaultLimit = 50
+	if !page.Partial {
+		return
+	}
+	for _, lobby := range earlier {
+		listed := slices.ContainsFunc(page.Lobbies, func(l *ListedLobby) bool { return l.Room == lobby.Room })
+		if !listed && len(page.Lobbies) < int(cmp.Or(limit, defaultLimit)) {
+			page.Lobbies = append(page.Lobbies, lobby)
+		}
+	}
+	page.Total = max(page.Total, uint32(len(page.Lobbies)))
 }
 
 // watchLobbies starts a watch that lasts until lost is closed. It puts the reply into pages in order with the pushes.
@@ -62,6 +87,7 @@ func (c *Client) watchLobbies(
 		return nil, err
 	}
 	return c.retiredChan(s), c.retry(ctx, func(ctx context.Context) error {
+		q.Partial = c.serverRevision() >= partialRevision
 		return c.call(ctx, listCommand(q), func(r *wire.Reply) bool {
 			pages.put(r.GetLobbyList())
 			return true

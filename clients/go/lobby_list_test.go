@@ -42,3 +42,30 @@ func TestWatchedListOutlivesItsSocket(t *testing.T) {
 		}
 	})
 }
+
+func TestPartialPageKeepsEarlierLobbies(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), `,"revision":3,"done":true`)
+		defer c.Close()
+		pages := make(chan string, 10)
+		go func() {
+			for page := range c.WatchLobbies(t.Context(), &LobbyQuery{Kind: "g", Limit: 3}) {
+				rooms := ""
+				for _, lobby := range page.GetLobbies() {
+					rooms += lobby.Room
+				}
+				pages <- rooms
+			}
+		}()
+		const first = `"lobby.list":{"lobbies":[{"room":"a"},{"room":"b"},{"room":"c"}]}`
+		watch := p.asked(`"partial":true`, first).GetLobbyList().Watch
+		got := []string{<-pages}
+		for _, fields := range []string{`[{"room":"d"},{"room":"a"}],"partial":true`, `[{"room":"d"}]`} {
+			p.push(`"lobbies":{"watch":%q,"lobbies":%s}`, watch, fields)
+			got = append(got, <-pages)
+		}
+		if want := []string{"abc", "dab", "d"}; !slices.Equal(got, want) {
+			t.Errorf("pages %q, want %q", got, want)
+		}
+	})
+}

@@ -67,15 +67,16 @@ func (a *API) listScheduled(
 
 type conversationsRequest struct {
 	UserPath
-	Before uint64 `query:"before" doc:"Return only conversations whose last activity was before this time, in Unix milliseconds. For the next page, pass the at value of the last conversation that you have."`
-	Limit  uint32 `query:"limit" maximum:"100" default:"100" doc:"The number of conversations in a page."`
-	Hidden string `query:"hidden" enum:"true,false" doc:"Return only hidden (archived) conversations, or only others."`
+	Before  uint64 `query:"before" doc:"Return only conversations whose last activity was before this time, in Unix milliseconds. For the next page, pass the at value of the last conversation that you have."`
+	Limit   uint32 `query:"limit" maximum:"100" default:"100" doc:"The number of conversations in a page."`
+	Hidden  string `query:"hidden" enum:"true,false" doc:"Return only hidden (archived) conversations, or only others."`
+	Partial bool   `query:"partial" doc:"Leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has partial."`
 }
 
 func (a *API) conversations(
 	ctx context.Context, in *conversationsRequest,
 ) (out reply[wire.ConversationsReply, *wire.ConversationsReply], err error) {
-	m := &wire.Conversations{Before: in.Before, Limit: in.Limit}
+	m := &wire.Conversations{Before: in.Before, Limit: in.Limit, Partial: in.Partial}
 	if in.Hidden != "" {
 		m.Hidden = new(in.Hidden == "true")
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -89,10 +90,24 @@ func (*httpCommand) Hold() {}
 
 func (x *httpCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
 	responses, errs := make([]*link.Down, len(queries)), make([]error, len(queries))
-	parallel(len(queries), func(i int) { responses[i], errs[i] = x.Call(queries[i]) })
+	parallel(len(queries), func(i int) { responses[i], errs[i] = x.gatherOne(queries[i]) })
 	if x.err = cmp.Or(errs...); x.err == nil {
 		then(responses)
 	}
+}
+
+// partialWait is how long a conversation list that may be partial waits for the shards of its rooms.
+const partialWait = 500 * time.Millisecond
+
+// gatherOne is Call, except that a late shard that the command can do without causes no error.
+func (x *httpCommand) gatherOne(up *link.Up) (*link.Down, error) {
+	if up.GetFollow() == nil || !x.Command.GetConversations().GetPartial() {
+		return x.Call(up)
+	}
+	ctx, cancel := context.WithTimeout(x.ctx, partialWait)
+	defer cancel()
+	response, _ := x.api.call(ctx, up)
+	return response, nil
 }
 
 func (*httpCommand) Offload(work, then func()) {

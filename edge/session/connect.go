@@ -250,7 +250,7 @@ func (sv *Service) startSession(o *opener) {
 		sv.watch.WatchContacts(snap, true)
 	}
 	if m.Conversations {
-		o.conversations = sv.chat.FollowConversations(&snap.Gather)
+		o.conversations = sv.chat.FollowConversations(&snap.Gather, m.PartialConversations)
 	}
 	sv.watch.WatchUsers(snap, m.Watch)
 	snap.Done(sv.hub)

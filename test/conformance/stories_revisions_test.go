@@ -62,7 +62,8 @@ func strictClientSuitsOlderServer(r *run) {
 	ann.awaitCalls()
 
 	connect, send := ann.lastSent("connect"), ann.lastSent("send")
-	if connect.get("connect.revision") != nil || send.get("age_ms") != nil {
+	isNew := connect.get("connect.revision") != nil || connect.get("connect.partial_conversations") != nil
+	if isNew || send.get("age_ms") != nil {
 		r.fail("the server would reject %s or %s", encode(connect), encode(send))
 	}
 	if at := time.Unix(uuid.MustParse(send.str("send.client_id")).Time().UnixTime()); at.UnixMilli()%60_000 != 0 {

@@ -5,7 +5,7 @@ import "slices"
 // statusStories are about what a view shows before things are quiet.
 var statusStories = storiesOf(sharedServers,
 	everyViewHasAStatus, returnToRoomOffline, savedWindowLosesWhatIsGone, messageKeepsItsKey, stalePushIsFollowed,
-	opensFromTheDevice, erasureReachesTheDevice, endOfSessionClearsTheDevice,
+	opensFromTheDevice, erasureReachesTheDevice, endOfSessionClearsTheDevice, partialListIsCompletedLater,
 )
 
 // Eve's conversation list is empty, and so is the room that she opens later.
@@ -37,6 +37,40 @@ func everyViewHasAStatus(r *run) {
 	awaitRoom("failed")
 	r.addMember(empty, "eve")
 	awaitRoom("ready")
+}
+
+// While the team's shard is down, Ann's list keeps the team and gains the club. Only a complete list removes the team.
+func partialListIsCompletedLater(r *run) {
+	ann := r.open("ann")
+	r.checkViews()
+	ann.goOffline()
+	r.removeMember(team, "ann")
+	r.addMember(club, "ann")
+	r.awaitListed("ann", club)
+	r.await("the team to leave the list", func() string {
+		return when(find(r.conversations("ann"), "room", team) != nil, "it has not")
+	})
+	ann.link.play(script{rewrite: func(output object) bool {
+		for _, list := range []object{output.obj("connect.conversations"), output.obj("conversations")} {
+			if list != nil {
+				list["partial"] = true
+			}
+		}
+		return true
+	}})
+	ann.goOnline()
+	r.await("the client to ask again", func() string {
+		return when(!ann.lastSent("conversations").flag("conversations.partial"), "it has not allowed a partial list")
+	})
+	if !ann.lastSent("connect").flag("connect.partial_conversations") {
+		r.fail("connect does not allow a partial list")
+	}
+	shown := ann.awaitStatus("stale").list("conversations")
+	if find(shown, "room", team) == nil || find(shown, "room", club) == nil {
+		r.fail("the client shows %s", encode(shown))
+	}
+	ann.link.play(script{})
+	ann.awaitStatus("ready")
 }
 
 func returnToRoomOffline(r *run) {

@@ -34,7 +34,7 @@ type Host struct {
 
 	feeds     [link.Shards]directory.Feed
 	directory *directory.Directory // nil while nobody searches
-	waiting   []waitingQuery       // until the directory has heard from all shards
+	waiting   []waitingQuery       // until the directory can answer them
 	listed    int64                // the directory's share of ListStats.Listed
 }
 
@@ -114,13 +114,22 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 	case h.directory.Take(listed):
 		h.requestListings(listed.Source, true)
 	case h.directory.Settled():
-		waiting := h.waiting
-		h.waiting = nil
-		for _, w := range waiting {
-			h.Find(w.query, now)
-		}
+		h.answerWaiting(now)
 	}
 	return true
+}
+
+// answerWaiting answers the waiting queries that the directory can answer by now.
+func (h *Host) answerWaiting(now time.Time) {
+	waiting := h.waiting
+	h.waiting = nil
+	for _, w := range waiting {
+		if h.directory.CanAnswer(now, w.query.Ask.GetFind()) {
+			h.Find(w.query, now)
+		} else {
+			h.waiting = append(h.waiting, w)
+		}
+	}
 }
 
 // readIndex returns this shard's lobbies for a directory. It leaves out a row whose lobby does not exist.
@@ -140,6 +149,9 @@ func (h *Host) readIndex(directory uint32) (all []*link.Listing) {
 }
 
 func (h *Host) everySecond(now time.Time) (busy bool) {
+	if h.directory != nil {
+		h.answerWaiting(now)
+	}
 	for len(h.waiting) > 0 && now.Sub(h.waiting[0].since) >= shard.MaxHold {
 		answer(h.waiting[0].query, nil, notSettled)
 		h.waiting = h.waiting[1:]
@@ -160,7 +172,7 @@ var notSettled = directory.Refusal{
 	Code: core.Code(link.Code_UNAVAILABLE), Message: "not all shards have announced their lobbies yet",
 }
 
-// Find answers a query for a page of lobbies or a quick-join, once the directory has heard from all shards.
+// Find answers a query for a page of lobbies or a quick-join, once the directory can.
 func (h *Host) Find(q *shard.Query, now time.Time) {
 	q.Deferred = true
 	if h.directory == nil {
@@ -168,10 +180,11 @@ func (h *Host) Find(q *shard.Query, now time.Time) {
 		h.everySecond(now)
 	}
 	h.directory.Use(now)
-	switch find := q.Ask.GetFind(); {
-	case !h.directory.Settled() && len(h.waiting) < maxWaiting:
+	find := q.Ask.GetFind()
+	switch ready := h.directory.CanAnswer(now, find); {
+	case !ready && len(h.waiting) < maxWaiting:
 		h.waiting = append(h.waiting, waitingQuery{q, now})
-	case !h.directory.Settled():
+	case !ready:
 		answer(q, nil, notSettled)
 	case find.GetQuick() != nil:
 		h.findQuick(q, find, now)

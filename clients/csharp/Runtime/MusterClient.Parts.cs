@@ -72,6 +72,7 @@ namespace Muster {
 			connect.Client = "muster.cs";
 			connect.Contacts = Options.Contacts;
 			connect.Conversations = Options.Conversations;
+			connect.PartialConversations = Options.Conversations && connect.Revision >= Legacy.PartialRevision;
 			connect.Outbox = outbox?.Declare();
 			Activity.Declare(connect);
 			if (!plain) {

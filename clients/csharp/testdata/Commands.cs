@@ -112,6 +112,17 @@ static class Commands {
 		Want.All(sim.All("lobby.list").Select(list => list["end"].AsBool ? "end" : "watch"), "watch end watch end");
 	}
 
+	public static void APartialPageKeepsEarlierLobbies() {
+		var sim = new Sim().Connected(more: ",'revision':3");
+		var shown = "";
+		sim.Client.Lobbies.Watch(new LobbyList { Kind = "game", Limit = 3 },
+			page => shown += string.Concat(page.Lobbies.Select(lobby => lobby.Room)) + " ");
+		var asked = sim.Answer("lobby.list", "{'lobbies':[{'room':'a'},{'room':'b'},{'room':'c'}]}");
+		sim.Push("'lobbies':{'watch':'list1','lobbies':[{'room':'d'},{'room':'a'}],'partial':true}");
+		sim.Push("'lobbies':{'watch':'list1','lobbies':[{'room':'d'}]}");
+		Want.Equal(shown + asked["partial"].AsBool, "abc dab d True");
+	}
+
 	public static void BusyHoldsAllWritesButNotThoseBeforeAClose() {
 		var sim = new Sim().Connected();
 		for (var i = 0; i < 5; i++) sim.Client.CallAsync(new Send { Room = "a:" + i, Body = i });

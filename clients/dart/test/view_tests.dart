@@ -325,4 +325,22 @@ void _cache() {
     expect([(await store.load('ann')).length, directory.listSync().length], [0, 1]);
     await directory.delete(recursive: true);
   });
+
+  simTest('a partial page keeps the lobbies that were shown', (sim) async {
+    sim.revision = 3;
+    final client = await sim.connected();
+    final shown = <String>[];
+    client.lobbies
+        .watch(const LobbyList(kind: 'game', limit: 3))
+        .listen((page) => shown.add(page.lobbies.map((lobby) => lobby.room).join()));
+    await sim.elapse(10);
+    for (final (rooms, partial) in [('abc', false), ('da', true), ('d', false)]) {
+      final lobbies = [for (final room in rooms.split('')) ListedLobby(room: room)];
+      final page = LobbyPage(watch: 'list1', lobbies: lobbies, partial: partial);
+      sim.socket.push(Push(lobbies: page));
+      await sim.elapse(10);
+    }
+    expect(sim.sent('lobby.list').single.body['partial'], true);
+    expect(shown, ['abc', 'dab', 'd']);
+  });
 }

@@ -1132,7 +1132,7 @@ func (c *Client) Conversations(ctx context.Context, user string, r Conversations
 	return ask[ConversationsReply](ctx, c, call{
 		method: "GET", path: "/v1/users/{id}/conversations",
 		args:  []any{user},
-		query: map[string]any{"before": r.Before, "limit": r.Limit, "hidden": r.Hidden},
+		query: map[string]any{"before": r.Before, "limit": r.Limit, "hidden": r.Hidden, "partial": r.Partial},
 	})
 }
 
@@ -1945,6 +1945,9 @@ type ConversationsRequest struct {
 	Limit int64 `json:"-"`
 	// Return only hidden (archived) conversations, or only others. One of true, false.
 	Hidden string `json:"-"`
+	// Leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has
+	// partial.
+	Partial bool `json:"-"`
 }
 
 // Cooldown is the time for which a user cannot queue after they have declined or left a match. It applies to

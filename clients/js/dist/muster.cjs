@@ -220,6 +220,7 @@ const hasProfiles = (revision) => revision >= 1;
 const hasUnreadVisible = (revision = 0) => revision >= 1;
 const canWatchProfiles = (revision) => revision >= 2;
 const acceptsAge = (revision) => revision >= 3;
+const hasPartialLists = (revision = 0) => revision >= 3;
 const declaredRevision = (strict) => strict ? void 0 : 3;
 const inputId = (ms) => messageId(ms % MINUTE_MS$1 < 1 ? ms + 1 : ms);
 const oldWriteId = (ms) => messageId(ms - ms % MINUTE_MS$1);
@@ -2198,6 +2199,7 @@ var Conversations = class {
 	#loadedOn;
 	#error;
 	#timer;
+	#reloadTimer;
 	constructor(enabled, host) {
 		this.#enabled = enabled;
 		this.#host = host;
@@ -2309,15 +2311,22 @@ var Conversations = class {
 		this.#legacyReads = {};
 	}
 	stop() {
+		clearTimeout(this.#reloadTimer);
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 	}
-	async load(conn, page) {
+	async load(conn, page, tries = 0) {
+		clearTimeout(this.#reloadTimer);
+		let partial = page?.partial;
 		const began = this.#loadAt = ++this.#clock;
 		const current = () => began === this.#loadAt && conn === this.#host.session.conn;
 		const fetchPage = async (before) => {
 			const askedAt = this.#clock;
-			const reply = await conn.call("conversations", { before });
+			const reply = await conn.call("conversations", {
+				before,
+				partial: hasPartialLists(conn.revision) || void 0
+			});
+			partial ||= reply.partial;
 			return current() ? this.#applyPage(reply, askedAt) : 0;
 		};
 		const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
@@ -2343,6 +2352,12 @@ var Conversations = class {
 			return this.#host.retry(conn, asError(error), () => void this.load(conn));
 		}
 		if (!current()) return;
+		if (partial) {
+			this.#loadedOn = void 0;
+			const reload = () => current() && this.load(conn, void 0, tries + 1);
+			this.#reloadTimer = setTimeout(reload, backoff(tries, REFETCH_MS));
+			return this.#changed();
+		}
 		for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
 		[this.#loaded, this.#loadedOn, this.#early] = [
 			true,
@@ -7028,7 +7043,18 @@ var Tickets = class {
 	}
 };
 // src/lobbies.ts
+const DEFAULT_LIMIT = 50;
 const WAITLIST_POLL_MS = 3e3;
+function withEarlierLobbies(page, list) {
+	const listed = page.lobbies ?? [];
+	const earlier = (list.page?.lobbies ?? []).filter(({ room }) => !listed.some((lobby) => lobby.room === room));
+	const lobbies = [...listed, ...earlier].slice(0, list.query.limit || DEFAULT_LIMIT);
+	return {
+		...page,
+		lobbies,
+		total: Math.max(page.total ?? 0, lobbies.length)
+	};
+}
 var Lobbies = class {
 	#muster;
 	#client;
@@ -7153,9 +7179,11 @@ var Lobbies = class {
 	#watchList(conn, watch) {
 		const list = this.#lists.get(watch);
 		if (!list) return;
+		const partial = hasPartialLists(conn.revision) || void 0;
 		conn.call("lobby.list", {
 			...list.query,
-			watch
+			watch,
+			partial
 		}, (page) => this.#showList(watch, page)).catch((error) => {
 			if (!error.retryable) list.error = error;
 			this.checkLists();
@@ -7166,7 +7194,8 @@ var Lobbies = class {
 		const list = this.#lists.get(watch);
 		if (!list) return;
 		[list.shownOn, list.error] = [this.#client.session.conn ?? void 0, void 0];
-		list.show(page);
+		list.page = page.partial ? withEarlierLobbies(page, list) : page;
+		list.show(list.page);
 		this.checkLists();
 	}
 	checkLists() {
@@ -7176,10 +7205,11 @@ var Lobbies = class {
 			for (const list of this.#turnLists) list.setOffline(this.#offline, endedWith);
 		}
 		for (const list of this.#lists.values()) {
-			const { shownOn, error, reported } = list;
+			const { shownOn, page, error, reported } = list;
+			const current = shownOn === session.conn && !page?.partial;
 			const state = stateOf({
 				loaded: !!shownOn,
-				current: shownOn === session.conn,
+				current,
 				error
 			}, endedWith);
 			if (state.status !== reported.status || state.error !== reported.error) list.onStatus?.(list.reported = state);
@@ -7234,7 +7264,7 @@ var Lobbies = class {
 		for (const lobby of this.#lobbies.values()) lobby.detach();
 		for (const list of this.#lists.values()) {
 			if (list.shownOn) list.show({ lobbies: [] });
-			list.shownOn = list.error = void 0;
+			list.shownOn = list.page = list.error = void 0;
 		}
 		for (const list of this.#turnLists) list.reset();
 		this.#tickets.clear();
@@ -9646,9 +9676,12 @@ var FullClient = class extends Client {
 	}
 	declare(conn, plain) {
 		const [fields, apply] = super.declare(conn, plain);
+		const conversations = this.#options.conversations || void 0;
+		const partial_conversations = conversations && hasPartialLists(fields.revision) || void 0;
 		return [{
 			...fields,
-			conversations: this.#options.conversations || void 0,
+			conversations,
+			partial_conversations,
 			outbox: this.#outbox?.declare()
 		}, (part) => {
 			apply(part);

@@ -262,6 +262,8 @@ const hasUnreadVisible = (revision = 0) => revision >= 1;
 const canWatchProfiles = (revision) => revision >= 2;
 /** @internal An older server rejects a strict command with `age_ms`. */
 const acceptsAge = (revision) => revision >= 3;
+/** @internal An older server rejects a strict command with `partial`. */
+const hasPartialLists = (revision = 0) => revision >= 3;
 /** @internal Returns the `revision` for `connect`. A 0.5 server rejects a strict `connect` that has the field. */
 const declaredRevision = (strict) => strict ? void 0 : 3;
 /** @internal Returns the ID of a new write. */
@@ -2459,6 +2461,7 @@ var Conversations = class {
 	#loadedOn;
 	#error;
 	#timer;
+	#reloadTimer;
 	/** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
 	constructor(enabled, host) {
 		this.#enabled = enabled;
@@ -2576,18 +2579,28 @@ var Conversations = class {
 		this.#early = /* @__PURE__ */ new Map();
 		this.#legacyReads = {};
 	}
-	/** Stops the timer of a closed client. */
+	/** Stops the timers of a closed client. */
 	stop() {
+		clearTimeout(this.#reloadTimer);
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 	}
-	/** Loads the whole list. `page` is its first page, if the reply to `connect` had it. */
-	async load(conn, page) {
+	/**
+	* Loads the whole list. `page` is its first page, if the reply to `connect` had it. `tries` counts the earlier loads
+	* that were partial.
+	*/
+	async load(conn, page, tries = 0) {
+		clearTimeout(this.#reloadTimer);
+		let partial = page?.partial;
 		const began = this.#loadAt = ++this.#clock;
 		const current = () => began === this.#loadAt && conn === this.#host.session.conn;
 		const fetchPage = async (before) => {
 			const askedAt = this.#clock;
-			const reply = await conn.call("conversations", { before });
+			const reply = await conn.call("conversations", {
+				before,
+				partial: hasPartialLists(conn.revision) || void 0
+			});
+			partial ||= reply.partial;
 			return current() ? this.#applyPage(reply, askedAt) : 0;
 		};
 		const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
@@ -2613,6 +2626,12 @@ var Conversations = class {
 			return this.#host.retry(conn, asError(error), () => void this.load(conn));
 		}
 		if (!current()) return;
+		if (partial) {
+			this.#loadedOn = void 0;
+			const reload = () => current() && this.load(conn, void 0, tries + 1);
+			this.#reloadTimer = setTimeout(reload, backoff(tries, REFETCH_MS));
+			return this.#changed();
+		}
 		for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
 		[this.#loaded, this.#loadedOn, this.#early] = [
 			true,
@@ -7748,7 +7767,19 @@ var Tickets = class {
 	}
 };
 // src/lobbies.ts
+const DEFAULT_LIMIT = 50;
 const WAITLIST_POLL_MS = 3e3;
+/** Fills a partial page with the lobbies that were shown before, because they may merely be unavailable. */
+function withEarlierLobbies(page, list) {
+	const listed = page.lobbies ?? [];
+	const earlier = (list.page?.lobbies ?? []).filter(({ room }) => !listed.some((lobby) => lobby.room === room));
+	const lobbies = [...listed, ...earlier].slice(0, list.query.limit || DEFAULT_LIMIT);
+	return {
+		...page,
+		lobbies,
+		total: Math.max(page.total ?? 0, lobbies.length)
+	};
+}
 /** Creates, finds and joins lobbies, and tracks the lobbies that this client is in. */
 var Lobbies = class {
 	#muster;
@@ -7891,9 +7922,11 @@ var Lobbies = class {
 	#watchList(conn, watch) {
 		const list = this.#lists.get(watch);
 		if (!list) return;
+		const partial = hasPartialLists(conn.revision) || void 0;
 		conn.call("lobby.list", {
 			...list.query,
-			watch
+			watch,
+			partial
 		}, (page) => this.#showList(watch, page)).catch((error) => {
 			if (!error.retryable) list.error = error;
 			this.checkLists();
@@ -7904,7 +7937,8 @@ var Lobbies = class {
 		const list = this.#lists.get(watch);
 		if (!list) return;
 		[list.shownOn, list.error] = [this.#client.session.conn ?? void 0, void 0];
-		list.show(page);
+		list.page = page.partial ? withEarlierLobbies(page, list) : page;
+		list.show(list.page);
 		this.checkLists();
 	}
 	/** @internal Reports the watched lists whose status has changed. */
@@ -7915,10 +7949,11 @@ var Lobbies = class {
 			for (const list of this.#turnLists) list.setOffline(this.#offline, endedWith);
 		}
 		for (const list of this.#lists.values()) {
-			const { shownOn, error, reported } = list;
+			const { shownOn, page, error, reported } = list;
+			const current = shownOn === session.conn && !page?.partial;
 			const state = stateOf({
 				loaded: !!shownOn,
-				current: shownOn === session.conn,
+				current,
 				error
 			}, endedWith);
 			if (state.status !== reported.status || state.error !== reported.error) list.onStatus?.(list.reported = state);
@@ -7983,7 +8018,7 @@ var Lobbies = class {
 		for (const lobby of this.#lobbies.values()) lobby.detach();
 		for (const list of this.#lists.values()) {
 			if (list.shownOn) list.show({ lobbies: [] });
-			list.shownOn = list.error = void 0;
+			list.shownOn = list.page = list.error = void 0;
 		}
 		for (const list of this.#turnLists) list.reset();
 		this.#tickets.clear();
@@ -10578,9 +10613,12 @@ var FullClient = class extends Client {
 	}
 	declare(conn, plain) {
 		const [fields, apply] = super.declare(conn, plain);
+		const conversations = this.#options.conversations || void 0;
+		const partial_conversations = conversations && hasPartialLists(fields.revision) || void 0;
 		return [{
 			...fields,
-			conversations: this.#options.conversations || void 0,
+			conversations,
+			partial_conversations,
 			outbox: this.#outbox?.declare()
 		}, (part) => {
 			apply(part);

@@ -1047,7 +1047,8 @@ var Operations = class {
 			query: [
 				"before",
 				"limit",
-				"hidden"
+				"hidden",
+				"partial"
 			]
 		}, request, options);
 	}

@@ -1184,6 +1184,11 @@ interface ConversationsRequest {
   limit?: number;
   /** Return only hidden (archived) conversations, or only others. */
   hidden?: "true" | "false";
+  /**
+   * Leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has
+   * partial.
+   */
+  partial?: boolean;
 }
 /**
  * Cooldown is the time for which a user cannot queue after they have declined or left a match. It applies to

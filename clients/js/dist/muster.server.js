@@ -1024,7 +1024,8 @@ var Operations = class {
 			query: [
 				"before",
 				"limit",
-				"hidden"
+				"hidden",
+				"partial"
 			]
 		}, request, options);
 	}

@@ -3,8 +3,9 @@ import type { Conn } from "./conn.js";
 import type { DurableQueue } from "./durable.js";
 import { isMessage, outdatedBy, withFields } from "./entries.js";
 import { type MusterError, asError } from "./error.js";
-import { hasUnreadVisible } from "./legacy.js";
+import { hasPartialLists, hasUnreadVisible } from "./legacy.js";
 import type { Logs } from "./logs.js";
+import { backoff } from "./retry.js";
 import { patched } from "./seats.js";
 import type { Session } from "./session.js";
 import type { Progress } from "./statuses.js";
@@ -110,6 +111,7 @@ export class Conversations {
   #loadedOn: Conn | undefined;
   #error: MusterError | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
+  #reloadTimer: ReturnType<typeof setTimeout> | undefined; // runs while the list is partial
 
   /** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
   constructor(enabled: boolean, host: ConversationHost) {
@@ -202,21 +204,28 @@ export class Conversations {
     this.#early = new Map();
     this.#legacyReads = {};
   }
-  /** Stops the timer of a closed client. */
+  /** Stops the timers of a closed client. */
   stop(): void {
+    clearTimeout(this.#reloadTimer);
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }
 
   // Loading.
 
-  /** Loads the whole list. `page` is its first page, if the reply to `connect` had it. */
-  async load(conn: Conn, page?: wire.ConversationsReply): Promise<void> {
+  /**
+   * Loads the whole list. `page` is its first page, if the reply to `connect` had it. `tries` counts the earlier loads
+   * that were partial.
+   */
+  async load(conn: Conn, page?: wire.ConversationsReply, tries = 0): Promise<void> {
+    clearTimeout(this.#reloadTimer);
+    let partial = page?.partial;
     const began = (this.#loadAt = ++this.#clock);
     const current = () => began === this.#loadAt && conn === this.#host.session.conn;
     const fetchPage = async (before?: number) => {
       const askedAt = this.#clock;
-      const reply = await conn.call("conversations", { before });
+      const reply = await conn.call("conversations", { before, partial: hasPartialLists(conn.revision) || undefined });
+      partial ||= reply.partial;
       return current() ? this.#applyPage(reply, askedAt) : 0;
     };
     const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
@@ -242,6 +251,12 @@ export class Conversations {
       return this.#host.retry(conn, asError(error), () => void this.load(conn));
     }
     if (!current()) return;
+    if (partial) {
+      this.#loadedOn = undefined;
+      const reload = () => current() && this.load(conn, undefined, tries + 1);
+      this.#reloadTimer = setTimeout(reload, backoff(tries, REFETCH_MS));
+      return this.#changed();
+    }
     for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
     [this.#loaded, this.#loadedOn, this.#early] = [true, conn, undefined];
     this.#legacyReads = {};

@@ -8,7 +8,7 @@ import { MusterError, asError } from "./error.js";
 import type { Host, LobbyChat } from "./host.js";
 import { DEFAULT_APP, type Identity, NOBODY, changeBetween } from "./identity.js";
 import { IdentityStore } from "./identitystore.js";
-import { reasonOf } from "./legacy.js";
+import { hasPartialLists, reasonOf } from "./legacy.js";
 import { Lobbies } from "./lobbies.js";
 import type { FileWatch } from "./media.js";
 import { loadOccupants } from "./occupants.js";
@@ -485,8 +485,10 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   }
   override declare(conn: Conn, plain: boolean): Declaration {
     const [fields, apply] = super.declare(conn, plain);
+    const conversations = this.#options.conversations || undefined;
+    const partial_conversations = (conversations && hasPartialLists(fields.revision)) || undefined;
     return [
-      { ...fields, conversations: this.#options.conversations || undefined, outbox: this.#outbox?.declare() },
+      { ...fields, conversations, partial_conversations, outbox: this.#outbox?.declare() },
       (part) => {
         apply(part);
         if (part.outbox) this.#outbox?.take(part.outbox, conn);

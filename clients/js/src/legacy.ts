@@ -21,6 +21,8 @@ export const canWatchProfiles = (revision: number): boolean => revision >= 2;
 export const canSearchMembers = (revision: number): boolean => revision >= 2;
 /** @internal An older server rejects a strict command with `age_ms`. */
 export const acceptsAge = (revision: number): boolean => revision >= 3;
+/** @internal An older server rejects a strict command with `partial`. */
+export const hasPartialLists = (revision = 0): boolean => revision >= 3;
 
 /** @internal Returns the `revision` for `connect`. A 0.5 server rejects a strict `connect` that has the field. */
 export const declaredRevision = (strict?: boolean): number | undefined => (strict ? undefined : REVISION);

@@ -1,6 +1,7 @@
 import type { Conn } from "./conn.js";
 import { MusterError } from "./error.js";
 import type { Host, LobbyChat } from "./host.js";
+import { hasPartialLists } from "./legacy.js";
 import { Lobby } from "./lobby.js";
 import type { CreateOptions, JoinOptions } from "./options.js";
 import { type ListView, PagedList } from "./pages.js";
@@ -11,6 +12,7 @@ import { type Progress, type ViewState, stateOf } from "./statuses.js";
 import { Tickets } from "./tickets.js";
 import type * as wire from "./wire.js";
 
+const DEFAULT_LIMIT = 50; // of a page of lobbies
 const WAITLIST_POLL_MS = 3_000; // how often to poll a waitlist; a free seat is held for 15 s
 
 /** Selects the lobbies to list. See LobbyList in docs/reference/protocol/lobbies.md. */
@@ -29,7 +31,16 @@ interface WatchedList {
   reported: ViewState;
   /** The connection on which the last page arrived. */
   shownOn?: Conn | undefined;
+  page?: wire.LobbyPage | undefined;
   error?: MusterError | undefined;
+}
+
+/** Fills a partial page with the lobbies that were shown before, because they may merely be unavailable. */
+function withEarlierLobbies(page: wire.LobbyPage, list: WatchedList): wire.LobbyPage {
+  const listed = page.lobbies ?? [];
+  const earlier = (list.page?.lobbies ?? []).filter(({ room }) => !listed.some((lobby) => lobby.room === room));
+  const lobbies = [...listed, ...earlier].slice(0, list.query.limit || DEFAULT_LIMIT);
+  return { ...page, lobbies, total: Math.max(page.total ?? 0, lobbies.length) };
 }
 
 /** Creates, finds and joins lobbies, and tracks the lobbies that this client is in. */
@@ -151,8 +162,9 @@ export class Lobbies<Body = unknown> {
   #watchList(conn: Conn, watch: string): void {
     const list = this.#lists.get(watch);
     if (!list) return;
+    const partial = hasPartialLists(conn.revision) || undefined;
     conn
-      .call("lobby.list", { ...list.query, watch }, (page) => this.#showList(watch, page))
+      .call("lobby.list", { ...list.query, watch, partial }, (page) => this.#showList(watch, page))
       .catch((error) => {
         if (!error.retryable) list.error = error;
         this.checkLists();
@@ -163,7 +175,8 @@ export class Lobbies<Body = unknown> {
     const list = this.#lists.get(watch);
     if (!list) return;
     [list.shownOn, list.error] = [this.#client.session.conn ?? undefined, undefined];
-    list.show(page);
+    list.page = page.partial ? withEarlierLobbies(page, list) : page;
+    list.show(list.page);
     this.checkLists();
   }
   /** @internal Reports the watched lists whose status has changed. */
@@ -174,8 +187,9 @@ export class Lobbies<Body = unknown> {
       for (const list of this.#turnLists) list.setOffline(this.#offline, endedWith);
     }
     for (const list of this.#lists.values()) {
-      const { shownOn, error, reported } = list;
-      const state = stateOf({ loaded: !!shownOn, current: shownOn === session.conn, error }, endedWith);
+      const { shownOn, page, error, reported } = list;
+      const current = shownOn === session.conn && !page?.partial;
+      const state = stateOf({ loaded: !!shownOn, current, error }, endedWith);
       if (state.status !== reported.status || state.error !== reported.error) list.onStatus?.((list.reported = state));
     }
   }
@@ -239,7 +253,7 @@ export class Lobbies<Body = unknown> {
     for (const lobby of this.#lobbies.values()) lobby.detach();
     for (const list of this.#lists.values()) {
       if (list.shownOn) list.show({ lobbies: [] }); // the list depends on who is asking
-      list.shownOn = list.error = undefined;
+      list.shownOn = list.page = list.error = undefined;
     }
     for (const list of this.#turnLists) list.reset();
     this.#tickets.clear();

@@ -284,3 +284,17 @@ test("a ticket is told as it stands: no late answer takes a push back, and no lo
   assert.deepEqual(states, ["matched", "waiting", "ended"]);
   assert.deepEqual(asked(await again(socket, {}), "lobby.mine"), []);
 });
+
+test("a partial page keeps the lobbies that were shown, and is stale until a complete one arrives", async () => {
+  const [m, pages, statuses] = [client(), [], []];
+  const show = (page) => pages.push(page.lobbies.map(({ room }) => room).join(""));
+  m.lobbies.watch({ kind: "game", limit: 3 }, show, ({ status }) => statuses.push(status));
+  const socket = await up(m, { revision: 3 });
+  const lobbies = (rooms) => [...rooms].map((room) => ({ room }));
+  await reply(socket, "lobby.list", { lobbies: lobbies("abc") });
+  const [{ watch, partial }] = asked(socket, "lobby.list");
+  socket.say({ push: { lobbies: { watch, partial: true } } });
+  socket.say({ push: { lobbies: { watch, lobbies: lobbies("da"), partial: true } } });
+  socket.say({ push: { lobbies: { watch, lobbies: lobbies("d") } } });
+  assert.deepEqual([partial, pages, statuses], [true, ["abc", "abc", "dab", "d"], ["ready", "stale", "ready"]]);
+});

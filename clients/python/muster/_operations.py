@@ -1932,6 +1932,7 @@ class Operations(ABC):
         before: int | None = None,
         limit: int | None = None,
         hidden: Literal["true", "false"] | None = None,
+        partial: bool | None = None,
     ) -> t.ConversationsReply:
         """
         List a user's conversations. Returns the persistent rooms that the user is a member of, with unread counts,
@@ -1940,8 +1941,10 @@ class Operations(ABC):
         the next page, pass the at value of the last conversation that you have.
         :param limit: The number of conversations in a page.
         :param hidden: Return only hidden (archived) conversations, or only others.
+        :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
+        reply then has partial.
         """
-        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden})))
+        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial})))
 
     def conversation(
         self,
@@ -4296,6 +4299,7 @@ class AsyncOperations(ABC):
         before: int | None = None,
         limit: int | None = None,
         hidden: Literal["true", "false"] | None = None,
+        partial: bool | None = None,
     ) -> t.ConversationsReply:
         """
         List a user's conversations. Returns the persistent rooms that the user is a member of, with unread counts,
@@ -4304,8 +4308,10 @@ class AsyncOperations(ABC):
         the next page, pass the at value of the last conversation that you have.
         :param limit: The number of conversations in a page.
         :param hidden: Return only hidden (archived) conversations, or only others.
+        :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
+        reply then has partial.
         """
-        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden})))
+        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial})))
 
     async def conversation(
         self,

@@ -21,35 +21,47 @@ var NoTickets = conn.NewFlag()
 // Conversations collects the state of a user's conversations for a reply. The user's list supplies the rooms and their
 // settings, and each room's shard adds the rest.
 type Conversations struct {
-	gather *hub.Gather
-	mu     sync.Mutex
-	byRoom map[string]*wire.Conversation // an entry has an epoch once its room has answered
-	err    *wire.Error
+	gather       *hub.Gather
+	allowPartial bool
+
+	mu      sync.Mutex
+	byRoom  map[string]*wire.Conversation // an entry has an epoch once its room has answered
+	partial bool
+	err     *wire.Error
 }
 
-// merge adds one shard's answer, which is nil if there was none.
-func (c *Conversations) merge(states []*wire.Conversation) {
+// merge adds one shard's answer about some rooms, which is nil if there was none.
+func (c *Conversations) merge(ids []string, states []*wire.Conversation) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	request.Stand(c.byRoom, states)
-	if states == nil {
+	switch {
+	case states != nil:
+		request.Stand(c.byRoom, states)
+	case c.allowPartial:
+		c.partial = true
+		for _, id := range ids {
+			delete(c.byRoom, id)
+		}
+	default:
 		c.err = wire.CodeMoving.Error("", request.RetryDelay)
 	}
 }
 
-// Page returns one page of the conversations once they are gathered. It returns nil if c is nil or incomplete.
+// Page returns one page of the conversations once they are gathered. It returns nil if c is nil or has failed.
 func (c *Conversations) Page(m *wire.Conversations) *wire.ConversationsReply {
 	if c == nil || c.err != nil {
 		return nil
 	}
-	return request.Page(m, c.byRoom)
+	page := request.Page(m, c.byRoom)
+	page.Partial = c.partial
+	return page
 }
 
 // ConversationsCommand runs the command conversations.
 func (sv *Service) ConversationsCommand(s *conn.Socket, c *wire.Command) *request.Fault {
 	g := &hub.Gather{Socket: s}
 	g.Add()
-	list := sv.FollowConversations(g)
+	list := sv.FollowConversations(g, c.GetConversations().Partial)
 	g.Then = func() {
 		if list.err != nil {
 			s.Reject(c.Id, list.err)
@@ -62,9 +74,10 @@ func (sv *Service) ConversationsCommand(s *conn.Socket, c *wire.Command) *reques
 	return nil
 }
 
-// FollowConversations makes g's socket follow its user's conversations from now on. g waits for their state.
-func (sv *Service) FollowConversations(g *hub.Gather) *Conversations {
-	list := &Conversations{gather: g}
+// FollowConversations makes g's socket follow its user's conversations from now on. g waits for their state. With
+// allowPartial, it does not wait for a shard that has no leader. The next leader pushes that shard's conversations.
+func (sv *Service) FollowConversations(g *hub.Gather, allowPartial bool) *Conversations {
+	list := &Conversations{gather: g, allowPartial: allowPartial}
 	g.Socket.Set(followsConversations, true)
 	g.Add()
 	sv.fetchList(g.Socket, func(all []*wire.Conversation, err *wire.Error) {

@@ -161,16 +161,20 @@ func (sv *Service) follow(s *conn.Socket, ids []string, list *Conversations, onl
 }
 
 func (sv *Service) requestFollow(shard uint32, s *conn.Socket, ids []string, list *Conversations) {
+	call := sv.hub.Call
 	if list != nil {
 		list.gather.Add()
+		if list.allowPartial {
+			call = sv.hub.CallNow
+		}
 	}
 	m := &link.Follow{App: s.User.Key.App, User: s.User.Key.ID, Rooms: ids}
-	sv.hub.Call(shard, &link.Up{Body: &link.Up_Follow{Follow: m}}, nil, func(d *link.Down) {
+	call(shard, &link.Up{Body: &link.Up_Follow{Follow: m}}, nil, func(d *link.Down) {
 		states := d.GetFollowing().GetPush().GetConversations()
 		sv.admitFollower(shard, s, states)
 		switch {
 		case list != nil:
-			list.merge(states)
+			list.merge(ids, states)
 			list.gather.Done(sv.hub)
 		case !s.Is(followsConversations):
 		case states != nil:

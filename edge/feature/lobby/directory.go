@@ -32,16 +32,23 @@ func queryOf(m *wire.LobbyList) *wire.LobbyList {
 	return m
 }
 
-// List requests one page of a lobby list.
+// List requests one page of a lobby list. If the page may be partial, it is empty while the directory is unreachable.
 func (call Directory) List(app string, m *wire.LobbyList) *link.Down {
 	list := &link.Find{What: &link.Find_List{List: queryOf(m)}}
-	return call.find(request.Caller{App: app}, link.ListShard(app, m.Kind), list)
+	d := call.find(request.Caller{App: app}, link.ListShard(app, m.Kind), list)
+	if m.Partial && d.GetAnswer().Code == link.Code_MOVING {
+		empty := &link.Found{Page: &wire.LobbyPage{Partial: true}}
+		return &link.Down{Body: &link.Down_Answer{Answer: &link.Answer{Found: empty}}}
+	}
+	return d
 }
 
 // Page returns the page in a response to List, labelled with the name of a watch. Its lobbies must not be modified.
 func Page(d *link.Down, watch string) *wire.LobbyPage {
 	p := d.GetAnswer().GetFound().GetPage()
-	return &wire.LobbyPage{Lobbies: p.GetLobbies(), Total: p.GetTotal(), Next: p.GetNext(), Watch: watch}
+	return &wire.LobbyPage{
+		Lobbies: p.GetLobbies(), Total: p.GetTotal(), Next: p.GetNext(), Partial: p.GetPartial(), Watch: watch,
+	}
 }
 
 // locate finds the room for a join by code, by friend or by quick join. If a quick join already names a room, that

@@ -30,6 +30,7 @@ type Lists struct {
 	Watched, Pushed atomic.Int64 // current watches, and pages pushed so far
 
 	directory Directory
+	immediate Directory // does not wait for a shard to get a leader
 	done      <-chan struct{}
 
 	mu       sync.Mutex
@@ -58,10 +59,11 @@ type listWatch struct {
 }
 
 // NewLists returns an empty set of lists. Polling stops when done is closed.
-func NewLists(directory Directory, done <-chan struct{}) *Lists {
+func NewLists(directory Directory, callNow func(*link.Up) *link.Down, done <-chan struct{}) *Lists {
 	return &Lists{
 		directory: directory, done: done,
-		byQuery: map[listKey]map[*listWatch]bool{}, bySocket: map[*conn.Socket]map[string]*listWatch{},
+		immediate: func(up *link.Up) (*link.Down, error) { return callNow(up), nil },
+		byQuery:   map[listKey]map[*listWatch]bool{}, bySocket: map[*conn.Socket]map[string]*listWatch{},
 	}
 }
 
@@ -74,7 +76,11 @@ func (l *Lists) List(s *conn.Socket, c *wire.Command) *wire.Error {
 	}
 	var d *link.Down
 	if !m.End {
-		d = l.directory.List(app, m)
+		directory := l.directory
+		if m.Partial {
+			directory = l.immediate
+		}
+		d = directory.List(app, m)
 		s.ChargeWork(d.Work())
 	}
 	if err := request.Refusal(d, request.SocketError); err != nil {

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"maps"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -64,13 +65,17 @@ func (r *Run) ListConversations(from request.Caller) {
 		}
 		r.gatherSummaries(from, listed, func(summaries []*wire.Conversation) {
 			request.Stand(byRoom, summaries)
+			members := len(byRoom)
+			maps.DeleteFunc(byRoom, func(_ string, c *wire.Conversation) bool { return c.Epoch == "" }) // unanswered
 			page := request.Page(r.Command.GetConversations(), byRoom)
+			page.Partial = len(byRoom) < members
 			r.Transport.Finish(&wire.Reply{Body: &wire.Reply_Conversations{Conversations: page}}, nil)
 		})
 	})
 }
 
-// gatherSummaries reads the state of a user's conversations from their rooms' shards, which activates no room.
+// gatherSummaries reads the state of a user's conversations from their rooms' shards, which activates no room. A
+// shard that does not answer fails the command, unless that allows a partial list.
 func (r *Run) gatherSummaries(from request.Caller, listed []*wire.Conversation, then func([]*wire.Conversation)) {
 	var byShard [link.Shards]*link.Follow
 	var queries []*link.Up
@@ -86,7 +91,7 @@ func (r *Run) gatherSummaries(from request.Caller, listed []*wire.Conversation, 
 		var summaries []*wire.Conversation
 		for _, d := range responses {
 			f := d.GetFollowing()
-			if f.GetPush() == nil {
+			if f.GetPush() == nil && !r.Command.GetConversations().GetPartial() {
 				r.Transport.Finish(nil, request.SocketError(cmp.Or(f.GetCode(), link.Code_MOVING), f.GetMessage()))
 				return
 			}

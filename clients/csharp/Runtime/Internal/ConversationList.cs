@@ -26,6 +26,9 @@ namespace Muster.Internal {
 		readonly HashSet<string> pushedReplyCounts = new HashSet<string>(); // on this connection
 		IReadOnlyList<Conversation> sorted;
 		bool listing, throttled, showing;
+		bool isPartial; // a page of the current listing was
+		int partialListings; // since the last connect
+		Wait relisting;
 
 		public ConversationList(MusterClient client) { this.client = client; }
 
@@ -70,6 +73,9 @@ namespace Muster.Internal {
 			pushedSettings.Clear();
 			pushedReplyCounts.Clear();
 			listing = client.Options.Conversations;
+			isPartial = false;
+			partialListings = 0;
+			relisting?.Stop();
 			if (!listing) client.Rooms.Saved.Clear(); // nothing shows what they have missed
 			if (page != null) Take(link, page);
 			else if (listing) RequestPage(link, 0);
@@ -78,7 +84,8 @@ namespace Muster.Internal {
 			FetchStale();
 		}
 
-		void RequestPage(Link link, ulong before) => link.Call(new Conversations { Before = before },
+		void RequestPage(Link link, ulong before) => link.Call(
+			new Conversations { Before = before, Partial = client.Session.Revision >= Legacy.PartialRevision },
 			page => Take(link, page), error => {
 				if (!error.Retryable && link == client.Session.Link) Empty(error);
 				client.Session.RetryOrReport(link, error, () => RequestPage(link, before));
@@ -88,10 +95,15 @@ namespace Muster.Internal {
 			foreach (var c in page.Conversations.Concat(page.Pinned)) {
 				Apply(c, c.Settings ?? new ConversationSettings());
 			}
-			var complete = !page.More || page.Conversations.Count == 0;
-			State.Load(complete ? link : null);
-			if (!complete) {
+			isPartial |= page.Partial;
+			var more = page.More && page.Conversations.Count > 0;
+			State.Load(more || isPartial ? null : link);
+			if (more) {
 				RequestPage(link, page.Conversations.Last().At);
+				return;
+			}
+			if (isPartial) {
+				ListAgainLater(link);
 				return;
 			}
 			listing = false;
@@ -100,6 +112,14 @@ namespace Muster.Internal {
 			// Conversations that moved to the top during the load are on no page.
 			foreach (var room in early.Keys.ToList()) Refresh(room);
 			Changed();
+		}
+
+		/// <summary>Keeps the rows that a partial list lacks, and stays stale until a list is complete.</summary>
+		void ListAgainLater(Link link) {
+			isPartial = false;
+			relisting = client.Loop.After(client.Loop.Backoff(partialListings++, RefreshMs), () => {
+				if (link == client.Session.Link) RequestPage(link, 0);
+			});
 		}
 
 		public void Push(Conversation c) {

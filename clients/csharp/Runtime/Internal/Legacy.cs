@@ -14,6 +14,7 @@ namespace Muster.Internal {
 		public const uint UnreadVisibleRevision = 1; // an older server reports only one unread count
 		public const uint ReloadRevision = 1; // an older server names no outdated entries, and pushes no conversation
 		public const uint AgeRevision = 3; // an older server rejects a strict command with age_ms
+		public const uint PartialRevision = 3; // an older server rejects a strict command that allows a partial list
 
 		/// <summary>Returns Connect.Revision. A 0.5 server rejects a strict connect that has the field.</summary>
 		public static uint DeclaredRevision(bool strict) => strict ? 0 : Revision;

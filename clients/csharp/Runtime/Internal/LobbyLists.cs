@@ -1,14 +1,18 @@
 namespace Muster.Internal {
 	using System;
 	using System.Collections.Generic;
+	using System.Linq;
 
 	/// <summary>The lobby lists that the application watches.</summary>
 	sealed class LobbyLists {
+		const uint DefaultLimit = 50;
+
 		sealed class Watched : IDisposable {
 			public LobbyLists Owner;
 			public LobbyList Query;
 			public Action<LobbyPage> Show;
 			public Action<ViewStatus, MusterException> ShowStatus;
+			public List<ListedLobby> Shown = new List<ListedLobby>();
 			public readonly Freshness State = new Freshness();
 
 			public void Dispose() {
@@ -59,17 +63,31 @@ namespace Muster.Internal {
 			lists.Find(list.Query.Watch)?.ShowStatus?.Invoke(list.State.Status(Session), list.State.Error(Session)));
 
 		public void Take(string name, LobbyPage page) {
-			lists.Find(name)?.State.Load(Session.Link);
+			var list = lists.Find(name);
+			if (list == null) return;
+			if (page.Partial) KeepEarlierLobbies(page, list);
+			list.Shown = page.Lobbies.ToList();
+			list.State.Load(page.Partial ? null : Session.Link);
 			client.Raise(() => lists.Find(name)?.Show(page));
+		}
+
+		/// <summary>Fills a partial page with the lobbies shown before, which may merely be unavailable.</summary>
+		static void KeepEarlierLobbies(LobbyPage page, Watched list) {
+			var limit = list.Query.Limit > 0 ? list.Query.Limit : DefaultLimit;
+			var earlier = list.Shown.Where(lobby => page.Lobbies.All(listed => listed.Room != lobby.Room));
+			page.Lobbies = page.Lobbies.Concat(earlier).Take((int)limit).ToList();
+			page.Total = Math.Max(page.Total, (uint)page.Lobbies.Count);
 		}
 
 		void Empty(Watched list, MusterException failure) {
 			if (list.State.HasData) client.Loop.Post(() => lists.Find(list.Query.Watch)?.Show(new LobbyPage()));
+			list.Shown.Clear();
 			list.State.Clear(failure);
 		}
 
 		void Request(Link link, Watched list) {
 			if (!lists.ContainsKey(list.Query.Watch)) return;
+			list.Query.Partial = Session.Revision >= Legacy.PartialRevision;
 			link?.Call(list.Query, page => Take(list.Query.Watch, page), error => {
 				if (!error.Retryable && link == Session.Link) Empty(list, error);
 				Session.RetryOrReport(link, error, () => Request(link, list));

@@ -751,7 +751,7 @@ export abstract class Operations {
    * most recently active first.
    */
   conversations(user: string, request?: ConversationsRequest, options?: CallOptions): Promise<ConversationsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "limit", "hidden"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "limit", "hidden", "partial"] }, request, options);
   }
 
   /** Change a user's settings for a conversation. */
@@ -1579,6 +1579,11 @@ export interface ConversationsRequest {
   limit?: number;
   /** Return only hidden (archived) conversations, or only others. */
   hidden?: "true" | "false";
+  /**
+   * Leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has
+   * partial.
+   */
+  partial?: boolean;
 }
 
 /**

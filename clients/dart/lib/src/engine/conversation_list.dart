@@ -7,6 +7,7 @@ import '../message.dart';
 import '../snapshots.dart';
 import '../wire.g.dart';
 import 'engine.dart';
+import 'legacy.dart';
 import 'link.dart';
 import 'scheduler.dart';
 import 'views.dart';
@@ -34,7 +35,9 @@ final class ConversationList {
   final _pushedSettings = <String, ConversationSettings>{};
   final _pushedReplyCounts = <String>{};
   bool _isListing = false;
-  Alarm? _refreshPause;
+  bool _isPartial = false; // a page of the current listing was
+  int _partialListings = 0;
+  Alarm? _refreshPause, _relisting;
 
   late final live = Computed(() => List<Conversation>.unmodifiable(_rows.values.toList()..sort(_compare)));
 
@@ -88,6 +91,9 @@ final class ConversationList {
     _pushedReplyCounts.clear();
     _isListing = _engine.options.conversations;
     _isLoaded |= !_isListing;
+    _isPartial = false;
+    _partialListings = 0;
+    _relisting?.cancel();
     if (_isListing) firstPage == null ? _requestPage(link, 0) : _takePage(link, firstPage);
     final reads = {..._postponedReads};
     _postponedReads.clear();
@@ -96,7 +102,7 @@ final class ConversationList {
   }
 
   void _requestPage(Link link, int before) => link.call(
-    Conversations(before: before),
+    Conversations(before: before, partial: _engine.session.revision >= partialRevision),
     onReply: (page) => _takePage(link, page),
     onError: (error) {
       if (!error.retryable) {
@@ -117,7 +123,9 @@ final class ConversationList {
     for (final conversation in [...page.conversations, ...page.pinned]) {
       _put(conversation, conversation.settings ?? const ConversationSettings());
     }
+    _isPartial |= page.partial;
     if (page.more && page.conversations.isNotEmpty) return _requestPage(link, page.conversations.last.at);
+    if (_isPartial) return _listAgainLater(link);
     _isListing = false;
     _isLoaded = true;
     _engine.views.changed();
@@ -125,6 +133,15 @@ final class ConversationList {
     _rows.keys.where((room) => !_listed.contains(room) && !_pushedEarly.containsKey(room)).toList().forEach(_drop);
     // Those that moved to the top meanwhile are on no page.
     _pushedEarly.keys.toList().forEach(refresh);
+  }
+
+  /// Keeps the rows that a partial list lacks, and stays stale until a list is complete.
+  void _listAgainLater(Link link) {
+    _isPartial = false;
+    _engine.views.changed();
+    _relisting = _engine.scheduler.after(_engine.scheduler.backoff(_partialListings++, _refreshIntervalMs), () {
+      if (link == _engine.session.link) _requestPage(link, 0);
+    });
   }
 
   void pushed(Conversation conversation) {

@@ -210,6 +210,7 @@ final class Engine {
       revision: declaredRevision(strict: options.strict),
       client: 'muster.dart',
       conversations: options.conversations,
+      partialConversations: options.conversations && declaredRevision(strict: options.strict) >= partialRevision,
       outbox: outbox?.position,
       rooms: withRooms ? rooms.declare() : const [],
     ),

@@ -16,6 +16,9 @@ const reloadRevision = 1;
 /// An older server rejects a strict command with `age_ms`.
 const ageRevision = 3;
 
+/// An older server rejects a strict command that allows a partial list.
+const partialRevision = 3;
+
 /// Returns the revision for `connect`. A 0.5 server rejects a strict `connect` that has the field.
 int declaredRevision({required bool strict}) => strict ? 0 : _revision;
 

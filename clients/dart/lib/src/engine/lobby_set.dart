@@ -1,4 +1,5 @@
 import 'dart:async';
+import 'dart:math';
 
 import '../errors.dart';
 import '../live.dart';
@@ -6,12 +7,15 @@ import '../wire.g.dart';
 import 'encoding.dart';
 import 'engine.dart';
 import 'joined_lobby.dart';
+import 'legacy.dart';
 import 'link.dart';
 import 'views.dart';
 
 /// A lobby list that the server keeps current while it has listeners.
 final class WatchedList {
   WatchedList._(this._request);
+
+  static const _defaultLimit = 50;
 
   final LobbyList _request;
   late final Computed<LobbyPage?> live;
@@ -24,12 +28,21 @@ final class WatchedList {
   Freshness get freshness => (isLoaded: _page != null, isCurrent: _isCurrent, error: _error);
 
   void _show(LobbyPage? page, [MusterException? error]) {
+    if (page != null && page.partial) page = _withEarlierLobbies(page);
     _page = page;
     _error = error;
-    _isCurrent = page != null;
+    _isCurrent = page != null && !page.partial;
     live.changed();
     if (page != null) _onPage?.call(page);
     if (error != null) _onError?.call(error);
+  }
+
+  /// Fills a partial page with the lobbies that were shown before, because they may merely be unavailable.
+  LobbyPage _withEarlierLobbies(LobbyPage page) {
+    final listed = {for (final lobby in page.lobbies) lobby.room};
+    final earlier = _page?.lobbies.where((lobby) => !listed.contains(lobby.room));
+    final lobbies = [...page.lobbies, ...?earlier].take(_request.limit > 0 ? _request.limit : _defaultLimit).toList();
+    return page.copyWith(lobbies: lobbies, total: max(page.total, lobbies.length));
   }
 }
 
@@ -109,7 +122,7 @@ final class LobbySet {
   void _subscribe(Link link, String name) {
     if (_lists[name] case final list?) {
       link.call(
-        list._request.copyWith(watch: name),
+        list._request.copyWith(watch: name, partial: _engine.session.revision >= partialRevision),
         onReply: (page) => _lists[name]?._show(page.copyWith(watch: name)),
         onError: (error) {
           if (error.retryable) return _engine.session.retryOrReport(link, error, () => _subscribe(link, name));
