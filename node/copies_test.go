@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,13 +25,13 @@ func roomInEveryShard() (rooms [link.Shards]string) {
 	return rooms
 }
 
-// awaitSurvival waits until no shard needs to move, and the cluster and the node's metric report a number of nodes.
-func awaitSurvival(t *testing.T, n *node.Node, nodes int) (doc node.ClusterDoc) {
+// awaitSurvival waits until no shard needs to move, the cluster reports a summary, and the metric a number of nodes.
+func awaitSurvival(t *testing.T, n *node.Node, summary string, nodes int) (doc node.ClusterDoc) {
 	t.Helper()
 	wait.UntilNoError(t, 5*time.Minute, "the cluster has settled", func() error {
 		doc = node.ClusterDoc{}
 		good(t, json.Unmarshal([]byte(runStep(t, n, "", "GET /v1/cluster ")), &doc))
-		if doc.Survives.Nodes != nodes || doc.Progress != nil {
+		if doc.Survives.Summary != summary || doc.Progress != nil {
 			return fmt.Errorf("it survives %s; progress: %+v", doc.Survives.Summary, doc.Progress)
 		}
 		return nil
@@ -57,7 +58,7 @@ func TestFiveCopiesSurviveTwoNodes(t *testing.T) {
 
 	wantReply(t, sendStep(t, survivor, "POST /v1/cluster/copies?count=4"), "BAD_REQUEST")
 	wantReply(t, sendStep(t, survivor, "POST /v1/cluster/copies?count=5"), "204")
-	awaitSurvival(t, survivor, 2)
+	awaitSurvival(t, survivor, "two nodes, but not a zone", 2)
 	nodes[0].Kill() // it created the cluster, so it probably leads the meta group
 	nodes[1].Kill()
 
@@ -67,8 +68,39 @@ func TestFiveCopiesSurviveTwoNodes(t *testing.T) {
 		wantReply(t, history, "with three copies")
 		wantReply(t, history, "without two nodes")
 	}
-	if doc := awaitSurvival(t, survivor, 0); doc.Copies != 5 {
+	if doc := awaitSurvival(t, survivor, "no node", 0); doc.Copies != 5 {
 		t.Errorf("the cluster is set to %d copies", doc.Copies)
+	}
+}
+
+// The largest zone creates the cluster, holds most of its nodes, and fails.
+//
+//muster:tier more
+//muster:race release runs a whole cluster in one process
+func TestLargestZoneCanBeLost(t *testing.T) {
+	t.Parallel()
+	cfg := node.Config{Bind: "127.0.0.1", APIKey: []string{backendKey}}
+	var nodes node.Cluster
+	defer func() { nodes.Stop() }()
+	for i, zone := range []string{"a", "a", "a", "b", "c"} {
+		cfg.NodeName, cfg.Zone = fmt.Sprint("n", i+1), zone
+		nodes = append(nodes, must(node.Start(t.Context(), cfg)))
+		cfg.Join = []string{nodes[0].Gossip()}
+	}
+	awaitSurvival(t, nodes[4], "one node, or a zone", 1)
+	for _, n := range nodes[:3] {
+		n.Kill()
+	}
+
+	wait.Until(t, "the lost nodes are down and have a verdict", func() bool {
+		doc := runStep(t, nodes[4], "", "GET /v1/cluster ")
+		return strings.Count(doc, `"state":"down"`) == 3 && strings.Count(doc, `"cause":"unreachable"`) == 3
+	})
+	for _, n := range nodes[3:] {
+		good(t, n.Ready(patient(t)))
+	}
+	for _, room := range roomInEveryShard() {
+		runStep(t, nodes[3], "", fmt.Sprintf(`POST /v1/rooms {"room":%q,"members":["ann"]}`, room))
 	}
 }
 

@@ -74,15 +74,17 @@ const (
 // evidence is what the director knows at one moment.
 type evidence struct {
 	cores []string
+	down  []string // the core nodes that the meta group lists as down
 	nodes []*subject
 	bugs  bugs
 }
 
+// majority returns how many witnesses a verdict needs. One is enough only if the cluster has no other core node.
 func (e *evidence) majority() int {
 	if e.bugs.oneWitness {
 		return 1
 	}
-	return len(e.cores)/2 + 1
+	return max((len(e.cores)-len(e.down))/2+1, min(len(e.cores), 2))
 }
 
 // subject is a node's newest process, as its witnesses see it.
@@ -158,6 +160,7 @@ func median[V cmp.Ordered](nodes []*subject, value func(*subject) V) (zero V) {
 func (e *evidence) others(s *subject, path Path, core bool) []*subject {
 	return slices.DeleteFunc(slices.Clone(e.nodes), func(other *subject) bool {
 		absent := other.Leaving || other.previous.Symptom == Unreachable || len(other.seen[path]) == 0
+		absent = absent || slices.Contains(e.down, other.name)
 		return other == s || other.Core != core || absent || e.bugs.absoluteLimits
 	})
 }

@@ -17,7 +17,8 @@
 //
 // # Invariants
 //
-//   - A verdict needs a majority of the core nodes as witnesses. One cut link or one sick observer convicts nobody.
+//   - A verdict needs a majority of the core nodes that are not down as witnesses. One cut link or one sick observer
+//     convicts nobody.
 //   - Every limit is relative to the other nodes, so a cluster that is slow everywhere has no sick node.
 //   - A quarantined node keeps its replicas and its votes. If it can serve at all, it is quarantined only while a
 //     majority of the core nodes, and half of the nodes that take clients, are well.

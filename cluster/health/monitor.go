@@ -62,6 +62,7 @@ type Answer struct {
 type Monitor struct {
 	self  Peer
 	cores []string // the core nodes that count toward a majority
+	down  []string // those of them that the meta group lists as down
 	peers map[string]*peer
 	queue meter // this node's probes of itself
 
@@ -129,6 +130,10 @@ func (m *Monitor) SetPeers(now time.Duration, cores []string, listed []Peer) {
 		return gone && !current[name]
 	})
 }
+
+// SetDown sets the core nodes that the meta group lists as down. They count neither toward the majority of witnesses
+// nor toward what is usual, because the cluster outlives a zone that holds most of its nodes.
+func (m *Monitor) SetDown(cores []string) { m.down = cores }
 
 // reset forgets the waits, and gives each path time to connect.
 func (p *peer) reset(now time.Duration) {
@@ -292,7 +297,7 @@ func (m *Monitor) Tick(now time.Duration, own Status, term uint64) (convicted []
 
 func (m *Monitor) gatherEvidence(now time.Duration, own Status) *evidence {
 	testimonies := map[string]map[string]Observation{m.self.Name: m.observations(now)}
-	e := &evidence{cores: m.cores, bugs: m.bugs}
+	e := &evidence{cores: m.cores, down: m.down, bugs: m.bugs}
 	e.nodes = []*subject{{name: m.self.Name, Observation: Observation{Status: m.withQueued(now, own), Core: true}}}
 	for _, name := range slices.Sorted(maps.Keys(m.peers)) {
 		p := m.peers[name]

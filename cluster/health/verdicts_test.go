@@ -201,3 +201,31 @@ func TestRemovedCoreNodeHasNoVerdict(t *testing.T) {
 		t.Errorf("after the removal, the operator sees %+v", r)
 	}
 }
+
+// Zones of 3, 1 and 1 nodes lose the largest. The meta group has one voter in each zone, so it carries on.
+func TestMinorityOfTheCoreNodesServesAndJudges(t *testing.T) {
+	for seed := range uint64(10) {
+		w := calmWorld(seed, 5)
+		others := slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return n == w.director })
+		zone, survivors := []*node{w.director, others[0], others[1]}, others[2:]
+		w.voters = []string{w.director.Name, survivors[0].Name, survivors[1].Name}
+		for _, n := range zone {
+			n.off = true
+		}
+		w.run(20*second, func(since time.Duration) {
+			for _, n := range survivors {
+				if since > 10*second {
+					n.monitor.SetDown([]string{zone[0].Name, zone[1].Name, zone[2].Name})
+				}
+				if refusal := n.monitor.Standing().Refusal; refusal != "" {
+					t.Fatalf("seed %d: after %v, %s %s", seed, since, n.Name, refusal)
+				}
+			}
+		})
+		for _, n := range zone {
+			if r := w.shown(n); r.Cause != Unreachable {
+				t.Fatalf("seed %d: the operator sees %+v for %s", seed, r, n.Name)
+			}
+		}
+	}
+}

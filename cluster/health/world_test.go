@@ -20,6 +20,7 @@ type world struct {
 	nodes []*node
 	cores []string
 
+	voters   []string // of the meta group
 	director *node
 	term     uint64
 	ledAt    time.Duration // when the director last had a majority
@@ -79,6 +80,7 @@ func (w *world) populate(cores, edges int) {
 			w.cores = append(w.cores, n.Name)
 		}
 	}
+	w.voters = w.cores
 	for _, n := range w.nodes {
 		w.start(n)
 	}
@@ -168,11 +170,11 @@ func (w *world) run(length time.Duration, each func(since time.Duration)) {
 func (w *world) canLead(n *node) bool {
 	votes := 0
 	for _, voter := range w.nodes {
-		if voter.Core && voter.runs() && connected(n, voter, Raft) {
+		if slices.Contains(w.voters, voter.Name) && voter.runs() && connected(n, voter, Raft) {
 			votes++
 		}
 	}
-	return n.Core && n.runs() && !n.diskStalled && votes > len(w.cores)/2
+	return n.Core && n.runs() && !n.diskStalled && votes > len(w.voters)/2
 }
 
 // elect replaces a director that has lost its majority or is quarantined.

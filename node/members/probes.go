@@ -9,6 +9,7 @@ import (
 
 	"muster/cluster/gossip"
 	"muster/cluster/health"
+	"muster/cluster/meta"
 	"muster/cluster/stream"
 	"muster/internal/platform"
 	"muster/internal/sleep"
@@ -121,6 +122,12 @@ func (n *Node) listNodes() (cores []string, listed map[string]gossip.Member) {
 // updateTargets passes the membership to the monitor, and starts and stops probes to match.
 func (n *Node) updateTargets() {
 	cores, listed := n.listNodes()
+	var down []string
+	for _, c := range n.Cores() {
+		if c.State == meta.Down {
+			down = append(down, c.Name)
+		}
+	}
 	n.withMonitor(func(m *health.Monitor, now time.Duration) {
 		var peers []health.Peer
 		for _, member := range listed {
@@ -130,6 +137,7 @@ func (n *Node) updateTargets() {
 			}
 		}
 		m.SetPeers(now, cores, peers)
+		m.SetDown(down)
 		for name, t := range n.checker.targets {
 			member, isListed := listed[name]
 			replaced := isListed && member.Node != t.Node
