@@ -35,6 +35,7 @@ type graceSim struct {
 
 type gracePlayer struct {
 	name    string
+	conn    uint64
 	returns time.Duration // after the service's return; 0 if the player has really left
 }
 
@@ -79,6 +80,15 @@ var graceFaults = []struct {
 			s.observe(u)
 		}
 	}},
+	{"the proxy is killed", func(s *graceSim) {
+		for i, u := range s.players {
+			if i == len(s.players)-1 { // this one is noticed only after the storm has begun
+				pass(1500 * time.Millisecond)
+			}
+			s.drop(s.edges[0], u)
+			pass(time.Duration(s.rng.IntN(50)) * time.Millisecond)
+		}
+	}},
 }
 
 func (s *graceSim) observe(u *gracePlayer) {
@@ -88,9 +98,17 @@ func (s *graceSim) observe(u *gracePlayer) {
 
 func (s *graceSim) connect(e *process, u *gracePlayer) {
 	s.attach(e, u.name, "s-"+u.name)
-	e.enter(u.name, u.room(), s.lives)
-	e.enter(u.name, u.game(), s.lives)
+	u.conn = s.lives
+	e.enter(u.name, u.room(), u.conn)
+	e.enter(u.name, u.game(), u.conn)
 	synctest.Wait()
+}
+
+// drop breaks a player's connection.
+func (s *graceSim) drop(e *process, u *gracePlayer) {
+	s.leave(e, u.name, "s-"+u.name, link.Cause_GONE)
+	e.leaveRoom(u.name, u.room(), u.conn, link.Cause_GONE)
+	e.leaveRoom(u.name, u.game(), u.conn, link.Cause_GONE)
 }
 
 func (s *graceSim) addPlayer(name string) {
@@ -226,5 +244,6 @@ func graceDefects() (all []simtest.Bug) {
 	add("an unreachable edge node is given up late", func(c *graceConfig) {
 		c.Presence.Unreachable = 2 * time.Minute
 	})
+	add("a storm is not noticed", func(c *graceConfig) { c.NoStormGuard = true })
 	return all
 }

@@ -7,11 +7,10 @@ import (
 	"time"
 
 	"muster/actors/link"
-	"muster/actors/presence"
 )
 
 // 600 users fall silent at once: the guard, fed by counts that the node gathers from its
-// shard actors, keeps them for a minute and lets them go over the next 10 s. Who comes back
+// shard actors, gives them the failure grace. Who comes back
 // was never gone.
 func TestStorm(t *testing.T) {
 	const n = 600
@@ -52,14 +51,12 @@ func TestStorm(t *testing.T) {
 	})
 }
 
-// A balancer ends each socket after 30 s, and all come back at once: nobody is lost, and who leaves is gone after 5 s.
+// A balancer ends each socket in turn, and all come back at once: nobody is lost, and who leaves is gone after 5 s.
 func TestSocketsThatEndAreNoStorm(t *testing.T) {
-	const n = 300
-	rules := presence.DefaultConfig()
-	rules.StormFloor = 10 // within 5 s 16 end
-	inBubble(t, 2, Config{Presence: &rules}, func(c *cluster) {
+	const n = 20 // more than half of them end within 5 s
+	inBubble(t, 2, Config{}, func(c *cluster) {
 		e, w := c.edges[0], c.edges[1]
-		w.watch("wendy", "u000", "u299")
+		w.watch("wendy", "u000", "u019")
 		for i := range 2 * n {
 			u := fmt.Sprintf("u%03d", i%n)
 			if i >= n {
@@ -72,10 +69,55 @@ func TestSocketsThatEndAreNoStorm(t *testing.T) {
 			}
 			pass(100 * time.Millisecond)
 		}
-		w.saw("wendy>u000: online", "wendy>u299: online")
+		w.saw("wendy>u000: online", "wendy>u019: online")
 		e.detach("u000", "s-u000", n+1, link.Cause_GONE)
 		pass(6 * time.Second)
 		w.saw("wendy>u000: offline")
+	})
+}
+
+// A frozen proxy's connections miss their pings one after the other, over a whole ping interval.
+func TestFrozenProxyIsAStorm(t *testing.T) {
+	inParty(t, 3, 2, Config{}, func(p *party) {
+		e, all := p.edges[0], crowd(20)
+		for _, u := range all {
+			p.attach(e, u, "s-"+u)
+		}
+		p.edges[1].watch("e1", all...)
+		pass(5 * time.Second)
+		p.clearLogs()
+		for _, u := range all[:10] {
+			p.leave(e, u, "s-"+u, link.Cause_SILENCE)
+			pass(2 * time.Second)
+		}
+		pass(39 * time.Second)
+		p.quiet()
+		pass(20 * time.Second)
+		p.exact(all)
+	})
+}
+
+// A disconnect is published only after the user's earlier writes are committed, which can be after the storm has begun.
+func TestStormCoversUnpublishedDisconnects(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e, all := c.edges[0], crowd(10)
+		for i, u := range all {
+			e.attach(u, "s-"+u, uint64(i+1))
+		}
+		e.watch("wendy", "u0")
+		pass(3 * time.Second)
+		e.saw("wendy>u0: online")
+		d.hold(true)
+		e.act("u0", &link.Act{What: &link.Act_Relations{Relations: &link.Relations{Block: []string{"eve"}}}})
+		for i, u := range all {
+			e.detach(u, "s-"+u, uint64(i+1), link.Cause_GONE)
+		}
+		pass(3 * time.Second)
+		d.hold(false)
+		pass(55 * time.Second)
+		e.saw()
+		pass(3 * time.Second)
+		e.saw("wendy>u0: offline")
 	})
 }
 

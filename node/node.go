@@ -278,7 +278,7 @@ func (n *Node) startCore() error {
 			Name: n.cfg.NodeName, Logger: n.log, Tracer: n.tracer, Clock: n.clock.Now,
 			Store: n.durable, Behind: n.durable.Behind, LowOnSpace: n.durable.LowOnSpace,
 			EventsKept: n.cfg.EventsKeep, OnEvents: n.notifyFeeds, OnCommit: registerCommits(n.registry),
-			Level: n.level,
+			Level: n.level, NoStormGuard: !n.cfg.StormGuard,
 		},
 		Presence: p, Quotas: n.cfg.Quotas, Reports: n.cfg.Reports, ListedRooms: n.cfg.ListedRooms,
 		Room: occupancy.Config{

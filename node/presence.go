@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"math"
 
 	"muster/actors/core"
 	"muster/actors/presence"
@@ -14,9 +13,6 @@ func (c *Config) presenceConfig() (*presence.Config, error) {
 	p.GraceGone, p.GraceSilence, p.GraceDrain, p.GraceInactive = c.GraceGone, c.GraceSilence, c.GraceDrain,
 		c.GraceInactive
 	p.GraceNodeLost = cmp.Or(c.GraceFailure, max(core.FailureGrace(c.Ping), c.GraceSilence))
-	if !c.StormGuard {
-		p.StormFloor = math.MaxUint64
-	}
 	p.Resumable = c.ResumeWindow
 	p.Limits = c.User
 	p.OutboxTTL, p.Events = c.OutboxTTL, c.Events

@@ -102,6 +102,9 @@ const (
 	ReasonExpired
 )
 
+// Drops reports whether the connection ended without a goodbye, and without a known failure of Muster.
+func (c Cause) Drops() bool { return c == Gone || c == Silence }
+
 // Reason returns the public reason for the cause.
 func (c Cause) Reason() Reason {
 	switch c {

@@ -1184,11 +1184,11 @@ type Beat struct {
 	Sessions uint64 `protobuf:"varint,4,opt,name=sessions,proto3" json:"sessions,omitempty"`
 	Draining bool   `protobuf:"varint,5,opt,name=draining,proto3" json:"draining,omitempty"`
 	Refusing bool   `protobuf:"varint,10,opt,name=refusing,proto3" json:"refusing,omitempty"` // it accepts no clients, because of its role or a failure
-	// From a core node: the shards that it leads with their terms, and the cluster-wide counts for the storm guard.
+	// From a core node: the shards that it leads with their terms.
 	Shards        []uint32 `protobuf:"varint,6,rep,packed,name=shards,proto3" json:"shards,omitempty"`
 	Terms         []uint64 `protobuf:"varint,7,rep,packed,name=terms,proto3" json:"terms,omitempty"`
-	AllSessions   uint64   `protobuf:"varint,8,opt,name=all_sessions,json=allSessions,proto3" json:"all_sessions,omitempty"`
-	Detached_5S   uint64   `protobuf:"varint,9,opt,name=detached_5s,json=detached5s,proto3" json:"detached_5s,omitempty"`
+	AllSessions   uint64   `protobuf:"varint,8,opt,name=all_sessions,json=allSessions,proto3" json:"all_sessions,omitempty"` // unused
+	Detached_5S   uint64   `protobuf:"varint,9,opt,name=detached_5s,json=detached5s,proto3" json:"detached_5s,omitempty"`    // unused
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1725,6 +1725,7 @@ type Detach struct {
 	Inactive      bool                   `protobuf:"varint,7,opt,name=inactive,proto3" json:"inactive,omitempty"`
 	Away          bool                   `protobuf:"varint,8,opt,name=away,proto3" json:"away,omitempty"`
 	ActiveAt      int64                  `protobuf:"varint,9,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
+	Expected      bool                   `protobuf:"varint,10,opt,name=expected,proto3" json:"expected,omitempty"` // nothing suggests a fault of the network, so it does not count toward a storm
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1820,6 +1821,13 @@ func (x *Detach) GetActiveAt() int64 {
 		return x.ActiveAt
 	}
 	return 0
+}
+
+func (x *Detach) GetExpected() bool {
+	if x != nil {
+		return x.Expected
+	}
+	return false
 }
 
 // Report carries changes of the away and inactive flags, and the first user input in each minute.
@@ -12632,7 +12640,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\tactive_at\x18\f \x01(\x03R\bactiveAt\x12\x12\n" +
 	"\x04away\x18\r \x01(\bR\x04away\x12\x17\n" +
 	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\x12\x15\n" +
-	"\x05until\x18\xd9\x04 \x01(\x04R\x05until\"\xed\x01\n" +
+	"\x05until\x18\xd9\x04 \x01(\x04R\x05until\"\x89\x02\n" +
 	"\x06Detach\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -12642,7 +12650,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05cause\x18\x06 \x01(\x0e2\x12.muster.link.CauseR\x05cause\x12\x1a\n" +
 	"\binactive\x18\a \x01(\bR\binactive\x12\x12\n" +
 	"\x04away\x18\b \x01(\bR\x04away\x12\x1b\n" +
-	"\tactive_at\x18\t \x01(\x03R\bactiveAt\"1\n" +
+	"\tactive_at\x18\t \x01(\x03R\bactiveAt\x12\x1a\n" +
+	"\bexpected\x18\n" +
+	" \x01(\bR\bexpected\"1\n" +
 	"\x06Report\x12'\n" +
 	"\x04rows\x18\x01 \x03(\v2\x13.muster.link.ActiveR\x04rows\"\xc2\x01\n" +
 	"\fStatusUpdate\x12\x19\n" +

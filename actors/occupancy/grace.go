@@ -63,6 +63,9 @@ func (r *Room) loseConn(p *place, c core.Cause, grace time.Duration) {
 		return
 	}
 	r.beginGrace(p, r.now.Add(grace))
+	if c.Drops() {
+		p.droppedAt = r.now.UnixMilli()
+	}
 	r.markUnsaved(p, true)
 }
 
@@ -89,6 +92,7 @@ func (r *Room) endGrace(p *place) {
 	p.lost = false
 	p.restored = false
 	p.presumed = false
+	p.droppedAt = 0
 	r.lost.Remove(p)
 }
 
@@ -119,9 +123,23 @@ func (r *Room) expireGraces() {
 	}
 }
 
-func (r *Room) extendGraces(until time.Time, applies func(*place) bool) {
+// interruptDropped treats the places that were dropped as if a failure had ended their connections, unless that would
+// give them no more time.
+func (r *Room) interruptDropped() {
+	for _, p := range slices.Clone(r.lost) {
+		until := time.UnixMilli(p.droppedAt).Add(r.cfg.GraceNodeLost)
+		if p.droppedAt == 0 || !until.After(p.until) {
+			continue
+		}
+		r.setConnected(p, true)
+		r.setInterrupted(p, p.droppedAt)
+		r.loseConn(p, core.NodeLost, until.Sub(r.now))
+	}
+}
+
+func (r *Room) awaitClients(until time.Time) {
 	for _, p := range r.lost {
-		if applies(p) && p.until.Before(until) {
+		if p.isInterrupted() && p.until.Before(until) {
 			p.until = until
 		}
 	}

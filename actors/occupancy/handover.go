@@ -49,5 +49,8 @@ func (r *Room) adopt(in Handover) *place {
 	}
 	p.reason = in.Reason
 	r.beginGrace(p, in.Until)
+	if !in.Interrupted {
+		p.droppedAt = r.now.UnixMilli() // at the latest
+	}
 	return p
 }

@@ -61,6 +61,7 @@ type place struct {
 	restored      bool      // with lost: it is only known from its row
 	presumed      bool      // with lost: its edge node has not reported the loss, and may yet announce the place
 	interruptedAt int64     // since when Muster has failed the connection, in Unix ms, or 0
+	droppedAt     int64     // with lost: when the connection ended, in Unix ms, if the cause Drops; otherwise 0
 	trialEnd      int64     // after a return within the failure grace, in Unix ms; see core.ReturnTrial
 	until         time.Time // with lost or trialEnd
 	heapIndex     int32     // with lost
@@ -167,10 +168,10 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		r.evict(in)
 	case ClearInfo:
 		r.clearInfo(in.User)
-	case ExtendGrace:
-		r.extendGraces(in.Until, func(*place) bool { return true })
+	case Storm:
+		r.interruptDropped()
 	case AwaitClients:
-		r.extendGraces(in.Until, (*place).isInterrupted)
+		r.awaitClients(in.Until)
 	case Settled:
 		if r.settling {
 			r.settling = false

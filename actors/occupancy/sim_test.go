@@ -25,8 +25,9 @@ type seat struct {
 	until time.Time // zero: it has its conn
 	said  int       // when it said its info
 
-	unreported bool // its edge node has not said why it lost its conn
-	failed     bool // it is in the failure grace
+	unreported bool      // its edge node has not said why it lost its conn
+	failed     bool      // it is in the failure grace
+	droppedAt  time.Time // when its ordinary grace period began
 
 	trialEnd, failureEnd time.Time // after a return within the failure grace
 }
@@ -93,10 +94,10 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 		for _, e := range in.Places {
 			m.enter(now, e)
 		}
-	case ExtendGrace:
+	case Storm:
 		for s, p := range m.seats {
-			if !p.until.IsZero() && p.until.Before(in.Until) {
-				p.until = in.Until
+			if !p.droppedAt.IsZero() {
+				p.until, p.failed, p.droppedAt = p.droppedAt.Add(time.Minute), true, time.Time{}
 				m.seats[s] = p
 			}
 		}
@@ -154,6 +155,9 @@ func (m *model) lose(now time.Time, session string, c core.Cause) {
 	if c == core.Gone && onTrial && p.failureEnd.After(p.until) {
 		p.until = p.failureEnd
 		p.failed = true
+	}
+	if !p.failed && c != core.Drain {
+		p.droppedAt = now
 	}
 	p.unreported = c == core.NodeLost
 	m.seats[session] = p
@@ -233,7 +237,7 @@ func (s *sim) input() Input {
 	case 9:
 		return s.announcement(s.edge(s.rng.IntN(simEdges)))
 	case 10:
-		return ExtendGrace{s.now.Add(20 * time.Second)}
+		return Storm{}
 	}
 	return List{}
 }
@@ -302,6 +306,9 @@ func (s *sim) move() {
 	for session, p := range s.model.seats {
 		p.unreported = false
 		p.trialEnd = time.Time{}
+		if !p.droppedAt.IsZero() {
+			p.droppedAt = s.now
+		}
 		s.model.seats[session] = p
 	}
 	clear(s.versions)

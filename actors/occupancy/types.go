@@ -126,11 +126,11 @@ type EdgeLate struct {
 	Since time.Time
 }
 
-// AwaitClients is like ExtendGrace for the places whose connection Muster itself has interrupted.
+// AwaitClients extends the grace periods of the places whose connection Muster itself has interrupted to Until.
 type AwaitClients struct{ Until time.Time }
 
-// ExtendGrace extends every running grace period to Until. The storm guard uses it.
-type ExtendGrace struct{ Until time.Time }
+// Storm gives the failure grace to the places in an ordinary grace period, counted from the loss of their connection.
+type Storm struct{}
 
 // Handover is a place in grace from the shard's previous leader. A place that the room already has takes precedence,
 // unless it was only restored.
@@ -173,7 +173,7 @@ func (Update) input()       {}
 func (Typing) input()       {}
 func (Announce) input()     {}
 func (EdgeLost) input()     {}
-func (ExtendGrace) input()  {}
+func (Storm) input()        {}
 func (Handover) input()     {}
 func (EdgeLate) input()     {}
 func (AwaitClients) input() {}

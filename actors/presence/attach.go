@@ -86,9 +86,6 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 			what = didTakeOver
 		}
 	}
-	if s.phase() == inGrace && !s.cause.Interrupts() {
-		u.lost--
-	}
 	if s.phase() == inGrace && s.cause == NodeLost {
 		failureEnd = s.graceEnd
 	}

@@ -18,7 +18,7 @@ type CensusRow struct {
 // Census returns the users that match the filter and have an activation or are not offline, in no particular order.
 func (s *Shard) Census(now time.Time, of func(Key) bool) (all []CensusRow) {
 	c := s.cfg
-	longest := max(c.MaxGrace, c.MaxGraceInactive, c.GraceDrain, c.GraceInactive) + c.StormGrace + c.StormRelease
+	longest := max(c.MaxGrace, c.MaxGraceInactive, c.GraceDrain, c.GraceInactive) + c.GraceNodeLost
 	silent := func(h holder) bool { return !s.edges[h.edge].up || s.edges[h.edge].announcing != nil }
 	for k, u := range s.users {
 		if !u.active && u.state() == Offline || !of(k) {
@@ -26,7 +26,7 @@ func (s *Shard) Census(now time.Time, of func(Key) bool) (all []CensusRow) {
 		}
 		all = append(all, CensusRow{
 			Key: k, Shown: u.state() != Offline, Live: int(u.live),
-			InGrace: u.detached > 0 && now.UnixMilli() < max(u.lostAt, s.stormSeen, s.opened)+longest.Milliseconds(),
+			InGrace: u.detached > 0 && now.UnixMilli() < max(u.lostAt, s.opened)+longest.Milliseconds(),
 			Unsure:  u.routed != u.handled || u.presumed || s.pending(u) || slices.ContainsFunc(u.holders, silent),
 			Stamp:   u.version<<32 + uint64(u.routed),
 		})

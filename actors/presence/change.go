@@ -20,11 +20,8 @@ func (s *Shard) applyReport(now int64, in StepReport, out *Effects) {
 		s.resolvePending(now, u, out)
 		return
 	}
-	s.updateCounts(now, u, p, in.Seen)
+	s.updateCounts(u, p, in.Seen)
 	u.until = milli(p.Until)
-	if s.storm && p.Detached > 0 && (p.Lost > 0 || p.Presumed && !u.presumed) {
-		s.extendForStorm(u, out)
-	}
 	u.presumed = p.Presumed
 	if p.Presumed {
 		s.applyPresumedView(now, u, p, out)
@@ -77,15 +74,10 @@ func (s *Shard) applyPresumedView(now int64, u *watchedUser, p *Shown, out *Effe
 }
 
 // updateCounts updates the session counts, and the index of which edge nodes hold the user's sessions.
-func (s *Shard) updateCounts(now int64, u *watchedUser, p *Shown, seen uint32) {
+func (s *Shard) updateCounts(u *watchedUser, p *Shown, seen uint32) {
 	s.live += p.Live - int(u.live)
 	s.detached += p.Detached - int(u.detached)
 	u.live, u.detached = uint16(p.Live), uint16(p.Detached)
-	if p.Lost < 0 {
-		s.noteLost(u.lostAt, p.Lost)
-	} else {
-		s.noteLost(now, p.Lost)
-	}
 	u.lostAt = milli(p.LostAt)
 	for i := 0; i < len(u.holders); {
 		edge := s.edges[u.holders[i].edge].edge

@@ -52,12 +52,8 @@ type Config struct {
 	Graph      bool      // contacts come from SetGraph, and are unknown until it arrives
 
 	// Settings of a Shard.
-	Unreachable  time.Duration // how long after the loss of its link an edge node counts as lost
-	Settle       time.Duration // the longest wait for announcements after the shard opens
-	StormFloor   uint64        // the minimum number of sessions lost within 5 s for a storm
-	StormPercent float64       // the percentage of all sessions that those must exceed
-	StormGrace   time.Duration // the grace period during a storm
-	StormRelease time.Duration // the ends of those grace periods are spread over this time
+	Unreachable time.Duration // how long after the loss of its link an edge node counts as lost
+	Settle      time.Duration // the longest wait for announcements after the shard opens
 }
 
 // DefaultConfig returns the defaults in docs/reference/presence.md.
@@ -86,10 +82,6 @@ func DefaultConfig() Config {
 		Reciprocal:       FieldLastSeen,
 		Unreachable:      5 * time.Second,
 		Settle:           3 * time.Second,
-		StormFloor:       500,
-		StormPercent:     2,
-		StormGrace:       60 * time.Second,
-		StormRelease:     10 * time.Second,
 	}
 	config.Fill(&c.Limits)
 	return c

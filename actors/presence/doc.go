@@ -70,5 +70,5 @@
 //	shard.go, message.go, change.go                    a Shard's step, its messages and the fan-out
 //	interest.go, watches.go, names.go                  watches
 //	online.go, expiry.go                               queries; expiry for users without an activation
-//	edges.go, settle.go                                announcements, settling and the storm guard
+//	edges.go, settle.go                                announcements and settling
 package presence

@@ -90,7 +90,7 @@ func decode(what, which, how byte, now time.Time) Input {
 		return in
 	}
 	if how&1 == 0 {
-		return ExtendGrace{now.Add(time.Minute)}
+		return Storm{}
 	}
 	return Tick{}
 }

@@ -140,11 +140,12 @@ type Revoke struct {
 // EdgeLost reports that an edge process has died. All of its sessions are detached.
 type EdgeLost struct{ Edge Edge }
 
-// ExtendGrace extends the grace periods of detached sessions to Until. It never shortens one.
-type ExtendGrace struct{ Until time.Time }
+// Storm reports that many connections have broken at once. Sessions in an ordinary grace period get the failure grace
+// instead, counted from the loss of their connection.
+type Storm struct{}
 
-// AwaitClients is like ExtendGrace for the sessions that Muster itself has interrupted, whose clients have no node to
-// return to. A Shard passes it on to its users.
+// AwaitClients extends to Until the grace periods of the sessions that Muster itself has interrupted, whose clients
+// have no node to return to. A Shard passes it on to its users.
 type AwaitClients struct{ Until time.Time }
 
 // Presume reports that the user was online before this activation, and that no edge node has announced them yet. The
@@ -173,7 +174,7 @@ func (SetRelations) userInput() {}
 func (Kick) userInput()         {}
 func (Revoke) userInput()       {}
 func (EdgeLost) userInput()     {}
-func (ExtendGrace) userInput()  {}
+func (Storm) userInput()        {}
 func (AwaitClients) userInput() {}
 func (Presume) userInput()      {}
 func (EdgeSessions) userInput() {}

@@ -109,12 +109,6 @@ type EdgeDown struct{ Edge Edge }
 // EdgeDead reports that an edge process and all of its older incarnations are known to be gone.
 type EdgeDead struct{ Edge Edge }
 
-// Cluster carries the cluster-wide counts for the storm guard. It arrives once per second.
-type Cluster struct {
-	Sessions uint64
-	Lost     uint64 // sessions detached without a goodbye in the last 5 s
-}
-
 func (Deliver) shardInput()        {}
 func (StepReport) shardInput()     {}
 func (ActivationLost) shardInput() {}
@@ -128,7 +122,6 @@ func (EdgeUp) shardInput()         {}
 func (EdgeDown) shardInput()       {}
 func (EdgeDead) shardInput()       {}
 func (AwaitClients) shardInput()   {}
-func (Cluster) shardInput()        {}
 func (Tick) shardInput()           {}
 
 // Effects is the result of Shard.Step. The caller must process each list in order.

@@ -120,10 +120,11 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 				m.detach(now, s, NodeLost)
 			}
 		}
-	case ExtendGrace:
+	case Storm:
 		for _, s := range m.sessions {
-			if s.phase == "grace" && s.end.Before(in.Until) {
-				s.end = in.Until
+			end := s.off.Add(m.cfg.GraceNodeLost)
+			if s.phase == "grace" && (s.cause == Gone || s.cause == Silence) && s.end.Before(end) {
+				s.cause, s.end = NodeLost, end
 			}
 		}
 	case AwaitClients:

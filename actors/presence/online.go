@@ -110,14 +110,13 @@ type Counts struct {
 	Rows              uint64 // watches
 	Entries           uint64 // users in the shard's memory
 	Settling          bool   // the shard is waiting for announcements
-	Storm             bool   // the storm guard is on
 }
 
 // Counts returns the shard's totals. The counts by state cover only app, or all apps if app is empty.
 func (s *Shard) Counts(app string) Counts {
 	c := Counts{
 		Sessions: uint64(s.live), Detached: uint64(s.detached), Rows: uint64(s.watches),
-		Entries: uint64(len(s.users)), Settling: s.settling, Storm: s.storm,
+		Entries: uint64(len(s.users)), Settling: s.settling,
 	}
 	for name, a := range s.apps {
 		if app == "" || app == name {
@@ -129,19 +128,8 @@ func (s *Shard) Counts(app string) Counts {
 	return c
 }
 
-// Storm reports whether the storm guard is extending grace periods.
-func (s *Shard) Storm() bool { return s.storm }
-
-// Load returns the shard's counts for the storm guard: live sessions, and sessions lost in the last 5 s. It excludes
-// the current second, so that clients have a moment to reconnect. The node adds up the counts for the Cluster input.
-func (s *Shard) Load(now time.Time) (sessions, lost uint64) {
-	for _, b := range s.lost {
-		if age := now.UnixMilli()/1000 - b.second; age > 0 && age <= 5 {
-			lost += uint64(b.n)
-		}
-	}
-	return uint64(s.live), lost
-}
+// Sessions returns the number of live sessions.
+func (s *Shard) Sessions() uint64 { return uint64(s.live) }
 
 // Term returns the term in which the shard was opened.
 func (s *Shard) Term() uint64 { return s.term }

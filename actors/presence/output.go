@@ -61,7 +61,6 @@ type Shown struct {
 	GraceEdges []Edge    // the last edge nodes of the sessions in grace, which update those sessions' rooms
 	Live       int       // the number of sessions with a connection
 	Detached   int       // the number of sessions in their grace period
-	Lost       int       // sessions that this step detached without a goodbye, minus those that reconnected
 	LostAt     time.Time // when the most recent session in grace was detached; zero if there is none
 	Until      time.Time // when View or Audience next changes through expiry; zero for never
 }

@@ -177,7 +177,7 @@ func (u *User) detach(now int64, i int, c Cause) {
 		end = s.graceEnd
 	}
 	if !c.Interrupts() {
-		u.lost++
+		u.dropped = true
 	}
 	s.detachedAt, s.cause = now, c
 	s.graceEnd = end
@@ -232,11 +232,14 @@ func (u *User) edgeLost(now int64, e Edge) {
 	}
 }
 
-// extendGrace extends the grace periods of detached and presumed sessions to until.
-func (u *User) extendGrace(until int64) {
+// interruptDropped treats the sessions that were dropped as if a failure had ended their connections, unless that would
+// give them no more time.
+func (u *User) interruptDropped() {
 	for i := range u.sessions {
-		if s := &u.sessions[i]; s.phase() == inGrace && s.graceEnd < until {
-			s.graceEnd = until
+		s := &u.sessions[i]
+		end := s.detachedAt + u.cfg.GraceNodeLost.Milliseconds()
+		if s.phase() == inGrace && s.cause.Drops() && s.graceEnd < end {
+			s.cause, s.graceEnd = NodeLost, end
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package presence
 
 import (
-	"hash/fnv"
 	"maps"
 	"slices"
 )
@@ -78,57 +77,5 @@ func (s *Shard) keysWhere(matches func(*watchedUser) bool) (keys []Key) {
 func (s *Shard) awaitClients(in AwaitClients, out *Effects) {
 	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.detached > 0 }) {
 		s.sendToUser(s.users[k], in, out)
-	}
-}
-
-// updateStormGuard starts or ends a storm. A storm starts when at least StormFloor sessions, and more than StormPercent
-// of all sessions, were lost within 5 s and have not reconnected. Their grace periods are then extended, and end evenly
-// spread over StormRelease.
-//
-// Losses that continue for more than twice StormGrace count as normal traffic. Another storm can start only after a
-// StormGrace without such losses.
-func (s *Shard) updateStormGuard(now int64, in Cluster, out *Effects) {
-	storm := in.Lost >= s.cfg.StormFloor && float64(in.Lost)*100 > s.cfg.StormPercent*float64(in.Sessions+in.Lost)
-	grace := s.cfg.StormGrace.Milliseconds()
-	if storm {
-		if now > s.stormSeen+grace {
-			s.stormSince = now
-		}
-		s.stormSeen = now
-	}
-	was := s.storm
-	s.storm = storm && now < s.stormSince+2*grace
-	if was || !s.storm {
-		return
-	}
-	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.detached > 0 }) {
-		s.extendForStorm(s.users[k], out)
-	}
-}
-
-// extendForStorm extends the grace periods of a user's detached sessions. A hash of the key places the user within
-// StormRelease, so the spread is even and the same on every node.
-func (s *Shard) extendForStorm(u *watchedUser, out *Effects) {
-	spread := int64(hashKey(u.key) % uint64(max(s.cfg.StormRelease.Milliseconds(), 1)))
-	s.sendToUser(u, ExtendGrace{instant(u.lostAt + s.cfg.StormGrace.Milliseconds() + spread)}, out)
-}
-
-// hashKey returns the FNV-1a hash of a key.
-func hashKey(k Key) uint64 {
-	h := fnv.New64a()
-	h.Write([]byte(k.App + "\x00" + k.ID))
-	return h.Sum64()
-}
-
-// noteLost adds n to the number of sessions lost in the second that contains at. n is negative for sessions that have
-// reconnected.
-func (s *Shard) noteLost(at int64, n int) {
-	second := at / 1000
-	b := &s.lost[second%int64(len(s.lost))]
-	switch {
-	case b.second == second:
-		b.n = max(b.n+int64(n), 0)
-	case n > 0:
-		b.second, b.n = second, int64(n)
 	}
 }

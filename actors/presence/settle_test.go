@@ -105,33 +105,3 @@ func TestPresumedUserIsPendingForFew(t *testing.T) {
 		}
 	}
 }
-
-// A storm that does not end is how things are: the guard lets go, and is there for the next one.
-func TestTheStormGuardEnds(t *testing.T) {
-	cfg := DefaultConfig()
-	now := noon
-	s := NewShard(&cfg, nil, Open{At: now, Term: 1})
-	for second, step := range []struct {
-		name   string
-		lost   uint64
-		length time.Duration
-		guards bool
-	}{
-		{"a quiet day", 10, time.Minute, false},
-		{"so many are lost all the time", 600, 2 * time.Minute, true},
-		{"and still are", 600, time.Hour, false},
-		{"or nearly so many", 400, 50 * time.Second, false},
-		{"again", 600, time.Hour, false},
-		{"it ends", 10, 61 * time.Second, false},
-		{"a storm", 600, 30 * time.Second, true},
-		{"a break", 400, 30 * time.Second, false},
-		{"it goes on", 600, time.Minute, true},
-	} {
-		for end := now.Add(step.length); now.Before(end); now = now.Add(time.Second) {
-			s.Step(now, Cluster{Sessions: 10_000, Lost: step.lost})
-			if s.Storm() != step.guards {
-				t.Fatalf("%d: %s, until %v: the guard is on: %v", second, step.name, end.Sub(now), s.Storm())
-			}
-		}
-	}
-}

@@ -26,10 +26,6 @@ type Shard struct {
 	handedOver     map[Key]bool  // users whose sessions were all handed over by the previous leader
 	settling       bool
 	mayBeMoreEdges bool // barrier may be incomplete
-	storm          bool
-	stormSince     int64                        // when the current or last storm began, in Unix ms
-	stormSeen      int64                        // when the losses last exceeded the storm thresholds
-	lost           [6]struct{ second, n int64 } // a ring of the sessions lost per second
 	expiries       expiryHeap
 	loaded         []Key // users loaded by StoredUser for the next request
 	live           int
@@ -125,13 +121,11 @@ func (s *Shard) Step(now time.Time, in ShardInput) (out Effects) {
 		s.edgeDead(t, in.Edge, &out)
 	case AwaitClients:
 		s.awaitClients(in, &out)
-	case Cluster:
-		s.updateStormGuard(t, in, &out)
 	case Tick:
 		s.tick(t, &out)
 	}
 	switch in.(type) {
-	case Interest, Query, Cluster:
+	case Interest, Query:
 		s.unloadStored()
 	}
 	return out

@@ -31,7 +31,6 @@ func newSim(source rand.Source, b bug) *sim {
 	cfg.RejectDevices = r.Intn(4) == 0
 	cfg.Claims = 3
 	cfg.Buckets = r.Intn(4) == 0
-	cfg.StormFloor = 3
 	if r.Intn(3) == 0 {
 		cfg.Relations, cfg.Requests, cfg.Waiters, cfg.BlockedBy = 1+r.Intn(3), 1+r.Intn(2), 1+r.Intn(2), 1+r.Intn(2)
 	}
@@ -298,8 +297,7 @@ func (s *sim) fault() {
 		}
 		s.open()
 	case n < 52:
-		sessions, lost := s.gw.Load(s.now)
-		s.toShard(Cluster{sessions, lost})
+		s.toShard(Deliver{Key: Key{App: testApp, ID: s.someone()}, In: Storm{}})
 	case n < 54:
 		s.toShard(AwaitClients{s.now.Add(s.cfg.GraceNodeLost)})
 	case n < 58 && e.linked && e.holdBack:

@@ -47,8 +47,6 @@ func newStory(t *testing.T, args []datadriven.CmdArg) *story {
 			cfg.Devices = n
 		case "reject":
 			cfg.RejectDevices = true
-		case "storm-floor":
-			cfg.StormFloor = uint64(n)
 		case "buckets":
 			cfg.Buckets = true
 		default:
@@ -134,14 +132,6 @@ func (s *story) shardStep(w []string) {
 	switch strings.Join(w, " ") {
 	case "shard moves":
 		s.open()
-	case "beat comes":
-		sessions, lost := s.gw.Load(s.now)
-		s.toShard(Cluster{sessions, lost})
-		s.log("beat: %d live, %d lost", sessions, lost)
-	case "cluster storms":
-		s.toShard(Cluster{Sessions: 1000, Lost: 600})
-	case "storm ends":
-		s.toShard(Cluster{Sessions: 1600})
 	case "counts are":
 		s.log("%+v", s.gw.Counts(testApp))
 	case "list is":

@@ -20,7 +20,7 @@ type User struct {
 	seen          uint32 // see Seen
 	endCause      Cause  // why the last session that ended in this step ended
 	logged        uint8  // the number of log entries that this step added
-	lost          int8   // sessions that count toward a storm in this step, minus those that reconnected
+	dropped       bool   // a session has lost its connection in this step, and not through a failure
 	dirty         dirty
 }
 
@@ -93,7 +93,7 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 	u.publishView(t, &out)
 	u.notifyReferenced(named, in, &out)
 	u.refreshMarker(active, others, &out)
-	u.endCause, u.logged, u.lost, u.dirty = NoCause, 0, 0, clean
+	u.endCause, u.logged, u.dropped, u.dirty = NoCause, 0, false, clean
 	return out
 }
 
@@ -137,8 +137,8 @@ func (u *User) apply(now int64, in Input, out *Output) {
 	case RemoveFromRoom:
 	case EdgeLost:
 		u.edgeLost(now, in.Edge)
-	case ExtendGrace:
-		u.extendGrace(in.Until.UnixMilli())
+	case Storm:
+		u.interruptDropped()
 	case AwaitClients:
 		u.awaitClients(in.Until.UnixMilli())
 	case Presume:
@@ -210,13 +210,13 @@ func (u *User) publishView(now int64, out *Output) {
 	if !changed && u.dirty == clean {
 		return
 	}
-	p := &Shown{View: u.view, Lost: int(u.lost), Until: u.viewExpiry()}
+	p := &Shown{View: u.view, Until: u.viewExpiry()}
 	if u.optional != nil {
 		p.Audience = u.optional.audience
 	}
 	u.countSessions(p)
 	forSockets := p.Live > 0 && (changed || u.dirty == dirtySelf)
-	forGraceRooms := p.GraceEdges != nil && u.dirty == dirtySelf && p.Lost == 0 // not for the disconnect itself
+	forGraceRooms := p.GraceEdges != nil && u.dirty == dirtySelf && !u.dropped // not for the disconnect itself
 	if forSockets || forGraceRooms {
 		if p.Self = out.Reply.Self; p.Self == nil {
 			p.Self = u.selfView(now)

@@ -39,6 +39,8 @@ type Hooks struct {
 	// AwaitClients runs every few seconds while no node accepts clients. Whatever waits for an interrupted client must
 	// wait until the given time.
 	AwaitClients Hook[func(until, now time.Time)]
+	// Storm runs when a storm begins. The connections that were lost just before it get the failure grace too.
+	Storm Hook[func(now time.Time)]
 
 	// HandOver collects what the next leader needs and no edge node can announce. For each item, reserve returns the
 	// message to append it to.

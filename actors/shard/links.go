@@ -226,7 +226,7 @@ func (n *Node) awaitedEdges() (edges []core.Edge, all bool) {
 	return slices.Compact(edges), all
 }
 
-// run is the node's loop. It expires leases, and once a second sends beats and the storm guard's counts.
+// run is the node's loop. It expires leases, watches for storms, and once a second sends beats.
 func (n *Node) run() {
 	const step = turn / leasesPerTurn
 	tick := time.NewTimer(aligned.Wait(step)) // so that a flush shares the sync of kernel.Soon
@@ -239,17 +239,16 @@ func (n *Node) run() {
 		}
 		tick.Reset(aligned.Wait(step))
 		n.expireLeases()
+		n.watchForStorm()
 		if ticks%leasesPerTurn != 0 {
 			continue
 		}
 		if by := n.clock.turn(n.isIdle()); by != 0 {
 			n.shiftTimes(by)
 		}
-		sessions, lost := n.clusterCounts()
-		all := lost > 0 // the storm guard of every shard must see that
-		n.postPeriodic(second{sessions, lost}, all)
+		n.postPeriodic(second{})
 		if ticks%(leasesPerTurn*flushEvery) == 0 {
-			n.postPeriodic(flush{}, all)
+			n.postPeriodic(flush{})
 		}
 		if ticks%(leasesPerTurn*awaitEvery) == 0 {
 			n.holdGraceWithoutService()
@@ -260,11 +259,11 @@ func (n *Node) run() {
 	}
 }
 
-// postPeriodic posts a message to the shards that are awake, or to all.
-func (n *Node) postPeriodic(msg any, all bool) {
+// postPeriodic posts a message to the shards that are awake.
+func (n *Node) postPeriodic(msg any) {
 	now := n.clock.Now().UnixMilli()
 	for _, s := range n.shards {
-		if all || now >= s.wakeAt.Load() {
+		if now >= s.wakeAt.Load() {
 			n.post(s.ID, msg)
 		}
 	}
@@ -354,26 +353,5 @@ func (n *Node) beat() *link.Beat {
 			b.Shards, b.Terms = append(b.Shards, uint32(i)), append(b.Terms, term)
 		}
 	}
-	b.AllSessions, b.Detached_5S = n.clusterCounts()
 	return b
-}
-
-// Counts returns this node's part of the storm guard's counts: live sessions, and sessions that were detached without a
-// goodbye in the last 5 s.
-func (n *Node) Counts() (sessions, lost uint64) {
-	for i := range n.stormCounts {
-		sessions += n.stormCounts[i].sessions.Load()
-		lost += n.stormCounts[i].lost.Load()
-	}
-	return sessions, lost
-}
-
-// clusterCounts returns the sum of Counts over all core nodes.
-func (n *Node) clusterCounts() (sessions, lost uint64) {
-	sessions, lost = n.Counts()
-	if n.cfg.Others != nil {
-		s, l := n.cfg.Others()
-		sessions, lost = sessions+s, lost+l
-	}
-	return sessions, lost
 }

@@ -51,6 +51,8 @@ type Config struct {
 	Alive func() (edges []core.Edge, all bool)
 	// Others returns the sum of Counts over all other core nodes.
 	Others func() (sessions, lost uint64)
+	// NoStormGuard leaves connections their ordinary grace periods, however many break at once.
+	NoStormGuard bool
 
 	// Events lets edge nodes read the event log.
 	Events bool
@@ -131,13 +133,13 @@ type Node struct {
 	stop          chan struct{}
 	loops         sync.WaitGroup
 
-	shards      [link.Shards]*Shard
-	pids        [link.Shards]*actor.PID
-	outlets     [link.Shards]atomic.Pointer[outlet]
-	terms       [link.Shards]atomic.Uint64 // 0 while the shard is closed
-	stormCounts [link.Shards]stormCounts
-	eventTails  [link.Shards]eventTail
+	shards     [link.Shards]*Shard
+	pids       [link.Shards]*actor.PID
+	outlets    [link.Shards]atomic.Pointer[outlet]
+	terms      [link.Shards]atomic.Uint64 // 0 while the shard is closed
+	eventTails [link.Shards]eventTail
 
+	storm     stormGuard
 	created   time.Time
 	returning atomic.Int64 // see Shard.ClientsReturnBy; Unix ms
 
@@ -148,12 +150,6 @@ type Node struct {
 
 	backgroundSlots chan *slot    // see inbox
 	recovering      chan struct{} // has a token for each shard in RunRecovery
-}
-
-// stormCounts is a shard's part of the storm guard's counts.
-type stormCounts struct {
-	sessions, lost atomic.Uint64
-	cluster        second // the latest totals; belongs to the shard's turn
 }
 
 // NewNode returns a node that is not started. install adds the features to each of its shards.

@@ -52,6 +52,7 @@ type Shard struct {
 	backlog    backlog
 	events     eventLog
 	handover   handover
+	losses     losses
 	confirming int       // linearizable reads that wait for the store
 	hasWaiters bool      // false only if no input waits in any DurableKind
 	tidied     time.Time // when old rows were last deleted
@@ -62,8 +63,8 @@ type Shard struct {
 }
 
 type (
-	// second is sent to the shards that are awake once a second, with the cluster's storm guard counts.
-	second struct{ sessions, lost uint64 }
+	// second is sent to the shards that are awake once a second.
+	second struct{}
 	// flush is sent to them at the same time, so that their deferred writes share one sync.
 	flush struct{}
 	// request runs a function in the turn of an open shard. If the shard is closed, it calls failed instead.
@@ -133,14 +134,6 @@ func (s *Shard) Must(err error) {
 	}
 }
 
-// ReportLoad sets the shard's part of the storm guard's counts and returns the latest counts of the cluster.
-func (s *Shard) ReportLoad(sessions, lost uint64) (allSessions, allLost uint64) {
-	counts := &s.node.stormCounts[s.ID]
-	counts.sessions.Store(sessions)
-	counts.lost.Store(lost)
-	return counts.cluster.sessions, counts.cluster.lost
-}
-
 func (s *Shard) receive(ctx actor.Context) {
 	switch msg := ctx.Message().(type) {
 	case *actor.Started:
@@ -200,7 +193,6 @@ func (s *Shard) handle(msg any, now time.Time) {
 	case Tick:
 		s.timers.fire(now)
 	case second:
-		s.node.stormCounts[s.ID].cluster = m
 		s.everySecond(now)
 	case flush:
 		s.sweep(now)
@@ -214,6 +206,10 @@ func (s *Shard) handle(msg any, now time.Time) {
 		s.edges.apply(m, now)
 	case noService:
 		s.awaitClients(now)
+	case stormBegan:
+		for _, f := range s.On.Storm {
+			f(now)
+		}
 	case clockWentBack:
 		s.rewind(now)
 	case Step:

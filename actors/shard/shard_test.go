@@ -37,7 +37,6 @@ type idleProbe struct {
 	node             *Node
 	seconds, minutes atomic.Int64
 	busy             atomic.Bool
-	lost             atomic.Uint64 // sessions, as other nodes report them
 	expired          chan time.Time
 }
 
@@ -48,7 +47,7 @@ func (*probeActor) Handle(any, time.Time)       {}
 
 func startIdleProbe(t *testing.T) *idleProbe {
 	p, store := &idleProbe{expired: make(chan time.Time, 1)}, &actorstest.Memory{}
-	cfg := Config{Name: "n1", Store: store, Others: func() (uint64, uint64) { return 0, p.lost.Load() }}
+	cfg := Config{Name: "n1", Store: store}
 	n, err := NewNode(cfg, func(s *Shard) {
 		if s.ID != 0 {
 			return
@@ -83,10 +82,6 @@ func TestIdleShardSkipsTicks(t *testing.T) {
 		if got := p.minutes.Load(); got != 11 {
 			t.Errorf("%d calls of Minute, want 11", got)
 		}
-		p.lost.Store(1)
-		p.expectSeconds(t, "while the cluster loses sessions", 10*time.Second, 10, 10)
-		p.lost.Store(0)
-		p.expectSeconds(t, "idle again", 10*time.Second, 0, 0)
 		p.node.Do(0, func(*Shard, time.Time) { p.busy.Store(true) }, nil)
 		p.expectSeconds(t, "with a busy feature", 20*time.Second, 20, 20)
 	})

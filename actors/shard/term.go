@@ -149,7 +149,7 @@ func (s *Shard) endTerm(out *outlet) {
 		return
 	}
 	s.node.terms[s.ID].CompareAndSwap(out.term, 0)
-	s.ReportLoad(0, 0)
+	s.ReportSessions(0)
 	s.Storage.abandon(s)
 	s.transfers.abandon(s)
 	s.stopActivations()

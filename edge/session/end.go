@@ -8,14 +8,15 @@ import (
 )
 
 // Ended implements [conn.Handler].
-func (d *Dispatcher) Ended(s *conn.Socket, cause link.Cause) {
+func (d *Dispatcher) Ended(s *conn.Socket, why conn.CloseReason) {
 	sv := d.home(s)
-	sv.hub.Send(func() { sv.endSession(s, cause) })
+	sv.hub.Send(func() { sv.endSession(s, why) })
 }
 
 // endSession tells the user's shard and the session's rooms that the socket has gone, and releases it in all hubs.
 // Without a cause there is nothing to detach, because the shard has rejected the session or never heard of it.
-func (sv *Service) endSession(s *conn.Socket, cause link.Cause) {
+func (sv *Service) endSession(s *conn.Socket, why conn.CloseReason) {
+	cause := why.Cause
 	if s.Is(conn.Sessionless) {
 		cause = link.Cause_CAUSE_UNSPECIFIED
 		stateOf(s).Answer(&wire.Reply{Body: &wire.Reply_Error{Error: unanswered()}})
@@ -41,6 +42,7 @@ func (sv *Service) endSession(s *conn.Socket, cause link.Cause) {
 		sv.hub.NotifyDeparture(s.User.Shard, &link.Up{Body: &link.Up_Detach{Detach: &link.Detach{
 			App: s.User.Key.App, User: s.User.Key.ID, Session: s.Session.ID, Conn: s.ID, Attempt: s.Session.Attempt,
 			Cause: cause, Inactive: s.Is(conn.Inactive), Away: s.Is(away), ActiveAt: sv.all.lastInput(s),
+			Expected: !why.Broken,
 		}}})
 	}
 	if cause == link.Cause_BYE {

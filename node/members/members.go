@@ -116,7 +116,7 @@ type Edge interface {
 	Shed(share float64)
 }
 
-// counts is another core node's number of sessions and of lost sessions, for the storm guard.
+// counts is another core node's number of sessions and of lost users, for the storm guard.
 type counts struct{ sessions, lost uint64 }
 
 // Start opens the ports and starts gossip, so that other nodes can find this one. A new core node belongs to the

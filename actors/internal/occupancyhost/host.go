@@ -75,7 +75,7 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host) *Host {
 	s.On.Flush.Add(h.places.flush)
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
-	s.On.Second.Add(h.extendGraceInStorm)
+	s.On.Storm.Add(func(time.Time) { h.sendToAll(occupancy.Storm{}) })
 	s.On.Minute.Add(h.dropOldOffers)
 	s.On.EndTurn.Add(h.endSettling)
 	users.Erasures().On.Flush.Add(func(now time.Time) { h.places.flush(now) })
@@ -173,14 +173,6 @@ func (h *Host) awaitClients(until, _ time.Time) {
 		}
 		r.send(occupancy.AwaitClients{Until: until}, nil)
 	}
-}
-
-func (h *Host) extendGraceInStorm(now time.Time) (busy bool) {
-	if !h.users.State().Storm() {
-		return false
-	}
-	h.sendToAll(occupancy.ExtendGrace{Until: now.Add(h.users.Config().StormGrace)})
-	return true
 }
 
 // endSettling lets the rooms publish once presence has settled. Edge nodes announce their rooms last, so it also waits

@@ -123,6 +123,9 @@ func (h *Host) decodeCommand(e core.Edge, c *link.RoomCommand) occupancy.Input {
 	case *link.RoomCommand_Leave:
 		in := occupancy.Leave{
 			User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), Attempt: c.Attempt, Cause: core.Cause(w.Leave)}
+		if in.Cause.Drops() && h.shard.InStorm() {
+			in.Cause = core.NodeLost
+		}
 		if session := c.Grace; session != nil {
 			class, asked := presencehost.Enum[presence.Class](session.Class), presencehost.Duration(session.GraceMs)
 			in.Grace = new(h.users.Config().Grace(class, session.Inactive, asked, in.Cause))

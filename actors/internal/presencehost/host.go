@@ -115,7 +115,8 @@ func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
 	s.On.AwaitClients.Add(h.awaitClients)
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
-	s.On.Second.Add(h.exchangeLoad)
+	s.On.Storm.Add(h.interruptDropped)
+	s.On.Second.Add(h.reportSessions)
 	s.On.Second.Add(h.tickRoomChanges)
 	s.On.Timers.Add(h)
 	s.On.Lazy.Add(&h.records)
@@ -209,14 +210,6 @@ func (h *Host) Fire(now time.Time) {
 	} else {
 		tick()
 	}
-}
-
-// exchangeLoad reports the shard's counts to the storm guard and gives it the cluster's.
-func (h *Host) exchangeLoad(now time.Time) (busy bool) {
-	liveHere, lostHere := h.state.Load(now)
-	sessions, lost := h.shard.ReportLoad(liveHere, lostHere)
-	h.step(presence.Cluster{Sessions: sessions, Lost: lost}, nil, now)
-	return lostHere > 0 || lost > 0
 }
 
 func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Time) {

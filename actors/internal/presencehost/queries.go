@@ -137,7 +137,8 @@ func (h *Host) Counts(app string) map[string]uint64 {
 	}
 	bit := map[bool]uint64{true: 1}
 	maps.Copy(counts, map[string]uint64{"sessions": c.Sessions, "detached": c.Detached, "rows": c.Rows,
-		"entries": c.Entries, "storm": bit[c.Storm], "settling": bit[c.Settling], "activations": uint64(h.users.Len())})
+		"entries": c.Entries, "storm": bit[h.shard.InStorm()], "settling": bit[c.Settling],
+		"activations": uint64(h.users.Len())})
 	for _, add := range h.On.Counts {
 		add(counts)
 	}

@@ -87,7 +87,7 @@ func (u *user) Deadline() (time.Time, bool) { return u.state.Deadline() }
 func (u *user) Handle(msg any, now time.Time) {
 	switch m := msg.(type) {
 	case *input:
-		u.step(m.in, m.cause, m.attempt, now)
+		u.step(u.guardStorm(m.in, m.cause), m.cause, m.attempt, now)
 	case shard.Tick:
 		u.step(presence.Tick{}, nil, nil, now)
 	case *read:
@@ -179,7 +179,7 @@ func isReport(in presence.Input) bool {
 	case presence.Attach:
 		return in.NoRoom // otherwise the device may have been told that it is registered
 	case presence.Detach, presence.Active, presence.SetGraph, presence.EdgeSessions, presence.Handover,
-		presence.Presume, presence.EdgeLost, presence.ExtendGrace, presence.AwaitClients, presence.Tick, presence.Wake,
+		presence.Presume, presence.EdgeLost, presence.Storm, presence.AwaitClients, presence.Tick, presence.Wake,
 		presence.ForgetSender:
 		return true
 	}

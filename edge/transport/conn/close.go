@@ -19,6 +19,10 @@ type CloseReason struct {
 	Text  string         // for the client; defaults to the code's standard reason
 	Retry time.Duration  // how long the client should wait before it reconnects
 	Cause link.Cause     // for the core node, which derives the session's grace period from it
+
+	// Broken means that the network may have ended the socket: it fell silent, or its WebSocket ended without a close
+	// frame. The end of a stream of server-sent events does not count, because closing a tab looks the same.
+	Broken bool
 }
 
 var (
@@ -28,7 +32,8 @@ var (
 
 // Fail closes the socket with a code. Its session gets the same grace period as after a lost connection.
 func (s *Socket) Fail(code wire.CloseCode) {
-	s.Close(CloseReason{Code: code, Cause: link.Cause_SILENCE})
+	silent := code == wire.CloseNoPong || code == wire.CloseSlow
+	s.Close(CloseReason{Code: code, Cause: link.Cause_SILENCE, Broken: silent})
 }
 
 // Close sends a disconnect push and a close frame, and ends the session.
@@ -79,7 +84,7 @@ func (s *Socket) Lost(err error) {
 		cause = link.Cause_BYE
 	}
 	if from, ok := s.Advance(closing); ok {
-		s.reportEnd(from, CloseReason{Cause: cause})
+		s.reportEnd(from, CloseReason{Cause: cause, Broken: s.IsWebSocket() && websocket.CloseStatus(err) == -1})
 	}
 	s.shutDownReader()
 }
@@ -96,7 +101,7 @@ func (s *Socket) reportEnd(from Phase, why CloseReason) {
 		s.speaker.End(why.Cause)
 	}
 	if from != Fresh {
-		s.server.handler.Ended(s, why.Cause)
+		s.server.handler.Ended(s, why)
 	}
 }
 

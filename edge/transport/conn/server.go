@@ -5,7 +5,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/transport/netpoll"
 	"muster/edge/transport/workers"
@@ -43,7 +42,7 @@ type Handler interface {
 	// CheckIdle runs when the timer wheel visits a live socket. It returns when to run again in clock ms, or 0.
 	CheckIdle(s *Socket, now int64) int64
 	// Ended reports that a socket that had joined a user is closing. It is called once, from any goroutine.
-	Ended(*Socket, link.Cause)
+	Ended(*Socket, CloseReason)
 }
 
 // Hubs is what the server needs from the actors that write to its sockets. No method may block.

@@ -24,7 +24,6 @@ import (
 
 	"github.com/coder/websocket"
 
-	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/transport/listen"
 	"muster/test/testkit/rawsocket"
@@ -49,8 +48,8 @@ type echo struct {
 func (echo) Open(s *Socket, c *wire.Command, _ []wire.UnknownField, _ *wire.FieldError) {
 	s.Write(appendFrame(nil, opText, []byte(c.GetConnect().GetToken())))
 }
-func (echo) Ended(*Socket, link.Cause) {}
-func (echo) EverySecond()              {}
+func (echo) Ended(*Socket, CloseReason) {}
+func (echo) EverySecond()               {}
 
 // tlsRig is a server behind a front with TLS. The front serves /ws, and net/http serves the other paths.
 type tlsRig struct {

@@ -1,0 +1,45 @@
+package presencehost
+
+import (
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/presence"
+)
+
+// guardStorm reports a user's connects and broken connections to the storm guard, and returns the input to apply.
+func (u *user) guardStorm(in presence.Input, cause *link.Up) presence.Input {
+	s := u.host.shard
+	switch d := in.(type) {
+	case presence.Attach:
+		s.NoteConnect(u.Key)
+	case presence.Detach:
+		if !d.Cause.Drops() {
+			break
+		}
+		gainsTime := func(grace time.Duration) bool { return grace < s.Config.FailureGrace }
+		if grace, ok := u.state.GraceAfter(&d); ok && gainsTime(grace) && !cause.GetDetach().GetExpected() {
+			s.NoteBreak(u.Key, grace)
+		}
+		if s.InStorm() {
+			d.Cause = core.NodeLost
+			return d
+		}
+	}
+	return in
+}
+
+// interruptDropped asks the users themselves, because state learns of a disconnect only once it is published.
+func (h *Host) interruptDropped(now time.Time) {
+	for k, u := range h.users.All() {
+		if _, inGrace := u.state.Connection(); inGrace {
+			h.send(k, presence.Storm{}, now)
+		}
+	}
+}
+
+func (h *Host) reportSessions(time.Time) (busy bool) {
+	h.shard.ReportSessions(h.state.Sessions())
+	return false
+}

@@ -1,0 +1,136 @@
+package shard
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"muster/actors/core"
+)
+
+// A storm is a time in which so many connections break that the fault must lie between the users and Muster, as when a
+// proxy fails. Every connection that ends without a goodbye in a storm, or just before it, gets the failure grace.
+const (
+	stormUsers   = 5  // fewer lost users never make a storm
+	stormPercent = 20 // of all sessions
+	crowdUsers   = 500
+	crowdPercent = 2 // is enough from crowdUsers on
+
+	reconnectTime = time.Second     // a user who is back within it was not lost
+	stormHold     = 5 * time.Second // how long a storm outlasts the losses, which covers stragglers
+	longestStorm  = 2 * time.Minute // losses that continue for longer are normal traffic
+	stormPause    = time.Minute     // without such losses, after which another storm can begin
+)
+
+// stormBegan tells the shards that a storm has begun.
+type stormBegan struct{}
+
+// stormGuard decides from the cluster's counts whether there is a storm. Only the node's loop updates it.
+type stormGuard struct {
+	on          atomic.Bool
+	since, seen time.Time // when the losses were first and last large enough
+}
+
+func isMassLoss(sessions, lost uint64) bool {
+	reaches := func(users, percent uint64) bool { return lost >= users && lost*100 >= percent*(sessions+lost) }
+	return reaches(stormUsers, stormPercent) || reaches(crowdUsers, crowdPercent)
+}
+
+// update reports whether a storm begins.
+func (g *stormGuard) update(sessions, lost uint64, now time.Time) (began bool) {
+	if isMassLoss(sessions, lost) {
+		if now.Sub(g.seen) > stormPause {
+			g.since = now
+		}
+		g.seen = now
+	}
+	on := now.Sub(g.seen) < stormHold && now.Sub(g.since) < longestStorm
+	wasOn := g.on.Swap(on)
+	return on && !wasOn
+}
+
+// watchForStorm sets the flag before it posts to the shards, so each loss either sees the flag or precedes the message.
+func (n *Node) watchForStorm() {
+	if n.cfg.NoStormGuard {
+		return
+	}
+	sessions, lost := n.clusterCounts()
+	if n.storm.update(sessions, lost, time.Now()) {
+		n.cfg.Logger.Warn("many connections broke at once; they get the failure grace", "users", lost)
+		n.expectClients()
+		n.postToAll(stormBegan{})
+	}
+}
+
+// Counts returns this node's part of the storm guard's counts: live sessions, and lost users.
+func (n *Node) Counts() (sessions, lost uint64) {
+	now := time.Now()
+	for _, s := range n.shards {
+		sessions += s.losses.sessions.Load()
+		lost += s.losses.count(now)
+	}
+	return sessions, lost
+}
+
+// clusterCounts returns the sum of Counts over all core nodes.
+func (n *Node) clusterCounts() (sessions, lost uint64) {
+	sessions, lost = n.Counts()
+	if n.cfg.Others != nil {
+		s, l := n.cfg.Others()
+		sessions, lost = sessions+s, lost+l
+	}
+	return sessions, lost
+}
+
+// losses is a shard's part of the storm guard's counts. It is safe for concurrent use.
+type losses struct {
+	sessions atomic.Uint64 // that are live
+
+	mu    sync.Mutex
+	users map[core.Key]loss
+}
+
+// loss is the time in which a user counts as lost.
+type loss struct{ from, until time.Time }
+
+func (l *losses) count(now time.Time) (lost uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for user, span := range l.users {
+		switch {
+		case !now.Before(span.until):
+			delete(l.users, user)
+		case !now.Before(span.from):
+			lost++
+		}
+	}
+	if len(l.users) == 0 {
+		l.users = nil // a map never shrinks
+	}
+	return lost
+}
+
+// InStorm reports whether a connection that ends without a goodbye now gets the failure grace.
+func (s *Shard) InStorm() bool { return s.node.storm.on.Load() }
+
+// ReportSessions sets the number of the shard's live sessions.
+func (s *Shard) ReportSessions(n uint64) { s.losses.sessions.Store(n) }
+
+// NoteBreak counts a user whose connection has broken as lost, for the length of its ordinary grace period. Losses
+// that take long to notice have a longer one, so connections that fall silent together also count together.
+func (s *Shard) NoteBreak(user core.Key, grace time.Duration) {
+	l, now := &s.losses, time.Now()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.users == nil {
+		l.users = map[core.Key]loss{}
+	}
+	l.users[user] = loss{from: now.Add(reconnectTime), until: now.Add(grace)}
+}
+
+// NoteConnect stops counting a user as lost.
+func (s *Shard) NoteConnect(user core.Key) {
+	s.losses.mu.Lock()
+	defer s.losses.mu.Unlock()
+	delete(s.losses.users, user)
+}
