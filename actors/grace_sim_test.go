@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
@@ -18,6 +20,7 @@ import (
 const (
 	slowestReturn = 55 * time.Second // of a client, after the service's return
 	goneWithin    = 75 * time.Second // for a user who does not return
+	staysFor      = 10 * time.Second // from a reload until the goodbye
 	timeToMove    = 20 * time.Second // in the simulator's games
 )
 
@@ -35,7 +38,9 @@ type graceSim struct {
 
 type gracePlayer struct {
 	name    string
+	session string
 	conn    uint64
+	reloads bool          // returns with a new session, enters only the game, and says goodbye
 	returns time.Duration // after the service's return; 0 if the player has really left
 }
 
@@ -85,7 +90,7 @@ var graceFaults = []struct {
 			if i == len(s.players)-1 { // this one is noticed only after the storm has begun
 				pass(1500 * time.Millisecond)
 			}
-			s.drop(s.edges[0], u)
+			s.disconnect(s.edges[0], u, link.Cause_GONE)
 			pass(time.Duration(s.rng.IntN(50)) * time.Millisecond)
 		}
 	}},
@@ -96,33 +101,51 @@ func (s *graceSim) observe(u *gracePlayer) {
 	s.observer.enter("rival", u.game(), 1)
 }
 
-func (s *graceSim) connect(e *process, u *gracePlayer) {
-	s.attach(e, u.name, "s-"+u.name)
+// connect attaches the player's session from their only device, and enters rooms.
+func (s *graceSim) connect(e *process, u *gracePlayer, resume bool, rooms ...string) {
+	s.lives++
 	u.conn = s.lives
-	e.enter(u.name, u.room(), u.conn)
-	e.enter(u.name, u.game(), u.conn)
+	attach := &link.Attach{App: app, User: u.name, Device: "tab", Class: uint32(presence.Web), Session: u.session,
+		Resume: true, Conn: u.conn, Attempt: u.conn, GraceMs: -1}
+	e.testEdge.mu.Lock()
+	e.sessions[u.session] = proto.CloneOf(attach)
+	e.testEdge.mu.Unlock()
+	attach.Call, attach.Resume = e.call(), resume
+	e.send(&link.Up{Shard: shardOf(u.name), Body: &link.Up_Attach{Attach: attach}})
+	for _, room := range rooms {
+		enter := &link.RoomCommand{Attempt: u.conn, What: &link.RoomCommand_Enter{Enter: &link.RoomEnter{
+			Occupy: true, Subscribe: true, Device: presence.HashDevice(attach.Device),
+			Occupant: &link.Occupant{State: uint32(presence.Online), Term: 1, Version: 1}}}}
+		e.room(u.name, u.session, room, u.conn, enter)
+		e.testEdge.mu.Lock()
+		e.rooms[room] = append(e.rooms[room], enter)
+		e.testEdge.mu.Unlock()
+	}
 	synctest.Wait()
 }
 
-// drop breaks a player's connection.
-func (s *graceSim) drop(e *process, u *gracePlayer) {
-	s.leave(e, u.name, "s-"+u.name, link.Cause_GONE)
-	e.leaveRoom(u.name, u.room(), u.conn, link.Cause_GONE)
-	e.leaveRoom(u.name, u.game(), u.conn, link.Cause_GONE)
+// disconnect ends a player's connection.
+func (s *graceSim) disconnect(e *process, u *gracePlayer, why link.Cause) {
+	e.detach(u.name, u.session, u.conn, why)
+	for _, room := range []string{u.room(), u.game()} {
+		e.testEdge.mu.Lock()
+		e.rooms[room] = slices.DeleteFunc(e.rooms[room], func(c *link.RoomCommand) bool { return c.User == u.name })
+		e.testEdge.mu.Unlock()
+		e.room(u.name, u.session, room, u.conn, &link.RoomCommand{What: &link.RoomCommand_Leave{Leave: why}})
+	}
 }
 
-func (s *graceSim) addPlayer(name string) {
-	u := &gracePlayer{name: name}
+func (s *graceSim) addPlayer(u *gracePlayer) {
+	name := u.name
 	if s.rng.IntN(4) > 0 {
 		u.returns = time.Duration(1+s.rng.IntN(int(slowestReturn/time.Second))) * time.Second
 	}
-	s.players = append(s.players, u)
-	s.trace = append(s.trace, fmt.Sprintf("%s returns after %v", name, u.returns))
+	s.trace = append(s.trace, fmt.Sprintf("%s returns after %v, reloads %v", name, u.returns, u.reloads))
 	e := s.edges[0]
 	e.replied(e.orders(name, u.game(), fmt.Sprintf(`"room.create":{"kind":"game","settings":{"join":"everyone",`+
 		`"lobby":{"turn_ms":%d,"start":"ready","countdown_ms":0}}}`, timeToMove.Milliseconds())))
 	e.replied(e.orders("rival", u.game(), `"room.join":{}`))
-	s.connect(e, u)
+	s.connect(e, u, false, u.room(), u.game())
 	s.observe(u)
 	for _, user := range []string{"rival", name} {
 		e.replied(e.orders(user, u.game(), `"lobby.ready":{"ready":true}`))
@@ -158,16 +181,42 @@ func (s *graceSim) checkReturn(u *gracePlayer) {
 	seats := e.replied(e.orders("rival", u.game(), `"room.get":{}`)).GetRoomGet().GetLobby().GetSeats()
 	isOwner := func(seat *wire.Seat) bool { return seat.User == u.name && seat.Owner && seat.State == "taken" }
 	s.require(slices.ContainsFunc(seats, isOwner), u, fmt.Sprint("has lost their seat or their lobby: ", seats))
-	s.connect(e, u)
+	if u.reloads {
+		u.session += "-reloaded"
+		s.connect(e, u, false, u.game())
+	} else {
+		s.connect(e, u, true, u.room(), u.game())
+	}
 	games := e.gamesOf(u.name, roomShardOf(u.game()))
 	keptTime := len(games) == 1 && games[0].YourTurn &&
 		time.Until(time.UnixMilli(int64(games[0].Until))) >= timeToMove-5*time.Second
 	s.require(keptTime, u, "has lost clock time")
 }
 
+// checkGone requires that a player is offline, has left their room, and is not shown as connected in their lobby.
+func (s *graceSim) checkGone(u *gracePlayer) {
+	e := s.observer
+	listed, _ := s.inRoom(u)
+	seats := e.replied(e.orders("rival", u.game(), `"room.get":{}`)).GetRoomGet().GetLobby().GetSeats()
+	isTaken := func(seat *wire.Seat) bool { return seat.User == u.name && seat.State == "taken" }
+	seated := slices.ContainsFunc(seats, isTaken)
+	online := !s.isShownOffline(u)
+	ghost := fmt.Sprintf("is a ghost: online %v, in room %v, seated %v", online, listed, seated)
+	s.require(!online && !listed && !seated, u, ghost)
+}
+
 func (s *graceSim) run(seed uint64) {
 	for i := range 8 {
-		s.addPlayer(fmt.Sprintf("p%d-%d", seed, i))
+		name := fmt.Sprintf("p%d-%d", seed, i)
+		u := &gracePlayer{name: name, session: "s-" + name, reloads: s.rng.IntN(3) == 0}
+		s.players = append(s.players, u)
+		if u.reloads { // a device is stored within 2 s, and only then can its next session take over
+			s.connect(s.edges[0], u, false)
+		}
+	}
+	pass(2 * time.Second)
+	for _, u := range s.players {
+		s.addPlayer(u)
 	}
 	pass(time.Duration(150+s.rng.IntN(2800)) * time.Millisecond)
 	fault := graceFaults[int(seed)%len(graceFaults)]
@@ -180,6 +229,14 @@ func (s *graceSim) run(seed uint64) {
 			if u.returns == elapsed {
 				s.checkReturn(u)
 			}
+			if u.reloads && u.returns != 0 {
+				switch elapsed - u.returns {
+				case staysFor:
+					s.disconnect(s.observer, u, link.Cause_BYE)
+				case staysFor + 3*time.Second: // a lobby hides an absence for 2 s
+					s.checkGone(u)
+				}
+			}
 			if rebalances == elapsed {
 				for _, id := range []uint32{shardOf(u.name), roomShardOf(u.room()), roomShardOf(u.game())} {
 					s.hand(id, s.next(s.rng.IntN(3)))
@@ -188,9 +245,8 @@ func (s *graceSim) run(seed uint64) {
 		}
 	}
 	for _, u := range s.players {
-		listed, _ := s.inRoom(u)
 		if u.returns == 0 {
-			s.require(s.isShownOffline(u) && !listed, u, "is a ghost")
+			s.checkGone(u)
 		}
 	}
 	pass(time.Minute)

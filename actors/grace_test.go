@@ -34,6 +34,29 @@ func TestLostDeviceKeepsUserOnlineWhenTheOtherLeaves(t *testing.T) {
 	})
 }
 
+func TestOnlyTheDeviceThatReturnsLosesItsGrace(t *testing.T) {
+	inParty(t, 2, 2, Config{}, func(p *party) {
+		lost, e := p.edges[0], p.edges[1]
+		e.watch("wendy", "ann")
+		p.attach(lost, "ann", "phone")
+		p.attach(lost, "ann", "laptop")
+		pass(3 * time.Second)
+		p.clearLogs()
+		p.losePower(lost, shardOf("ann"))
+		visit := func(device string, conn uint64) {
+			session := device + "-reloaded"
+			e.send(&link.Up{Shard: shardOf("ann"), Body: &link.Up_Attach{Attach: &link.Attach{Call: e.call(), App: app,
+				User: "ann", Device: "d-" + device, Session: session, Conn: conn, Attempt: conn, GraceMs: -1}}})
+			e.detach("ann", session, conn, link.Cause_BYE)
+		}
+		visit("laptop", 100)
+		visit("tablet", 101)
+		e.saw()
+		visit("phone", 102)
+		e.saw("wendy>ann: offline")
+	})
+}
+
 func TestNewcomerSeesOccupantsWhileTheShardSettles(t *testing.T) {
 	inParty(t, 2, 2, Config{}, func(p *party) {
 		lost, e := p.edges[0], p.edges[1]

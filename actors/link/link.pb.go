@@ -7452,7 +7452,9 @@ type OccupantChange struct {
 	User     string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
 	Occupant *Occupant              `protobuf:"bytes,3,opt,name=occupant,proto3" json:"occupant,omitempty"` // if the user's visibility has changed
 	// The last attempt of each session that was kicked. The empty ID stands for all that have lost their connection.
-	Kicked        map[string]uint64 `protobuf:"bytes,4,rep,name=kicked,proto3" json:"kicked,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	Kicked map[string]uint64 `protobuf:"bytes,4,rep,name=kicked,proto3" json:"kicked,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// The last attempt of each device that has said goodbye soon after a failure, by presence.HashDevice.
+	SignedOut     map[uint32]uint64 `protobuf:"bytes,5,rep,name=signed_out,json=signedOut,proto3" json:"signed_out,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7511,6 +7513,13 @@ func (x *OccupantChange) GetOccupant() *Occupant {
 func (x *OccupantChange) GetKicked() map[string]uint64 {
 	if x != nil {
 		return x.Kicked
+	}
+	return nil
+}
+
+func (x *OccupantChange) GetSignedOut() map[uint32]uint64 {
+	if x != nil {
+		return x.SignedOut
 	}
 	return nil
 }
@@ -7583,6 +7592,7 @@ type RoomEnter struct {
 	Occupant      *Occupant              `protobuf:"bytes,4,opt,name=occupant,proto3" json:"occupant,omitempty"` // public state and version at the time of entering
 	Announced     bool                   `protobuf:"varint,5,opt,name=announced,proto3" json:"announced,omitempty"`
 	InfoAt        int64                  `protobuf:"varint,6,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"` // when re-entering: the value from RoomReply; 0 for now
+	Device        uint32                 `protobuf:"fixed32,7,opt,name=device,proto3" json:"device,omitempty"`              // presence.HashDevice of the session's device; 0 from releases before 0.6
 	Background    bool                   `protobuf:"varint,420,opt,name=background,proto3" json:"background,omitempty"`     // the client is in the background
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7656,6 +7666,13 @@ func (x *RoomEnter) GetAnnounced() bool {
 func (x *RoomEnter) GetInfoAt() int64 {
 	if x != nil {
 		return x.InfoAt
+	}
+	return 0
+}
+
+func (x *RoomEnter) GetDevice() uint32 {
+	if x != nil {
+		return x.Device
 	}
 	return 0
 }
@@ -13159,26 +13176,32 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05grace\x18\x0e \x01(\v2\x19.muster.link.SessionGraceR\x05grace\x12\x14\n" +
 	"\x05after\x18\x0f \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x10 \x01(\rR\x05limitB\x06\n" +
-	"\x04what\"\xe5\x01\n" +
+	"\x04what\"\xee\x02\n" +
 	"\x0eOccupantChange\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x121\n" +
 	"\boccupant\x18\x03 \x01(\v2\x15.muster.link.OccupantR\boccupant\x12?\n" +
-	"\x06kicked\x18\x04 \x03(\v2'.muster.link.OccupantChange.KickedEntryR\x06kicked\x1a9\n" +
+	"\x06kicked\x18\x04 \x03(\v2'.muster.link.OccupantChange.KickedEntryR\x06kicked\x12I\n" +
+	"\n" +
+	"signed_out\x18\x05 \x03(\v2*.muster.link.OccupantChange.SignedOutEntryR\tsignedOut\x1a9\n" +
 	"\vKickedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\x1a<\n" +
+	"\x0eSignedOutEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"[\n" +
 	"\fSessionGrace\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\rR\x05class\x12\x1a\n" +
 	"\binactive\x18\x02 \x01(\bR\binactive\x12\x19\n" +
-	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\"\xe0\x01\n" +
+	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\"\xf8\x01\n" +
 	"\tRoomEnter\x12\x16\n" +
 	"\x06occupy\x18\x01 \x01(\bR\x06occupy\x12\x1c\n" +
 	"\tsubscribe\x18\x02 \x01(\bR\tsubscribe\x12\x12\n" +
 	"\x04info\x18\x03 \x01(\tR\x04info\x121\n" +
 	"\boccupant\x18\x04 \x01(\v2\x15.muster.link.OccupantR\boccupant\x12\x1c\n" +
 	"\tannounced\x18\x05 \x01(\bR\tannounced\x12\x17\n" +
-	"\ainfo_at\x18\x06 \x01(\x03R\x06infoAt\x12\x1f\n" +
+	"\ainfo_at\x18\x06 \x01(\x03R\x06infoAt\x12\x16\n" +
+	"\x06device\x18\a \x01(\aR\x06device\x12\x1f\n" +
 	"\n" +
 	"background\x18\xa4\x03 \x01(\bR\n" +
 	"background\"\xef\x01\n" +
@@ -13629,7 +13652,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 126)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 127)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                     // 0: muster.link.Code
 	(Cause)(0),                    // 1: muster.link.Cause
@@ -13758,24 +13781,25 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Answer)(nil),                // 124: muster.link.Answer
 	(*Export)(nil),                // 125: muster.link.Export
 	nil,                           // 126: muster.link.OccupantChange.KickedEntry
-	nil,                           // 127: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),          // 128: muster.v1.Command
-	(*wire.RoomMessage)(nil),      // 129: muster.v1.RoomMessage
-	(*wire.Reply)(nil),            // 130: muster.v1.Reply
-	(*wire.Push)(nil),             // 131: muster.v1.Push
-	(*wire.Profile)(nil),          // 132: muster.v1.Profile
-	(*wire.CastPush)(nil),         // 133: muster.v1.CastPush
-	(*wire.ListedLobby)(nil),      // 134: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),        // 135: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),         // 136: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),        // 137: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),         // 138: muster.v1.RoomList
-	(*wire.Report)(nil),           // 139: muster.v1.Report
-	(*wire.ReportedContent)(nil),  // 140: muster.v1.ReportedContent
-	(*wire.MatchPreferences)(nil), // 141: muster.v1.MatchPreferences
-	(*wire.Attachment)(nil),       // 142: muster.v1.Attachment
-	(*wire.OwnGame)(nil),          // 143: muster.v1.OwnGame
-	(*wire.RoomSummary)(nil),      // 144: muster.v1.RoomSummary
+	nil,                           // 127: muster.link.OccupantChange.SignedOutEntry
+	nil,                           // 128: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),          // 129: muster.v1.Command
+	(*wire.RoomMessage)(nil),      // 130: muster.v1.RoomMessage
+	(*wire.Reply)(nil),            // 131: muster.v1.Reply
+	(*wire.Push)(nil),             // 132: muster.v1.Push
+	(*wire.Profile)(nil),          // 133: muster.v1.Profile
+	(*wire.CastPush)(nil),         // 134: muster.v1.CastPush
+	(*wire.ListedLobby)(nil),      // 135: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),        // 136: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),         // 137: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),        // 138: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),         // 139: muster.v1.RoomList
+	(*wire.Report)(nil),           // 140: muster.v1.Report
+	(*wire.ReportedContent)(nil),  // 141: muster.v1.ReportedContent
+	(*wire.MatchPreferences)(nil), // 142: muster.v1.MatchPreferences
+	(*wire.Attachment)(nil),       // 143: muster.v1.Attachment
+	(*wire.OwnGame)(nil),          // 144: muster.v1.OwnGame
+	(*wire.RoomSummary)(nil),      // 145: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -13840,7 +13864,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	28,  // 59: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	29,  // 60: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	23,  // 61: muster.link.Act.import:type_name -> muster.link.Import
-	128, // 62: muster.link.Act.command:type_name -> muster.v1.Command
+	129, // 62: muster.link.Act.command:type_name -> muster.v1.Command
 	31,  // 63: muster.link.Act.ack:type_name -> muster.link.DeviceAck
 	49,  // 64: muster.link.Act.restrict:type_name -> muster.link.Restrict
 	11,  // 65: muster.link.Act.status_update:type_name -> muster.link.StatusUpdate
@@ -13848,18 +13872,18 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	15,  // 67: muster.link.Act.veto:type_name -> muster.link.Veto
 	112, // 68: muster.link.Act.viewers:type_name -> muster.link.Viewers
 	18,  // 69: muster.link.Act.text_check:type_name -> muster.link.TextCheck
-	129, // 70: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	130, // 70: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
 	105, // 71: muster.link.Act.evidence:type_name -> muster.link.Evidence
 	115, // 72: muster.link.Act.party:type_name -> muster.link.Companion
 	19,  // 73: muster.link.Act.resender:type_name -> muster.link.Resender
 	15,  // 74: muster.link.Act.cancel_with:type_name -> muster.link.Veto
 	68,  // 75: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	128, // 76: muster.link.Veto.command:type_name -> muster.v1.Command
+	129, // 76: muster.link.Veto.command:type_name -> muster.v1.Command
 	0,   // 77: muster.link.Veto.code:type_name -> muster.link.Code
 	0,   // 78: muster.link.Result.code:type_name -> muster.link.Code
 	27,  // 79: muster.link.Result.published:type_name -> muster.link.Published
 	24,  // 80: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	130, // 81: muster.link.Result.reply:type_name -> muster.v1.Reply
+	131, // 81: muster.link.Result.reply:type_name -> muster.v1.Reply
 	73,  // 82: muster.link.Result.entered:type_name -> muster.link.RoomReply
 	24,  // 83: muster.link.SetContact.row:type_name -> muster.link.ContactRow
 	24,  // 84: muster.link.Import.rows:type_name -> muster.link.ContactRow
@@ -13901,87 +13925,88 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	70,  // 120: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
 	72,  // 121: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
 	126, // 122: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
-	72,  // 123: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 124: muster.link.RoomReply.code:type_name -> muster.link.Code
-	72,  // 125: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	91,  // 126: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	72,  // 127: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	72,  // 128: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	72,  // 129: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	131, // 130: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	131, // 131: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	131, // 132: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 133: muster.link.Following.code:type_name -> muster.link.Code
-	132, // 134: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	132, // 135: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	132, // 136: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	133, // 137: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	87,  // 138: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	134, // 139: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	135, // 140: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	89,  // 141: muster.link.Find.quick:type_name -> muster.link.Quick
-	136, // 142: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	137, // 143: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	122, // 144: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	123, // 145: muster.link.Ask.explain:type_name -> muster.link.Explain
-	118, // 146: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	119, // 147: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	120, // 148: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	117, // 149: muster.link.Ask.sights:type_name -> muster.link.Sights
-	116, // 150: muster.link.Ask.naming:type_name -> muster.link.Naming
-	113, // 151: muster.link.Ask.consent:type_name -> muster.link.Consent
-	110, // 152: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	79,  // 153: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	81,  // 154: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	83,  // 155: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	133, // 156: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	92,  // 157: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	91,  // 158: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	106, // 159: muster.link.Ask.erased:type_name -> muster.link.Erased
-	108, // 160: muster.link.Ask.settle:type_name -> muster.link.Settle
-	107, // 161: muster.link.Ask.removal:type_name -> muster.link.Removal
-	98,  // 162: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	96,  // 163: muster.link.Ask.games:type_name -> muster.link.GamesQuery
-	88,  // 164: muster.link.Ask.find:type_name -> muster.link.Find
-	114, // 165: muster.link.Ask.party:type_name -> muster.link.Party
-	99,  // 166: muster.link.Ask.relay:type_name -> muster.link.Relay
-	103, // 167: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	101, // 168: muster.link.Ask.census:type_name -> muster.link.Census
-	97,  // 169: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	104, // 170: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	125, // 171: muster.link.Ask.export:type_name -> muster.link.Export
-	109, // 172: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	16,  // 173: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	95,  // 174: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
-	138, // 175: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	124, // 176: muster.link.Relay.answer:type_name -> muster.link.Answer
-	100, // 177: muster.link.Relay.post:type_name -> muster.link.Post
-	101, // 178: muster.link.Relay.census:type_name -> muster.link.Census
-	139, // 179: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	140, // 180: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	141, // 181: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 182: muster.link.Answer.code:type_name -> muster.link.Code
-	55,  // 183: muster.link.Answer.rows:type_name -> muster.link.Row
-	127, // 184: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	24,  // 185: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	121, // 186: muster.link.Answer.events:type_name -> muster.link.Event
-	112, // 187: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	111, // 188: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	142, // 189: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	132, // 190: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	143, // 191: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	90,  // 192: muster.link.Answer.found:type_name -> muster.link.Found
-	144, // 193: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	105, // 194: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	115, // 195: muster.link.Answer.party:type_name -> muster.link.Companion
-	93,  // 196: muster.link.Answer.channels:type_name -> muster.link.Channel
-	59,  // 197: muster.link.Answer.self:type_name -> muster.link.SelfView
-	102, // 198: muster.link.Answer.counted:type_name -> muster.link.Counted
-	199, // [199:199] is the sub-list for method output_type
-	199, // [199:199] is the sub-list for method input_type
-	199, // [199:199] is the sub-list for extension type_name
-	199, // [199:199] is the sub-list for extension extendee
-	0,   // [0:199] is the sub-list for field type_name
+	127, // 123: muster.link.OccupantChange.signed_out:type_name -> muster.link.OccupantChange.SignedOutEntry
+	72,  // 124: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 125: muster.link.RoomReply.code:type_name -> muster.link.Code
+	72,  // 126: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	91,  // 127: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	72,  // 128: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	72,  // 129: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	72,  // 130: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	132, // 131: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	132, // 132: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	132, // 133: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 134: muster.link.Following.code:type_name -> muster.link.Code
+	133, // 135: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	133, // 136: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	133, // 137: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	134, // 138: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	87,  // 139: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	135, // 140: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	136, // 141: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	89,  // 142: muster.link.Find.quick:type_name -> muster.link.Quick
+	137, // 143: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	138, // 144: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	122, // 145: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	123, // 146: muster.link.Ask.explain:type_name -> muster.link.Explain
+	118, // 147: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	119, // 148: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	120, // 149: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	117, // 150: muster.link.Ask.sights:type_name -> muster.link.Sights
+	116, // 151: muster.link.Ask.naming:type_name -> muster.link.Naming
+	113, // 152: muster.link.Ask.consent:type_name -> muster.link.Consent
+	110, // 153: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	79,  // 154: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	81,  // 155: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	83,  // 156: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	134, // 157: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	92,  // 158: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	91,  // 159: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	106, // 160: muster.link.Ask.erased:type_name -> muster.link.Erased
+	108, // 161: muster.link.Ask.settle:type_name -> muster.link.Settle
+	107, // 162: muster.link.Ask.removal:type_name -> muster.link.Removal
+	98,  // 163: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	96,  // 164: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	88,  // 165: muster.link.Ask.find:type_name -> muster.link.Find
+	114, // 166: muster.link.Ask.party:type_name -> muster.link.Party
+	99,  // 167: muster.link.Ask.relay:type_name -> muster.link.Relay
+	103, // 168: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	101, // 169: muster.link.Ask.census:type_name -> muster.link.Census
+	97,  // 170: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	104, // 171: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	125, // 172: muster.link.Ask.export:type_name -> muster.link.Export
+	109, // 173: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	16,  // 174: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
+	95,  // 175: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
+	139, // 176: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	124, // 177: muster.link.Relay.answer:type_name -> muster.link.Answer
+	100, // 178: muster.link.Relay.post:type_name -> muster.link.Post
+	101, // 179: muster.link.Relay.census:type_name -> muster.link.Census
+	140, // 180: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	141, // 181: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	142, // 182: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 183: muster.link.Answer.code:type_name -> muster.link.Code
+	55,  // 184: muster.link.Answer.rows:type_name -> muster.link.Row
+	128, // 185: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	24,  // 186: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	121, // 187: muster.link.Answer.events:type_name -> muster.link.Event
+	112, // 188: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	111, // 189: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	143, // 190: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	133, // 191: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	144, // 192: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	90,  // 193: muster.link.Answer.found:type_name -> muster.link.Found
+	145, // 194: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	105, // 195: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	115, // 196: muster.link.Answer.party:type_name -> muster.link.Companion
+	93,  // 197: muster.link.Answer.channels:type_name -> muster.link.Channel
+	59,  // 198: muster.link.Answer.self:type_name -> muster.link.SelfView
+	102, // 199: muster.link.Answer.counted:type_name -> muster.link.Counted
+	200, // [200:200] is the sub-list for method output_type
+	200, // [200:200] is the sub-list for method input_type
+	200, // [200:200] is the sub-list for extension type_name
+	200, // [200:200] is the sub-list for extension extendee
+	0,   // [0:200] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -14142,7 +14167,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   126,
+			NumMessages:   127,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -4,7 +4,7 @@
 // A session enters a room to occupy it (others see the user), to subscribe (it sees others), or both. A user is an
 // occupant while one of their sessions occupies, and shows the newest info of those sessions. A lost connection starts
 // a grace period that depends on the cause. If the session enters again within it, nobody notices. An explicit leave
-// takes effect immediately.
+// takes effect immediately. A device's new session ends the grace period of its earlier one.
 //
 // The caller stores the occupying places. A new leader restores them in the failure grace, so an occupant stays even if
 // one machine held both their socket and the room. The announcements of the surviving edge nodes then confirm or end

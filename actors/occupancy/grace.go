@@ -33,6 +33,7 @@ func (in Leave) ends(p *place) bool {
 
 // applyLeave ends a place's connection. A leave that only confirms a failure does not restart the failure grace.
 func (r *Room) applyLeave(p *place, in Leave) {
+	defer r.endIfSucceeded(p)
 	grace := r.graceFor(in.Cause)
 	if in.Grace != nil {
 		grace = *in.Grace
@@ -78,6 +79,34 @@ func (r *Room) kick(in Kick) {
 		attempt, named := in.Sessions[p.session]
 		if p.lost && (allLost || (named && p.attempt <= attempt)) {
 			r.loseConn(p, core.Kicked, 0)
+		}
+	}
+}
+
+func (r *Room) signOut(in SignOut) {
+	if !r.Occupies(in.User) {
+		return
+	}
+	for _, p := range slices.Clone(r.members[in.User].places) {
+		if attempt, named := in.Devices[p.device]; p.lost && named && p.attempt <= attempt {
+			r.loseConn(p, core.Bye, 0)
+		}
+	}
+}
+
+// endIfSucceeded ends a place in grace whose device occupies the room with another, connected session. Otherwise it
+// would keep the user in the room after that session's goodbye.
+func (r *Room) endIfSucceeded(p *place) {
+	succeeds := func(other *place) bool { return other.device == p.device && !other.lost }
+	if p.lost && p.device != 0 && slices.ContainsFunc(r.members[p.user].places, succeeds) {
+		r.endPlace(p)
+	}
+}
+
+func (r *Room) endSucceededPlaces(user string) {
+	if m := r.members[user]; m != nil {
+		for i := len(m.places) - 1; i >= 0; i-- {
+			r.endIfSucceeded(m.places[i])
 		}
 	}
 }
@@ -156,6 +185,7 @@ func (r *Room) applyAnnouncement(in Announce) []core.Edge {
 	for _, e := range in.Places {
 		if e.User != "" && e.Session != "" && (e.Occupy || e.Subscribe) {
 			r.admitSession(e)
+			r.endSucceededPlaces(e.User)
 		}
 	}
 	if in.ExplainsLosses {
@@ -168,9 +198,13 @@ func (r *Room) applyAnnouncement(in Announce) []core.Edge {
 
 // loseEdge detaches the places of an edge node from their connections, except for the sessions in kept.
 func (r *Room) loseEdge(e core.Edge, kept map[holder]bool) {
-	for _, p := range r.placesOn(e, func(p *place) bool { return !p.lost && !kept[p.holder] }) {
+	places := r.placesOn(e, func(p *place) bool { return !p.lost && !kept[p.holder] })
+	for _, p := range places {
 		r.loseConn(p, core.NodeLost, r.cfg.GraceNodeLost)
 		p.presumed = p.lost
+	}
+	for _, p := range places {
+		r.endIfSucceeded(p)
 	}
 }
 

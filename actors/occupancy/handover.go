@@ -14,7 +14,7 @@ func (r *Room) Handovers() (all []Handover) {
 // describe returns an occupying place. Until is zero if it has a connection.
 func (r *Room) describe(p *place) Handover {
 	m := r.members[p.user]
-	h := Handover{Enter: Enter{User: p.user, Session: p.session,
+	h := Handover{Enter: Enter{User: p.user, Session: p.session, Device: p.device,
 		Conn: p.conn, Attempt: p.attempt, Occupy: true, Info: p.info, InfoAt: p.infoAt, EnteredAt: m.now.EnteredAt,
 		State: m.now.State, Version: m.now.Version, Hidden: m.hidden, Sight: m.now.Sight}}
 	if p.lost {
@@ -29,7 +29,7 @@ func (r *Room) takeHandover(in Handover) {
 	switch p := r.places[in.Enter.holder()]; {
 	case in.Enter.User == "" || in.Enter.Session == "":
 	case p == nil && in.Until.After(r.now):
-		r.adopt(in)
+		r.endIfSucceeded(r.adopt(in))
 	case p != nil && p.restored: // the previous leader knew how much of the grace period was left
 		presumed := p.presumed
 		r.adopt(in).presumed = presumed

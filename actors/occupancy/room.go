@@ -64,7 +64,8 @@ type place struct {
 	droppedAt     int64     // with lost: when the connection ended, in Unix ms, if the cause Drops; otherwise 0
 	trialEnd      int64     // after a return within the failure grace, in Unix ms; see core.ReturnTrial
 	until         time.Time // with lost or trialEnd
-	heapIndex     int32     // with lost
+	device        uint32
+	heapIndex     int32 // with lost
 	reason        core.Reason
 }
 
@@ -164,6 +165,8 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		r.takeHandover(in)
 	case Kick:
 		r.kick(in)
+	case SignOut:
+		r.signOut(in)
 	case Evict:
 		r.evict(in)
 	case ClearInfo:
@@ -219,6 +222,7 @@ func (r *Room) enter(in Enter) *Reply {
 		return refused
 	}
 	r.admitSession(in)
+	r.endSucceededPlaces(in.User)
 	r.recheckDisconnected(in.Sight)
 	p := r.places[in.holder()]
 	reply := &Reply{InfoAt: p.infoAt}
@@ -272,6 +276,7 @@ func (r *Room) admitSession(in Enter) {
 	r.endGrace(p)
 	r.setInterrupted(p, 0)
 	p.conn, p.attempt, p.reason = in.Conn, in.Attempt, core.NoReason
+	p.device = in.Device
 	r.setConnected(p, true)
 	r.setBackground(p, in.Background)
 	p.subscribe = in.Subscribe

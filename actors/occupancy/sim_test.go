@@ -76,6 +76,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 	case Enter:
 		if !refused {
 			m.enter(now, in)
+			m.endSucceeded()
 			m.recheck(in.Sight)
 		}
 	case Leave:
@@ -102,7 +103,20 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 			}
 		}
 	}
+	m.endSucceeded()
 	m.occupants(now)
+}
+
+// endSucceeded lets a device's connected session end the grace of its others.
+func (m *model) endSucceeded() {
+	for s, p := range m.seats {
+		for _, next := range m.seats {
+			sameDevice := p.Device != 0 && next.Device == p.Device && next.User == p.User
+			if sameDevice && next.Occupy && next.until.IsZero() && !p.until.IsZero() {
+				delete(m.seats, s)
+			}
+		}
+	}
 }
 
 func (m *model) enter(now time.Time, in Enter) {
@@ -214,8 +228,9 @@ func (s *sim) place() Enter {
 	e := s.edge(s.rng.IntN(simEdges))
 	flags := 1 + s.rng.IntN(3)
 	return Enter{User: fmt.Sprint("u", u), Session: fmt.Sprint("s", session), Occupy: flags&1 != 0, Subscribe: flags&2 != 0,
-		Conn: core.Conn{Edge: e.Name, Incarnation: 1, ID: uint64(1 + s.rng.IntN(3))},
-		Info: []string{"", "", "a", "b"}[s.rng.IntN(4)], Attempt: uint64(s.rng.IntN(4)), State: core.State(s.rng.IntN(4)), Hidden: s.rng.IntN(4) == 0,
+		Device: uint32(u%3*(session%2) + u%2), // the sessions of some users share a device
+		Conn:   core.Conn{Edge: e.Name, Incarnation: 1, ID: uint64(1 + s.rng.IntN(3))},
+		Info:   []string{"", "", "a", "b"}[s.rng.IntN(4)], Attempt: uint64(s.rng.IntN(4)), State: core.State(s.rng.IntN(4)), Hidden: s.rng.IntN(4) == 0,
 		Version: core.Version{Term: 1, Number: uint64(s.rng.IntN(50))}, Sight: uint64(s.rng.IntN(2))}
 }
 

@@ -53,6 +53,7 @@ type Input interface{ input() }
 // Enter creates or updates a session's place. The highest attempt of a session wins, and the later of equal ones.
 type Enter struct {
 	User, Session string
+	Device        uint32 // identifies the session's device among the user's; 0 if it is unknown
 	Conn          core.Conn
 	Attempt       uint64
 	Occupy        bool
@@ -156,6 +157,12 @@ type Kick struct {
 	Sessions map[string]uint64
 }
 
+// SignOut ends the places in grace of devices that have said goodbye. Devices holds the last attempt of each.
+type SignOut struct {
+	User    string
+	Devices map[uint32]uint64
+}
+
 // ClearInfo removes a user's info until one of their sessions enters again.
 type ClearInfo struct{ User string }
 
@@ -179,6 +186,7 @@ func (EdgeLate) input()     {}
 func (AwaitClients) input() {}
 func (Restore) input()      {}
 func (Kick) input()         {}
+func (SignOut) input()      {}
 func (Evict) input()        {}
 func (ClearInfo) input()    {}
 func (Settled) input()      {}

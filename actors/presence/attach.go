@@ -14,7 +14,25 @@ func (u *User) attach(now int64, a *Attach, out *Output) Reply {
 		}
 	}
 	u.admitGuest(now, a, out)
-	return u.bindConn(now, i, a, out)
+	followsFailure := u.followsFailure(i, a)
+	r = u.bindConn(now, i, a, out)
+	if followsFailure {
+		u.sessions[u.sessionByID(a.Session)].returnedAt = uint32(now / 1000)
+	}
+	return r
+}
+
+// followsFailure reports whether a failure has ended the previous connection of a device, or may have done so
+// unnoticed. i is the index of the device's session, or -1.
+func (u *User) followsFailure(i int, a *Attach) bool {
+	if i < 0 {
+		return u.isMissing(a.Device)
+	}
+	s := &u.sessions[i]
+	if s.phase() == live {
+		return s.conn.Holder() != a.Conn.Holder()
+	}
+	return s.phase() == inGrace && s.cause.Interrupts()
 }
 
 // checkAttach validates an attach and returns the index of the device's session, or -1 if it has none.
@@ -61,14 +79,15 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 	at, away := u.lastInput(now, i, a)
 	var failureEnd int64 // of the failure grace that this connection ends
 	if i < 0 {
-		if p := slices.IndexFunc(u.sessions, func(s session) bool { return s.id == "" }); a.Resume && p >= 0 {
+		p := slices.IndexFunc(u.sessions, func(s session) bool { return s.id == "" })
+		if p >= 0 && (a.Resume || u.isMissing(a.Device)) {
 			failureEnd = u.sessions[p].graceEnd
 			u.sessions = slices.Delete(u.sessions, p, p+1)
 			what = didAdopt // not a resume: the session's claims are unknown, so the client must set them again
 		}
 		u.sessions = append(slices.Grow(u.sessions, 1), session{id: a.Session, device: a.Device})
 		i = len(u.sessions) - 1
-		u.noteReturn()
+		u.noteReturn(a.Device)
 	}
 	s := &u.sessions[i]
 	repeated := s.phase() == live && s.conn == a.Conn && s.id == a.Session
@@ -95,7 +114,7 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 	}
 	*s = session{
 		id: a.Session, device: s.device, conn: a.Conn, attempt: a.Attempt, class: a.Class,
-		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace),
+		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace), returnedAt: s.returnedAt,
 	}
 	s.raiseInput(inputAt)
 	if failureEnd != 0 {

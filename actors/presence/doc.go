@@ -56,7 +56,7 @@
 //	user.go, deadline.go                               a User's step and timers
 //	attach.go, session.go, grace.go, handover.go       sessions and grace periods
 //	activity.go                                        user input; the longest idle session
-//	missing.go, occupant.go                            devices that a failure has cut off, and their rooms
+//	missing.go, devicehash.go, occupant.go             devices that a failure has cut off, and their rooms
 //	guest.go, sessionless.go                           guests; requests without a session
 //	claim.go, status.go, view.go, joinable.go          computing a user's presence
 //	standing.go                                        bans and mutes; who has blocked the user

@@ -79,7 +79,7 @@ func (u *User) applyHandover(now int64, in *Handover) {
 		s.setFlag(flagInactive, a.Inactive)
 		u.noteInput(&s, a.ActiveAt.UnixMilli(), now)
 		u.sessions = append(u.sessions, s)
-		u.noteReturn()
+		u.noteReturn(a.Device)
 		u.adoptClaims(now, a)
 		u.logTransition(now, didHandover, h.Cause)
 	}

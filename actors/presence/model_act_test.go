@@ -362,8 +362,9 @@ func (m *model) restore(records []Record) {
 				m.online, m.since, m.reason = r.Since, time.Time{}, NoReason
 			}
 			m.active = m.seen
-			if r.OtherSessions > 0 {
-				m.missing = 1 + int(r.OtherSessions)
+			m.missing, m.awaited = 0, r.Devices
+			if n := max(1+int(r.OtherSessions), r.Devices.len()); n > 1 {
+				m.missing = n
 			}
 		}
 	}

@@ -40,6 +40,7 @@ type model struct {
 
 	missing      int // sessions that the marker counts and that have not returned
 	missingUntil time.Time
+	awaited      DeviceHashes // their devices
 }
 
 type modelSession struct {
@@ -145,7 +146,7 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 		r = m.act(now, in)
 	}
 	if !now.Before(m.missingUntil) || m.erased || m.why == Kicked || m.why == Revoked || m.why == NodeLost {
-		m.missing = 0
+		m.missing, m.awaited = 0, ""
 	}
 	if lives, graces := m.counts(); m.missing > 0 && m.why != NoCause && lives+graces == 0 {
 		m.presume(now, m.missingUntil)
@@ -255,8 +256,11 @@ func (m *model) attach(now time.Time, a Attach, announced bool) (r result) {
 		}
 		m.born++
 		s.born = m.born
-		m.missing = max(m.missing-1, 0)
-		if m.sessions[""] != nil && a.Resume {
+		rest, awaited := m.awaited.without(a.Device)
+		if awaited || m.awaited == "" {
+			m.missing, m.awaited = max(m.missing-1, 0), rest
+		}
+		if m.sessions[""] != nil && (a.Resume || awaited) {
 			s.failureEnd = m.sessions[""].end
 			delete(m.sessions, "") // it goes on for others, but its claims are not known
 		}

@@ -57,6 +57,18 @@ func (u *User) Interrupted() bool {
 	return u.hasMissingSessions()
 }
 
+// Goodbye returns the hash of the device that a detach signs out, or 0. afterFailure means that the device may still be
+// in rooms with a connection that a failure has ended, which its edge node does not know. now is in Unix ms.
+func (u *User) Goodbye(now int64, d *Detach) (device uint32, afterFailure bool) {
+	i := u.findAttached(d.Session, d.Conn)
+	if i < 0 || d.Cause != Bye {
+		return 0, false
+	}
+	s := &u.sessions[i]
+	longest := max(u.cfg.GraceNodeLost, u.cfg.GraceDrain) + 2*u.cfg.Unreachable // the failure may be noticed later
+	return HashDevice(s.device), now < int64(s.returnedAt)*1000+longest.Milliseconds()
+}
+
 func (u *User) hasMissingSessions() bool {
 	unannounced := len(u.sessions) == 0 && u.onlineSince != 0
 	return unannounced || (u.optional != nil && u.optional.missing.sessions > 0)

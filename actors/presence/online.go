@@ -152,7 +152,7 @@ func (s *Shard) Settling() bool { return s.settling }
 // applied.
 func (s *Shard) AwaitsAnnouncement(k Key) bool {
 	u := s.users[k]
-	return u != nil && u.announced || s.settling && s.expected[k] && !s.handedOver[k]
+	return u != nil && u.announced || s.settling && s.expected[k] && !s.accounted[k]
 }
 
 // LastSeen returns the last-seen time to pass to NewUser, or the zero time if it is unknown.

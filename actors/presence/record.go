@@ -92,7 +92,8 @@ type (
 		LastConnected time.Time
 		Since         time.Time // when the user came online or went offline
 		Reason        Reason
-		OtherSessions uint8 // while online: how many sessions the user has besides one
+		OtherSessions uint8        // while online: how many sessions the user has besides one
+		Devices       DeviceHashes // while online: the devices of all those sessions; empty if they are unknown
 	}
 )
 

@@ -43,11 +43,7 @@ func (u *User) Restore(records ...Record) {
 func (r Marker) restore(u *User) {
 	u.lastSeen, u.lastConnected, u.onlineSince, u.view = milli(r.LastSeen), milli(r.LastConnected), 0, &View{}
 	u.lastInputAt = u.lastSeen
-	if r.OtherSessions > 0 {
-		u.ensureOptional().missing.sessions = 1 + int(r.OtherSessions)
-	} else if u.optional != nil {
-		u.optional.missing = missing{}
-	}
+	u.restoreMissing(r)
 	if r.Online {
 		u.onlineSince = milli(r.Since)
 	} else {

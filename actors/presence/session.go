@@ -20,7 +20,7 @@ type session struct {
 	iat         int64
 	grace       int32  // the grace period that the client requested, in ms; negative for the default
 	inputSecond uint32 // the last user input that was reported, in Unix seconds; see inputAt
-	returnedAt  uint32 // when its connection ended a failure grace, in Unix seconds, or 0; see core.ReturnTrial
+	returnedAt  uint32 // when its device last returned from a failure, in Unix seconds, or 0; see core.ReturnTrial
 	inputTenth  uint8
 	class       Class
 	cause       Cause

@@ -49,7 +49,7 @@ func (s *Shard) settle(now int64, out *Effects) {
 		end := until
 		// If the user was announced or handed over, the activation knows all of their sessions and need not presume
 		// one.
-		if len(u.holders) > 0 || s.handedOver[k] {
+		if len(u.holders) > 0 || s.accounted[k] {
 			end = now
 		}
 		s.sendToUser(u, Presume{instant(end)}, out)
@@ -57,7 +57,7 @@ func (s *Shard) settle(now int64, out *Effects) {
 	for k := range s.unreported {
 		s.ensureUser(k).owesAnswer = true // until the activation reports
 	}
-	s.expected, s.barrier, s.handedOver, s.unreported = nil, nil, nil, nil
+	s.expected, s.barrier, s.accounted, s.unreported = nil, nil, nil, nil
 	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.owesAnswer }) {
 		s.resolvePending(now, s.users[k], out)
 	}

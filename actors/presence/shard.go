@@ -23,7 +23,7 @@ type Shard struct {
 	barrier        map[Edge]bool // edge nodes that have yet to announce
 	expected       map[Key]bool  // users known to have been online
 	unreported     map[Key]bool  // users announced while settling whose activations have not reported
-	handedOver     map[Key]bool  // users whose sessions were all handed over by the previous leader
+	accounted      map[Key]bool  // users whose sessions were all handed over, or who returned and said goodbye
 	settling       bool
 	mayBeMoreEdges bool // barrier may be incomplete
 	expiries       expiryHeap
@@ -76,7 +76,7 @@ func NewShard(cfg *Config, names *Names, open Open) *Shard {
 	s := &Shard{
 		cfg: cfg, names: names, term: open.Term, version: max(open.Version, 1), opened: open.At.UnixMilli(),
 		users: map[Key]*watchedUser{}, apps: map[string]*app{}, slots: map[Edge]uint16{},
-		barrier: map[Edge]bool{}, expected: map[Key]bool{}, handedOver: map[Key]bool{}, unreported: map[Key]bool{},
+		barrier: map[Edge]bool{}, expected: map[Key]bool{}, accounted: map[Key]bool{}, unreported: map[Key]bool{},
 	}
 	for _, e := range open.Barrier {
 		s.barrier[e] = true
@@ -222,7 +222,10 @@ func (s *Shard) deliver(in Deliver, out *Effects) {
 		s.addHolder(u, slot)
 	}
 	if h, ok := in.In.(Handover); ok && s.settling && !h.Live {
-		s.handedOver[in.Key] = true
+		s.accounted[in.Key] = true
+	}
+	if d, ok := in.In.(Detach); ok && s.settling && d.Cause.Goodbye() && len(u.holders) > 0 {
+		s.accounted[in.Key] = true
 	}
 	s.sendToUser(u, in.In, out)
 }

@@ -81,8 +81,7 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 		m.missing.until = t + u.cfg.GraceNodeLost.Milliseconds()
 		u.expireDue(t, &out)
 	}
-	active := u.lastInputAt
-	others := u.otherSessions()
+	marked := u.markedFacts()
 	u.apply(t, in, &out)
 	u.presumeMissing(t)
 	u.updateGuest(t, in, &out)
@@ -92,7 +91,7 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 	}
 	u.publishView(t, &out)
 	u.notifyReferenced(named, in, &out)
-	u.refreshMarker(active, others, &out)
+	u.refreshMarker(marked, &out)
 	u.endCause, u.logged, u.dropped, u.dirty = NoCause, 0, false, clean
 	return out
 }
@@ -247,17 +246,26 @@ func (u *User) marker() Marker {
 		Since: u.view.Since, Reason: u.view.Reason}
 	if u.onlineSince != 0 {
 		m.Online, m.LastSeen, m.Since, m.Reason = true, instant(u.lastInputAt), instant(u.onlineSince), NoReason
-		m.OtherSessions = u.otherSessions()
+		m.OtherSessions, m.Devices = u.otherSessions(), u.markedDevices()
 	}
 	return m
 }
 
-// refreshMarker keeps what a failover needs to know about an online user up to date: the minute of their last input,
-// which becomes their last-seen time, and the number of their sessions. It takes the values from before this step.
-func (u *User) refreshMarker(lastInput int64, others uint8, out *Output) {
+// markedFacts is what a failover needs to know about an online user.
+type markedFacts struct {
+	inputMinute int64 // becomes their last-seen time
+	others      uint8
+	devices     uint32
+}
+
+func (u *User) markedFacts() markedFacts {
+	return markedFacts{inputMinute: u.lastInputAt / 60000, others: u.otherSessions(), devices: u.deviceDigest()}
+}
+
+// refreshMarker stores an online user's Marker again if this step has changed its facts.
+func (u *User) refreshMarker(before markedFacts, out *Output) {
 	isMarker := func(r Record) bool { _, is := r.(Marker); return is }
-	outdated := u.lastInputAt/60000 > lastInput/60000 || u.otherSessions() != others
-	if u.onlineSince != 0 && outdated && !slices.ContainsFunc(out.Records, isMarker) {
+	if u.onlineSince != 0 && u.markedFacts() != before && !slices.ContainsFunc(out.Records, isMarker) {
 		out.Records = append(out.Records, u.marker())
 	}
 }
@@ -315,7 +323,7 @@ func (u *User) releaseUnused(now int64) {
 		m.outbox = nil
 	}
 	published := m.visibility&^7 == u.visibility()&^7 // if not, this step must still publish the new visibility
-	if published && m.outbox == nil && !m.hasSettings() && !m.erased && m.missing.sessions == 0 &&
+	if published && m.outbox == nil && !m.hasSettings() && !m.erased && m.missing.isEmpty() &&
 		m.serial < uint64(now) && len(m.ids.rows)+len(m.transfers.rows) == 0 {
 		u.optional = nil
 	}

@@ -1253,6 +1253,51 @@ func (x *ContactSide) GetAdd() bool {
 	return false
 }
 
+// Online is the value of a user's row in the online index. Its fields exist since 0.6.
+type Online struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Devices       []byte                 `protobuf:"bytes,1,opt,name=devices,proto3" json:"devices,omitempty"` // presence.DeviceHashes
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Online) Reset() {
+	*x = Online{}
+	mi := &file_actors_row_row_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Online) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Online) ProtoMessage() {}
+
+func (x *Online) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_row_row_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Online.ProtoReflect.Descriptor instead.
+func (*Online) Descriptor() ([]byte, []int) {
+	return file_actors_row_row_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Online) GetDevices() []byte {
+	if x != nil {
+		return x.Devices
+	}
+	return nil
+}
+
 type Claim_Revert struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Part          uint32                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"`
@@ -1264,7 +1309,7 @@ type Claim_Revert struct {
 
 func (x *Claim_Revert) Reset() {
 	*x = Claim_Revert{}
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1276,7 +1321,7 @@ func (x *Claim_Revert) String() string {
 func (*Claim_Revert) ProtoMessage() {}
 
 func (x *Claim_Revert) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1324,7 +1369,7 @@ type Audience_Rule struct {
 
 func (x *Audience_Rule) Reset() {
 	*x = Audience_Rule{}
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1336,7 +1381,7 @@ func (x *Audience_Rule) String() string {
 func (*Audience_Rule) ProtoMessage() {}
 
 func (x *Audience_Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1384,7 +1429,7 @@ type Audience_Grant struct {
 
 func (x *Audience_Grant) Reset() {
 	*x = Audience_Grant{}
-	mi := &file_actors_row_row_proto_msgTypes[17]
+	mi := &file_actors_row_row_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1396,7 +1441,7 @@ func (x *Audience_Grant) String() string {
 func (*Audience_Grant) ProtoMessage() {}
 
 func (x *Audience_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[17]
+	mi := &file_actors_row_row_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1443,7 +1488,7 @@ type Revoked_Token struct {
 
 func (x *Revoked_Token) Reset() {
 	*x = Revoked_Token{}
-	mi := &file_actors_row_row_proto_msgTypes[18]
+	mi := &file_actors_row_row_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1455,7 +1500,7 @@ func (x *Revoked_Token) String() string {
 func (*Revoked_Token) ProtoMessage() {}
 
 func (x *Revoked_Token) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[18]
+	mi := &file_actors_row_row_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1609,7 +1654,9 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x04here\x18\x03 \x01(\bR\x04here\";\n" +
 	"\vContactSide\x12\x1a\n" +
 	"\brelation\x18\x01 \x01(\rR\brelation\x12\x10\n" +
-	"\x03add\x18\x02 \x01(\bR\x03addB\x13Z\x11muster/actors/rowb\x06proto3"
+	"\x03add\x18\x02 \x01(\bR\x03add\"\"\n" +
+	"\x06Online\x12\x18\n" +
+	"\adevices\x18\x01 \x01(\fR\adevicesB\x13Z\x11muster/actors/rowb\x06proto3"
 
 var (
 	file_actors_row_row_proto_rawDescOnce sync.Once
@@ -1623,7 +1670,7 @@ func file_actors_row_row_proto_rawDescGZIP() []byte {
 	return file_actors_row_row_proto_rawDescData
 }
 
-var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_actors_row_row_proto_goTypes = []any{
 	(*Claim)(nil),          // 0: muster.row.Claim
 	(*Invisible)(nil),      // 1: muster.row.Invisible
@@ -1640,17 +1687,18 @@ var file_actors_row_row_proto_goTypes = []any{
 	(*Event)(nil),          // 12: muster.row.Event
 	(*Guest)(nil),          // 13: muster.row.Guest
 	(*ContactSide)(nil),    // 14: muster.row.ContactSide
-	(*Claim_Revert)(nil),   // 15: muster.row.Claim.Revert
-	(*Audience_Rule)(nil),  // 16: muster.row.Audience.Rule
-	(*Audience_Grant)(nil), // 17: muster.row.Audience.Grant
-	(*Revoked_Token)(nil),  // 18: muster.row.Revoked.Token
+	(*Online)(nil),         // 15: muster.row.Online
+	(*Claim_Revert)(nil),   // 16: muster.row.Claim.Revert
+	(*Audience_Rule)(nil),  // 17: muster.row.Audience.Rule
+	(*Audience_Grant)(nil), // 18: muster.row.Audience.Grant
+	(*Revoked_Token)(nil),  // 19: muster.row.Revoked.Token
 }
 var file_actors_row_row_proto_depIdxs = []int32{
-	15, // 0: muster.row.Claim.reverts:type_name -> muster.row.Claim.Revert
+	16, // 0: muster.row.Claim.reverts:type_name -> muster.row.Claim.Revert
 	0,  // 1: muster.row.Invisible.claims:type_name -> muster.row.Claim
-	16, // 2: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
-	17, // 3: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
-	18, // 4: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
+	17, // 2: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
+	18, // 3: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
+	19, // 4: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
 	9,  // 5: muster.row.Transfer.notify_when:type_name -> muster.row.NotifyWhen
 	8,  // 6: muster.row.Transfer.publish:type_name -> muster.row.Publish
 	14, // 7: muster.row.Transfer.contact_side:type_name -> muster.row.ContactSide
@@ -1682,7 +1730,7 @@ func file_actors_row_row_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_row_row_proto_rawDesc), len(file_actors_row_row_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

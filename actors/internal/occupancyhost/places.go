@@ -150,7 +150,7 @@ func (ps *placeStore) restore(span row.Range, now time.Time) {
 
 func encodePlace(room core.Key, p occupancy.Handover, now time.Time) *link.HandedPlace {
 	e := &p.Enter
-	enter := &link.RoomEnter{Occupy: true, Info: e.Info, InfoAt: e.InfoAt, Occupant: &link.Occupant{
+	enter := &link.RoomEnter{Occupy: true, Info: e.Info, InfoAt: e.InfoAt, Device: e.Device, Occupant: &link.Occupant{
 		User: e.User, State: uint32(e.State), Term: e.Version.Term, Version: e.Version.Number, Hidden: e.Hidden,
 		Sight: e.Sight, EnteredAt: e.EnteredAt}}
 	place := &link.HandedPlace{

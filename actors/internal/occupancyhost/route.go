@@ -49,6 +49,9 @@ func (h *Host) applyOccupantChange(m *link.OccupantChange) {
 		if len(m.Kicked) > 0 {
 			r.send(occupancy.Kick{User: m.User, Sessions: m.Kicked}, nil)
 		}
+		if len(m.SignedOut) > 0 {
+			r.send(occupancy.SignOut{User: m.User, Devices: m.SignedOut}, nil)
+		}
 	}
 }
 
@@ -153,7 +156,7 @@ func decodeEnter(e core.Edge, c *link.RoomCommand) occupancy.Enter {
 	return occupancy.Enter{User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), Attempt: c.Attempt,
 		Occupy: w.GetOccupy(), Subscribe: w.GetSubscribe(), Info: w.GetInfo(), InfoAt: w.GetInfoAt(),
 		EnteredAt: o.GetEnteredAt(), State: core.State(o.GetState()), Version: versionOf(o), Hidden: o.GetHidden(),
-		Sight: o.GetSight(), Background: w.GetBackground()}
+		Sight: o.GetSight(), Background: w.GetBackground(), Device: w.GetDevice()}
 }
 
 func versionOf(o *link.Occupant) core.Version {

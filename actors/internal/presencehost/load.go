@@ -58,6 +58,9 @@ func (h *Host) readRecords(k core.Key) (records []presence.Record, more bool, er
 func (h *Host) readRecordsFrom(rows rowcache.Reader, k core.Key) (records []presence.Record, more bool, err error) {
 	h.cfg.Stats.Loads.Add(1)
 	p, err := readProfile(rows, k)
+	if err == nil && p.Marker.Online {
+		err = h.completeMarker(rows, k, &p.Marker)
+	}
 	if p.Marked {
 		records = append(records, p.Marker)
 	}
@@ -136,7 +139,8 @@ func (h *Host) activate(k core.Key, now time.Time) *user {
 		h.park(k, err, now)
 		return nil
 	}
-	u := h.users.Activate(k, &user{host: h, state: h.restore(records, h.state.LastSeen(k)), moreRows: more})
+	state := h.restore(records, h.state.LastSeen(k))
+	u := h.users.Activate(k, &user{host: h, state: state, moreRows: more, inherited: state.Interrupted()})
 	took := time.Since(begin)
 	bucket, _ := slices.BinarySearch(readBackBuckets[:], took.Seconds())
 	h.cfg.Stats.ReadBackIn[bucket].Add(1)

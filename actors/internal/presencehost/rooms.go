@@ -9,8 +9,9 @@ import (
 	"muster/actors/presence"
 )
 
-// Only a session's edge node knows its rooms, and tells them when the user hides or is kicked. If that node has failed,
-// the user's shard tells all shards instead. A failure takes seconds to notice, so recent changes are kept for that.
+// Only a session's edge node knows its rooms, and tells them when the user hides, signs out or is kicked. If that node
+// has failed, the user's shard tells all shards instead. A failure takes seconds to notice, so recent changes are kept
+// for that.
 
 const (
 	roomChangesKept = 15 * time.Second
@@ -30,13 +31,20 @@ type roomFacts struct {
 	idle        bool
 	interrupted bool
 	sessions    map[string]uint64 // only if the step can kick them
+	signedOut   map[uint32]uint64 // see link.OccupantChange
 }
 
-func (u *user) roomFacts(in presence.Input) roomFacts {
+func (u *user) roomFacts(in presence.Input, now time.Time) roomFacts {
 	facts := roomFacts{appearance: u.state.Appearance(), idle: u.state.Idle(), interrupted: u.state.Interrupted()}
-	switch in.(type) {
+	switch in := in.(type) {
 	case presence.Kick, presence.Revoke, presence.Restrict:
 		facts.sessions = u.state.PresentSessions()
+	case presence.Detach:
+		device, afterFailure := u.state.Goodbye(now.UnixMilli(), &in)
+		mayHaveReturned := u.inherited && now.Before(u.host.shard.ClientsReturnBy()) // under the previous leader
+		if device != 0 && (afterFailure || mayHaveReturned) {
+			facts.signedOut = map[uint32]uint64{device: in.Attempt}
+		}
 	}
 	return facts
 }
@@ -51,13 +59,16 @@ func (u *user) roomChangeSince(before roomFacts) *roomChange {
 	}
 	appearance := u.state.Appearance()
 	inNoRoom := before.idle && !before.interrupted
-	if inNoRoom || (appearance == before.appearance && len(kicked) == 0) {
+	if inNoRoom || (appearance == before.appearance && len(kicked)+len(before.signedOut) == 0) {
 		return nil
 	}
 	change := &roomChange{message: &link.OccupantChange{App: u.Key.App, User: u.Key.ID, Kicked: kicked}}
 	if appearance != before.appearance {
 		state, sight := u.state.InRooms()
 		change.message.Occupant = &link.Occupant{State: uint32(state), Hidden: appearance.Hidden, Sight: sight}
+	}
+	if before.signedOut != nil { // sent once, because many users do this, and a loss only delays their departure
+		change.message.SignedOut, change.sends = before.signedOut, 1
 	}
 	if before.interrupted {
 		change.sends = roomChangeSends
@@ -85,10 +96,15 @@ func (c *roomChange) merge(earlier *roomChange) {
 	if c.message.Occupant == nil {
 		c.message.Occupant = earlier.message.Occupant
 	}
-	kicked := map[string]uint64{}
-	maps.Copy(kicked, earlier.message.Kicked)
-	maps.Copy(kicked, c.message.Kicked)
-	c.message.Kicked = kicked
+	c.message.Kicked = mergeAttempts(earlier.message.Kicked, c.message.Kicked)
+	c.message.SignedOut = mergeAttempts(earlier.message.SignedOut, c.message.SignedOut)
+}
+
+func mergeAttempts[K comparable](earlier, later map[K]uint64) map[K]uint64 {
+	all := map[K]uint64{}
+	maps.Copy(all, earlier)
+	maps.Copy(all, later)
+	return all
 }
 
 func (h *Host) sendRoomChange(change *roomChange) {

@@ -14,10 +14,11 @@ import (
 // user is an active user.
 type user struct {
 	shard.Activation
-	host     *Host
-	state    *presence.User
-	checked  uint32 // see forgetErasedSenders
-	moreRows bool   // the user may have rows other than the profile
+	host      *Host
+	state     *presence.User
+	checked   uint32 // see forgetErasedSenders
+	moreRows  bool   // the user may have rows other than the profile
+	inherited bool   // the user was online before this activation
 }
 
 // input is an input for a user, with the message to answer, which may be nil.
@@ -105,7 +106,7 @@ func (u *user) Drained() {
 // step applies an input and proposes its records. The rest of its output waits until they are committed.
 func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt, now time.Time) {
 	h, activeUntil := u.host, u.state.ActiveUntil()
-	facts := u.roomFacts(in)
+	facts := u.roomFacts(in, now)
 	profileAudience := u.state.ProfileAudience()
 	hidReceipts := u.state.HidesReceipts()
 	out, extra := u.execute(in, cause.GetAct(), attempt, now)

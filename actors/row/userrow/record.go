@@ -61,7 +61,7 @@ func appendRecord(w []row.Write, k presence.Key, r presence.Record, to *presence
 	switch r := r.(type) { // what is not one row of the user's own
 	case presence.Marker:
 		if r.Online {
-			return append(w, row.Put(row.OnlineKey(k), codec.Empty()))
+			return append(w, row.Put(row.OnlineKey(k), encodeOnline(r)))
 		}
 		return append(w, row.Delete(row.OnlineKey(k)))
 	case presence.DedupeSet:

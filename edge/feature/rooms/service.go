@@ -132,6 +132,7 @@ type Subscription struct {
 	background     bool // the client is in the background; current only in persistent rooms
 	listed         bool // the client has been sent the occupants, so sights and invisible are valid
 
+	device    uint32               // see presence.HashDevice
 	invisible uint32               // how many occupants the user cannot see at all
 	sights    map[string]lastSight // what the user sees of the occupants who have a sight; usually nil
 	previous  *Subscription        // until the leader answers: what the socket falls back to if the enter fails
@@ -142,6 +143,7 @@ func newSubscription(s *conn.Socket, enterID uint64) *Subscription {
 	return &Subscription{
 		socket: s.ID, attempt: s.Session.Attempt, user: s.User.Key.ID, session: s.Session.ID, enterID: enterID,
 		occupy: true, listen: true, state: occupantOf(s.User), background: s.Is(conn.Inactive),
+		device: presence.HashDevice(s.Session.Device),
 	}
 }
 
@@ -175,7 +177,7 @@ func (sub *Subscription) enterCommand(key Key, announced bool) *link.RoomCommand
 	c, o := sub.command(key), sub.state
 	c.What = &link.RoomCommand_Enter{Enter: &link.RoomEnter{
 		Occupy: sub.occupy, Subscribe: sub.listen, Info: sub.info, InfoAt: sub.infoAt, Announced: announced,
-		Background: sub.background,
+		Background: sub.background, Device: sub.device,
 		Occupant: &link.Occupant{
 			User: o.User, State: o.State, Term: o.Term, Version: o.Version, Hidden: o.Hidden, Sight: o.Sight,
 			EnteredAt: sub.enteredAt,
