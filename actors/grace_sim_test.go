@@ -29,11 +29,12 @@ const (
 // user is shown.
 type graceSim struct {
 	*party
-	rng      *rand.Rand
-	observer *process
-	players  []*gracePlayer
-	trace    []string
-	wrong    []string
+	rng       *rand.Rand
+	observer  *process
+	players   []*gracePlayer
+	failovers []time.Duration // further ones, after the service's return
+	trace     []string
+	wrong     []string
 }
 
 type gracePlayer struct {
@@ -74,17 +75,7 @@ var graceFaults = []struct {
 			s.next(int(id)).lead(id)
 		}
 	}},
-	{"no edge node for three minutes", func(s *graceSim) {
-		for len(s.edges) > 0 {
-			s.kill(s.edges[0])
-		}
-		pass(3 * time.Minute)
-		s.observer = s.edge("e3")
-		synctest.Wait()
-		for _, u := range s.players {
-			s.observe(u)
-		}
-	}},
+	{"no edge node for three minutes", func(s *graceSim) { s.restartEdgesAfter(3 * time.Minute) }},
 	{"the proxy is killed", func(s *graceSim) {
 		for i, u := range s.players {
 			if i == len(s.players)-1 { // this one is noticed only after the storm has begun
@@ -94,6 +85,48 @@ var graceFaults = []struct {
 			pass(time.Duration(s.rng.IntN(50)) * time.Millisecond)
 		}
 	}},
+	{"three failovers", func(s *graceSim) {
+		s.unplug(s.edges[0])
+		s.failOver(1500 * time.Millisecond)
+		for _, earliest := range []int{10, 35} {
+			s.failovers = append(s.failovers, time.Duration(earliest+s.rng.IntN(20))*time.Second)
+		}
+	}},
+	{"a second failure leaves the shards without a leader, and a third follows at once", func(s *graceSim) {
+		s.kill(s.edges[0])
+		s.failOver(time.Second)
+		pass(30 * time.Second)
+		s.failOver(45 * time.Second)
+		s.failOver(0)
+	}},
+	{"a failover follows a time without edge nodes", func(s *graceSim) {
+		s.restartEdgesAfter(2 * time.Minute)
+		s.failOver(time.Second)
+	}},
+}
+
+// failOver takes every shard from its leader without a handover, and gives it to another node after an outage.
+func (s *graceSim) failOver(outage time.Duration) {
+	for id := range uint32(link.Shards) {
+		s.leader(id).node.Load().Closed(id, s.term[id])
+	}
+	pass(outage)
+	for id := range uint32(link.Shards) {
+		s.another(id).lead(id)
+	}
+	synctest.Wait()
+}
+
+func (s *graceSim) restartEdgesAfter(outage time.Duration) {
+	for len(s.edges) > 0 {
+		s.kill(s.edges[0])
+	}
+	pass(outage)
+	s.observer = s.edge("e3")
+	synctest.Wait()
+	for _, u := range s.players {
+		s.observe(u)
+	}
 }
 
 func (s *graceSim) observe(u *gracePlayer) {
@@ -224,12 +257,16 @@ func (s *graceSim) run(seed uint64) {
 	fault.inject(s)
 	rebalances := time.Duration(12+s.rng.IntN(90)) * time.Second
 	for elapsed := time.Second; elapsed <= goneWithin; elapsed += time.Second {
-		pass(time.Second)
+		if slices.Contains(s.failovers, elapsed) {
+			s.failOver(time.Second)
+		} else {
+			pass(time.Second)
+		}
 		for _, u := range s.players {
 			if u.returns == elapsed {
 				s.checkReturn(u)
 			}
-			if u.reloads && u.returns != 0 {
+			if u.reloads && u.returns != 0 && s.failovers == nil { // a failover can lose a goodbye of the last 2 s
 				switch elapsed - u.returns {
 				case staysFor:
 					s.disconnect(s.observer, u, link.Cause_BYE)

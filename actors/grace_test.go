@@ -57,6 +57,66 @@ func TestOnlyTheDeviceThatReturnsLosesItsGrace(t *testing.T) {
 	})
 }
 
+// reportWrites tells each new leader when its shard was last written to, as a real store does.
+func (p *party) reportWrites() {
+	p.commons.mu.Lock()
+	defer p.commons.mu.Unlock()
+	p.written = map[uint32]int64{}
+}
+
+// The second leader's clock is an hour behind the first's, which must neither end nor extend the failure grace.
+func TestStoredDeadlineIgnoresTheLeadersClocks(t *testing.T) {
+	inParty(t, 2, 2, Config{}, func(p *party) {
+		p.reportWrites()
+		lost, e, id := p.edges[0], p.edges[1], shardOf("ann")
+		e.watch("wendy", "ann")
+		p.attach(lost, "ann", "phone")
+		pass(3 * time.Second)
+		p.clearLogs()
+		p.kill(lost)
+		pass(30 * time.Second)
+		cfg := p.cfg
+		p.cfg.Clock = func() time.Time { return time.Now().Add(-time.Hour) }
+		late := &member{commons: p.commons, name: "late"}
+		p.start(late)
+		p.cfg, p.cores = cfg, append(p.cores, late)
+		pass(time.Second)
+		p.leader(id).node.Load().Closed(id, p.term[id])
+		late.lead(id)
+		pass(28 * time.Second)
+		e.saw()
+		pass(4 * time.Second)
+		e.saw("wendy>ann: offline")
+	})
+}
+
+func TestReturnEndsTheStoredDeadline(t *testing.T) {
+	inParty(t, 3, 3, Config{}, func(p *party) {
+		p.reportWrites()
+		first, second, e := p.edges[0], p.edges[1], p.edges[2]
+		e.watch("wendy", "ann")
+		p.attach(first, "ann", "s-ann")
+		first.enter("ann", "desk", 1)
+		pass(3 * time.Second)
+		p.clearLogs()
+		p.kill(first)
+		pass(50 * time.Second)
+		p.attach(second, "ann", "s-ann")
+		second.enter("ann", "desk", 2)
+		pass(150 * time.Millisecond)
+		p.unplug(second)
+		for _, id := range []uint32{shardOf("ann"), roomShardOf("desk")} {
+			p.leader(id).node.Load().Closed(id, p.term[id])
+			p.another(id).lead(id)
+		}
+		pass(slowestReturn)
+		e.saw()
+		if len(e.occupants("desk")) != 1 {
+			t.Error("Ann has left the room")
+		}
+	})
+}
+
 func TestNewcomerSeesOccupantsWhileTheShardSettles(t *testing.T) {
 	inParty(t, 2, 2, Config{}, func(p *party) {
 		lost, e := p.edges[0], p.edges[1]

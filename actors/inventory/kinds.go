@@ -264,6 +264,8 @@ var Kinds = []*Kind{
 	Dedupe,
 	Expiry,
 	{Name: "online index", Place: section('o'), Erasure: WithOwner, Names: "$owner"},
+	{Name: "grace clock", Place: durable(row.GraceClockOwner.Kind, row.GraceClockRow.Kind), Value: &row.GraceClock{},
+		Erasure: Anonymous, Since: release.V06},
 	{Name: "tombstone", Place: durable(erasure.Kind, erasure.OfTombstone), Value: &erasure.Tombstone{},
 		Erasure: Transient, Names: "user"},
 	{Name: "erasure record", Place: durable(erasure.Kind, erasure.OfRecord), Value: &erasure.Tombstone{},

@@ -5087,6 +5087,7 @@ type StoredPlace struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Place         *HandedPlace           `protobuf:"bytes,1,opt,name=place,proto3" json:"place,omitempty"`            // left_ms is as of the write, and 0 for a place that has a connection
 	Generation    uint64                 `protobuf:"varint,2,opt,name=generation,proto3" json:"generation,omitempty"` // of the shard
+	Deadline      int64                  `protobuf:"varint,3,opt,name=deadline,proto3" json:"deadline,omitempty"`     // the end of its failure grace, by the shard's row.GraceClock; 0 for none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5131,6 +5132,13 @@ func (x *StoredPlace) GetPlace() *HandedPlace {
 func (x *StoredPlace) GetGeneration() uint64 {
 	if x != nil {
 		return x.Generation
+	}
+	return 0
+}
+
+func (x *StoredPlace) GetDeadline() int64 {
+	if x != nil {
+		return x.Deadline
 	}
 	return 0
 }
@@ -12968,12 +12976,13 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\vincarnation\x18\x03 \x01(\x04R\vincarnation\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\rR\x06reason\x12\x17\n" +
 	"\aleft_ms\x18\x05 \x01(\x03R\x06leftMs\x12 \n" +
-	"\vinterrupted\x18\x06 \x01(\bR\vinterrupted\"]\n" +
+	"\vinterrupted\x18\x06 \x01(\bR\vinterrupted\"y\n" +
 	"\vStoredPlace\x12.\n" +
 	"\x05place\x18\x01 \x01(\v2\x18.muster.link.HandedPlaceR\x05place\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x02 \x01(\x04R\n" +
-	"generation\"\xf2\x01\n" +
+	"generation\x12\x1a\n" +
+	"\bdeadline\x18\x03 \x01(\x03R\bdeadline\"\xf2\x01\n" +
 	"\x05Claim\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x12\x14\n" +

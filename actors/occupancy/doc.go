@@ -8,7 +8,8 @@
 //
 // The caller stores the occupying places. A new leader restores them in the failure grace, so an occupant stays even if
 // one machine held both their socket and the room. The announcements of the surviving edge nodes then confirm or end
-// their places. When the shard moves in an orderly way, a handover adds how much of each grace period is left.
+// their places. The others store their deadline, which holds under every later leader. When the shard moves in an
+// orderly way, a handover adds how much of each grace period is left.
 //
 // A hidden occupant, such as an invisible user, is neither counted nor listed and does not change the version. Hiding
 // looks like an explicit leave.

@@ -64,6 +64,7 @@ func (r *Room) loseConn(p *place, c core.Cause, grace time.Duration) {
 		return
 	}
 	r.beginGrace(p, r.now.Add(grace))
+	p.hasDeadline = c == core.NodeLost
 	if c.Drops() {
 		p.droppedAt = r.now.UnixMilli()
 	}
@@ -122,6 +123,7 @@ func (r *Room) endGrace(p *place) {
 	p.restored = false
 	p.presumed = false
 	p.droppedAt = 0
+	p.hasDeadline = false
 	r.lost.Remove(p)
 }
 

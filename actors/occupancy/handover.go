@@ -31,8 +31,9 @@ func (r *Room) takeHandover(in Handover) {
 	case p == nil && in.Until.After(r.now):
 		r.endIfSucceeded(r.adopt(in))
 	case p != nil && p.restored: // the previous leader knew how much of the grace period was left
-		presumed := p.presumed
-		r.adopt(in).presumed = presumed
+		presumed, hasDeadline := p.presumed, p.hasDeadline
+		r.adopt(in)
+		p.presumed, p.hasDeadline = presumed, hasDeadline
 	}
 }
 

@@ -60,6 +60,7 @@ type place struct {
 	background    bool
 	restored      bool      // with lost: it is only known from its row
 	presumed      bool      // with lost: its edge node has not reported the loss, and may yet announce the place
+	hasDeadline   bool      // with lost: its row holds until, so it must be rewritten when the session returns
 	interruptedAt int64     // since when Muster has failed the connection, in Unix ms, or 0
 	droppedAt     int64     // with lost: when the connection ended, in Unix ms, if the cause Drops; otherwise 0
 	trialEnd      int64     // after a return within the failure grace, in Unix ms; see core.ReturnTrial
@@ -180,6 +181,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 			r.settling = false
 			r.version++ // so that subscribers accept the list even if it is unchanged or empty
 			all = r.Edges()
+			r.storeDeadlines()
 		}
 	case Tick:
 		r.expireGraces()

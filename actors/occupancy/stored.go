@@ -20,6 +20,9 @@ func (r *Room) Place(user, session string) (Handover, bool) {
 		return Handover{}, false
 	}
 	h := r.describe(p)
+	if p.hasDeadline {
+		h.Deadline = p.until
+	}
 	if p.presumed {
 		h.Until = time.Time{}
 	}
@@ -36,7 +39,7 @@ func (r *Room) markUnsaved(p *place, urgent bool) {
 // noteEnter is called before an enter is applied to its place. An announcement that only confirms a row changes
 // nothing, so a failover does not rewrite the rows of the surviving edge nodes.
 func (r *Room) noteEnter(p *place, in Enter) {
-	returns := p.lost && !p.presumed
+	returns := p.lost && (!p.presumed || p.hasDeadline)
 	switch {
 	case !in.Occupy:
 	case !p.occupy || p.conn != in.Conn || returns:
@@ -46,7 +49,18 @@ func (r *Room) noteEnter(p *place, in Enter) {
 	}
 }
 
-// restore gives each place at least the failure grace, because no client could return while the room had no leader.
+// storeDeadlines is called once the edge nodes have announced, and so have confirmed most restored places.
+func (r *Room) storeDeadlines() {
+	for _, p := range r.lost {
+		if !p.hasDeadline && (p.restored || p.isInterrupted()) {
+			p.hasDeadline = true
+			r.markUnsaved(p, true)
+		}
+	}
+}
+
+// restore continues the failure graces that had begun. It gives each other place at least a whole one, because no
+// client could return while the room had no leader.
 func (r *Room) restore(places []Handover) {
 	until := r.now.Add(r.cfg.GraceNodeLost)
 	for _, stored := range places {
@@ -58,12 +72,16 @@ func (r *Room) restore(places []Handover) {
 			stored.Reason = core.ReasonNodeLost
 			stored.Interrupted = true
 		}
-		if stored.Until.Before(until) {
+		switch {
+		case !stored.Deadline.IsZero():
+			stored.Until = stored.Deadline
+		case stored.Until.Before(until):
 			stored.Until = until
 		}
 		p := r.adopt(stored)
 		p.restored = true
 		p.presumed = hadConn
+		p.hasDeadline = !stored.Deadline.IsZero()
 	}
 	r.unsaved = nil
 	r.moves = nil // they were reported with their rows

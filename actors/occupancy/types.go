@@ -140,6 +140,7 @@ type Handover struct {
 	Reason      core.Reason // why it leaves when its grace is over
 	Until       time.Time   // when its grace is over
 	Interrupted bool        // Muster itself has ended the connection
+	Deadline    time.Time   // only in a row: the end of its failure grace, which a new leader does not start again
 }
 
 // Restore gives a new room the places that were stored for it, as Room.Place returned them.

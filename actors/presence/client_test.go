@@ -176,6 +176,9 @@ func (w *world) missed(user string) bool {
 	if !w.marked[user] {
 		return false
 	}
+	if a != nil && !a.m.missingUntil.IsZero() && !w.now.Before(a.m.missingUntil) {
+		return false // the failure grace that an earlier activation has stored is over
+	}
 	for _, lost := range []time.Time{w.silent[user], w.opened} {
 		if !lost.IsZero() && !w.now.Before(lost.Add(w.cfg.GraceNodeLost)) {
 			return false

@@ -21,7 +21,8 @@
 //
 // Sessions and watches are not stored. After a failover or a lost link, edge nodes announce them again. Until all have
 // done so, the Shard is settling, and reports users as pending instead of offline. After that, a user who was online
-// but has not been announced gets a presumed session, which keeps them online for the failure grace.
+// but has not been announced gets a presumed session, which keeps them online for the failure grace. Their
+// [Marker] stores its end, so the next failover does not start it again.
 //
 // # Storage
 //

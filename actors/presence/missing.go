@@ -11,13 +11,14 @@ type missing struct {
 	sessions int          // counted only for a user with several devices
 	devices  DeviceHashes // empty if the Marker does not name them
 	until    int64        // the end of their failure grace, in Unix ms
+	isStored bool         // until is the Marker's Deadline, so the failure grace began under an earlier leader
 }
 
-func (m *missing) isEmpty() bool { return m.sessions == 0 && m.devices == "" }
+func (m *missing) isEmpty() bool { return m.sessions == 0 && m.devices == "" && !m.isStored }
 
 func (u *User) restoreMissing(r Marker) {
 	m := &u.ensureOptional().missing
-	*m = missing{devices: r.Devices}
+	*m = missing{devices: r.Devices, until: r.Deadline, isStored: r.Deadline != 0}
 	if n := max(1+int(r.OtherSessions), r.Devices.len()); n > 1 {
 		m.sessions = n
 	}
@@ -37,6 +38,7 @@ func (u *User) noteReturn(device string) {
 		return
 	}
 	m := &u.optional.missing
+	m.isStored = false
 	if rest, found := m.devices.without(device); found || m.devices == "" {
 		m.sessions, m.devices = max(m.sessions-1, 0), rest
 	}
@@ -99,4 +101,30 @@ func (u *User) deviceDigest() (sum uint32) {
 		}
 	}
 	return sum
+}
+
+// storedDeadline returns the end of the failure grace that the user was restored in, or 0.
+func (u *User) storedDeadline() int64 {
+	if m := u.optional; m != nil && m.missing.isStored {
+		return m.missing.until
+	}
+	return 0
+}
+
+// FailureDeadline returns when a user who is only present through the failure grace goes offline, in Unix ms, or 0.
+func (u *User) FailureDeadline() (end int64) {
+	failed := false
+	for i := range u.sessions {
+		switch s := &u.sessions[i]; s.phase() {
+		case live:
+			return 0
+		case inGrace:
+			end = max(end, s.graceEnd)
+			failed = failed || s.cause == NodeLost
+		}
+	}
+	if !failed {
+		return u.storedDeadline()
+	}
+	return end
 }

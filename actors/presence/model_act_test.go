@@ -362,7 +362,7 @@ func (m *model) restore(records []Record) {
 				m.online, m.since, m.reason = r.Since, time.Time{}, NoReason
 			}
 			m.active = m.seen
-			m.missing, m.awaited = 0, r.Devices
+			m.missing, m.awaited, m.deadline = 0, r.Devices, instant(r.Deadline)
 			if n := max(1+int(r.OtherSessions), r.Devices.len()); n > 1 {
 				m.missing = n
 			}

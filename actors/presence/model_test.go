@@ -41,6 +41,7 @@ type model struct {
 	missing      int // sessions that the marker counts and that have not returned
 	missingUntil time.Time
 	awaited      DeviceHashes // their devices
+	deadline     time.Time    // of the failure grace that the marker has stored
 }
 
 type modelSession struct {
@@ -89,7 +90,9 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 	m.asker = ""
 	if m.restored {
 		m.restored = false
-		m.missingUntil = now.Add(m.cfg.GraceNodeLost)
+		if m.missingUntil = m.deadline; m.deadline.IsZero() {
+			m.missingUntil = now.Add(m.cfg.GraceNodeLost)
+		}
 		m.tick(now)
 	}
 	switch in := in.(type) {
@@ -135,6 +138,9 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 			}
 		}
 	case Presume:
+		if !m.deadline.IsZero() && m.deadline.Before(in.Until) {
+			in.Until = m.deadline
+		}
 		m.presume(now, in.Until)
 	case EdgeSessions:
 		r = m.announced(now, in)
@@ -146,7 +152,7 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 		r = m.act(now, in)
 	}
 	if !now.Before(m.missingUntil) || m.erased || m.why == Kicked || m.why == Revoked || m.why == NodeLost {
-		m.missing, m.awaited = 0, ""
+		m.missing, m.awaited, m.deadline = 0, "", time.Time{}
 	}
 	if lives, graces := m.counts(); m.missing > 0 && m.why != NoCause && lives+graces == 0 {
 		m.presume(now, m.missingUntil)
@@ -256,6 +262,7 @@ func (m *model) attach(now time.Time, a Attach, announced bool) (r result) {
 		}
 		m.born++
 		s.born = m.born
+		m.deadline = time.Time{}
 		rest, awaited := m.awaited.without(a.Device)
 		if awaited || m.awaited == "" {
 			m.missing, m.awaited = max(m.missing-1, 0), rest

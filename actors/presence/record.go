@@ -94,6 +94,9 @@ type (
 		Reason        Reason
 		OtherSessions uint8        // while online: how many sessions the user has besides one
 		Devices       DeviceHashes // while online: the devices of all those sessions; empty if they are unknown
+		// Deadline is the end of the user's failure grace in Unix ms, or 0 if none is running. The host converts it to
+		// the shard's grace clock for the row.
+		Deadline int64
 	}
 )
 

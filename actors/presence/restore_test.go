@@ -148,7 +148,9 @@ func TestMovedUserComesAndGoesOnce(t *testing.T) {
 			for _, r := range u.Step(later, in).Records {
 				switch r := r.(type) {
 				case Marker:
-					markers++
+					if _, presumed := c.in[0].(Presume); !presumed || !r.Online { // a presumption stores its deadline
+						markers++
+					}
 				case Event:
 					var data struct{ Reason string }
 					if err := json.Unmarshal([]byte(r.JSON), &data); err != nil {

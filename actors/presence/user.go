@@ -1,8 +1,11 @@
 package presence
 
 import (
+	"cmp"
 	"slices"
 	"time"
+
+	"muster/actors/core"
 )
 
 // User is the state machine of one user. Create it with NewUser. It is not safe for concurrent use. With one session
@@ -78,7 +81,7 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 	named := u.references()
 	if m := u.optional; m != nil && m.restored {
 		m.restored = false
-		m.missing.until = t + u.cfg.GraceNodeLost.Milliseconds()
+		m.missing.until = cmp.Or(m.missing.until, t+u.cfg.GraceNodeLost.Milliseconds())
 		u.expireDue(t, &out)
 	}
 	marked := u.markedFacts()
@@ -91,6 +94,9 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 	}
 	u.publishView(t, &out)
 	u.notifyReferenced(named, in, &out)
+	if _, waits := in.(AwaitClients); waits { // the shard postpones all stored deadlines with one write
+		marked.deadline = u.FailureDeadline()
+	}
 	u.refreshMarker(marked, &out)
 	u.endCause, u.logged, u.dropped, u.dirty = NoCause, 0, false, clean
 	return out
@@ -141,7 +147,7 @@ func (u *User) apply(now int64, in Input, out *Output) {
 	case AwaitClients:
 		u.awaitClients(in.Until.UnixMilli())
 	case Presume:
-		u.presume(now, in.Until.UnixMilli())
+		u.presume(now, core.Earlier(in.Until.UnixMilli(), u.storedDeadline()))
 	case EdgeSessions:
 		u.replaceSessions(now, &in, out)
 	case Handover:
@@ -247,6 +253,7 @@ func (u *User) marker() Marker {
 	if u.onlineSince != 0 {
 		m.Online, m.LastSeen, m.Since, m.Reason = true, instant(u.lastInputAt), instant(u.onlineSince), NoReason
 		m.OtherSessions, m.Devices = u.otherSessions(), u.markedDevices()
+		m.Deadline = u.FailureDeadline()
 	}
 	return m
 }
@@ -256,10 +263,14 @@ type markedFacts struct {
 	inputMinute int64 // becomes their last-seen time
 	others      uint8
 	devices     uint32
+	deadline    int64
 }
 
 func (u *User) markedFacts() markedFacts {
-	return markedFacts{inputMinute: u.lastInputAt / 60000, others: u.otherSessions(), devices: u.deviceDigest()}
+	return markedFacts{
+		inputMinute: u.lastInputAt / 60000, others: u.otherSessions(), devices: u.deviceDigest(),
+		deadline: u.FailureDeadline(),
+	}
 }
 
 // refreshMarker stores an online user's Marker again if this step has changed its facts.

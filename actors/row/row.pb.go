@@ -1256,7 +1256,8 @@ func (x *ContactSide) GetAdd() bool {
 // Online is the value of a user's row in the online index. Its fields exist since 0.6.
 type Online struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Devices       []byte                 `protobuf:"bytes,1,opt,name=devices,proto3" json:"devices,omitempty"` // presence.DeviceHashes
+	Devices       []byte                 `protobuf:"bytes,1,opt,name=devices,proto3" json:"devices,omitempty"`    // presence.DeviceHashes
+	Deadline      int64                  `protobuf:"varint,2,opt,name=deadline,proto3" json:"deadline,omitempty"` // the end of the user's failure grace, by the GraceClock; 0 if it is not running
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1298,6 +1299,74 @@ func (x *Online) GetDevices() []byte {
 	return nil
 }
 
+func (x *Online) GetDeadline() int64 {
+	if x != nil {
+		return x.Deadline
+	}
+	return 0
+}
+
+// GraceClock is the clock by which a shard stores the ends of failure graces. All fields are in ms. Since 0.6.
+type GraceClock struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Reading       int64                  `protobuf:"varint,1,opt,name=reading,proto3" json:"reading,omitempty"`
+	Latest        int64                  `protobuf:"varint,2,opt,name=latest,proto3" json:"latest,omitempty"` // the last deadline, at which the clock stops
+	Floor         int64                  `protobuf:"varint,3,opt,name=floor,proto3" json:"floor,omitempty"`   // earlier deadlines are postponed to it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GraceClock) Reset() {
+	*x = GraceClock{}
+	mi := &file_actors_row_row_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GraceClock) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GraceClock) ProtoMessage() {}
+
+func (x *GraceClock) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_row_row_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GraceClock.ProtoReflect.Descriptor instead.
+func (*GraceClock) Descriptor() ([]byte, []int) {
+	return file_actors_row_row_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *GraceClock) GetReading() int64 {
+	if x != nil {
+		return x.Reading
+	}
+	return 0
+}
+
+func (x *GraceClock) GetLatest() int64 {
+	if x != nil {
+		return x.Latest
+	}
+	return 0
+}
+
+func (x *GraceClock) GetFloor() int64 {
+	if x != nil {
+		return x.Floor
+	}
+	return 0
+}
+
 type Claim_Revert struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Part          uint32                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"`
@@ -1309,7 +1378,7 @@ type Claim_Revert struct {
 
 func (x *Claim_Revert) Reset() {
 	*x = Claim_Revert{}
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1321,7 +1390,7 @@ func (x *Claim_Revert) String() string {
 func (*Claim_Revert) ProtoMessage() {}
 
 func (x *Claim_Revert) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[16]
+	mi := &file_actors_row_row_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1369,7 +1438,7 @@ type Audience_Rule struct {
 
 func (x *Audience_Rule) Reset() {
 	*x = Audience_Rule{}
-	mi := &file_actors_row_row_proto_msgTypes[17]
+	mi := &file_actors_row_row_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1381,7 +1450,7 @@ func (x *Audience_Rule) String() string {
 func (*Audience_Rule) ProtoMessage() {}
 
 func (x *Audience_Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[17]
+	mi := &file_actors_row_row_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1429,7 +1498,7 @@ type Audience_Grant struct {
 
 func (x *Audience_Grant) Reset() {
 	*x = Audience_Grant{}
-	mi := &file_actors_row_row_proto_msgTypes[18]
+	mi := &file_actors_row_row_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1441,7 +1510,7 @@ func (x *Audience_Grant) String() string {
 func (*Audience_Grant) ProtoMessage() {}
 
 func (x *Audience_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[18]
+	mi := &file_actors_row_row_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1488,7 +1557,7 @@ type Revoked_Token struct {
 
 func (x *Revoked_Token) Reset() {
 	*x = Revoked_Token{}
-	mi := &file_actors_row_row_proto_msgTypes[19]
+	mi := &file_actors_row_row_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1500,7 +1569,7 @@ func (x *Revoked_Token) String() string {
 func (*Revoked_Token) ProtoMessage() {}
 
 func (x *Revoked_Token) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[19]
+	mi := &file_actors_row_row_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1654,9 +1723,15 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x04here\x18\x03 \x01(\bR\x04here\";\n" +
 	"\vContactSide\x12\x1a\n" +
 	"\brelation\x18\x01 \x01(\rR\brelation\x12\x10\n" +
-	"\x03add\x18\x02 \x01(\bR\x03add\"\"\n" +
+	"\x03add\x18\x02 \x01(\bR\x03add\">\n" +
 	"\x06Online\x12\x18\n" +
-	"\adevices\x18\x01 \x01(\fR\adevicesB\x13Z\x11muster/actors/rowb\x06proto3"
+	"\adevices\x18\x01 \x01(\fR\adevices\x12\x1a\n" +
+	"\bdeadline\x18\x02 \x01(\x03R\bdeadline\"T\n" +
+	"\n" +
+	"GraceClock\x12\x18\n" +
+	"\areading\x18\x01 \x01(\x03R\areading\x12\x16\n" +
+	"\x06latest\x18\x02 \x01(\x03R\x06latest\x12\x14\n" +
+	"\x05floor\x18\x03 \x01(\x03R\x05floorB\x13Z\x11muster/actors/rowb\x06proto3"
 
 var (
 	file_actors_row_row_proto_rawDescOnce sync.Once
@@ -1670,7 +1745,7 @@ func file_actors_row_row_proto_rawDescGZIP() []byte {
 	return file_actors_row_row_proto_rawDescData
 }
 
-var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_actors_row_row_proto_goTypes = []any{
 	(*Claim)(nil),          // 0: muster.row.Claim
 	(*Invisible)(nil),      // 1: muster.row.Invisible
@@ -1688,17 +1763,18 @@ var file_actors_row_row_proto_goTypes = []any{
 	(*Guest)(nil),          // 13: muster.row.Guest
 	(*ContactSide)(nil),    // 14: muster.row.ContactSide
 	(*Online)(nil),         // 15: muster.row.Online
-	(*Claim_Revert)(nil),   // 16: muster.row.Claim.Revert
-	(*Audience_Rule)(nil),  // 17: muster.row.Audience.Rule
-	(*Audience_Grant)(nil), // 18: muster.row.Audience.Grant
-	(*Revoked_Token)(nil),  // 19: muster.row.Revoked.Token
+	(*GraceClock)(nil),     // 16: muster.row.GraceClock
+	(*Claim_Revert)(nil),   // 17: muster.row.Claim.Revert
+	(*Audience_Rule)(nil),  // 18: muster.row.Audience.Rule
+	(*Audience_Grant)(nil), // 19: muster.row.Audience.Grant
+	(*Revoked_Token)(nil),  // 20: muster.row.Revoked.Token
 }
 var file_actors_row_row_proto_depIdxs = []int32{
-	16, // 0: muster.row.Claim.reverts:type_name -> muster.row.Claim.Revert
+	17, // 0: muster.row.Claim.reverts:type_name -> muster.row.Claim.Revert
 	0,  // 1: muster.row.Invisible.claims:type_name -> muster.row.Claim
-	17, // 2: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
-	18, // 3: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
-	19, // 4: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
+	18, // 2: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
+	19, // 3: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
+	20, // 4: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
 	9,  // 5: muster.row.Transfer.notify_when:type_name -> muster.row.NotifyWhen
 	8,  // 6: muster.row.Transfer.publish:type_name -> muster.row.Publish
 	14, // 7: muster.row.Transfer.contact_side:type_name -> muster.row.ContactSide
@@ -1730,7 +1806,7 @@ func file_actors_row_row_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_row_row_proto_rawDesc), len(file_actors_row_row_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -20,6 +20,11 @@ type noService struct{}
 // for deadlines of users whose connections the shard cannot see.
 func (s *Shard) ClientsReturnBy() time.Time { return core.FromMillis(s.node.returning.Load()) }
 
+// AwaitsClients reports whether a failure grace may be running, even one that began under an earlier leader.
+func (s *Shard) AwaitsClients(now time.Time) bool {
+	return s.grace.isRunning() || now.Before(s.ClientsReturnBy())
+}
+
 func (n *Node) expectClients() {
 	n.returning.Store(n.clock.Now().Add(n.cfg.FailureGrace).UnixMilli())
 }
@@ -41,7 +46,7 @@ func (n *Node) noteFailure(l *edgeLink) {
 }
 
 // holdGraceWithoutService keeps the failure grace from running out while clients have no node to return to. A shard
-// without a leader needs no such help, because the grace starts again in its next term.
+// without a leader needs no such help, because its graceClock stands still.
 func (n *Node) holdGraceWithoutService() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -59,6 +64,7 @@ func (n *Node) holdGraceWithoutService() {
 // awaitClients leaves a whole grace period to clients, even if the service returns just before the next call.
 func (s *Shard) awaitClients(now time.Time) {
 	until := now.Add(awaitEvery*turn + s.Config.FailureGrace)
+	s.grace.postponeAll(until, now)
 	for _, f := range s.On.AwaitClients {
 		f(until, now)
 	}

@@ -53,6 +53,7 @@ type Shard struct {
 	events     eventLog
 	handover   handover
 	losses     losses
+	grace      graceClock
 	confirming int       // linearizable reads that wait for the store
 	hasWaiters bool      // false only if no input waits in any DurableKind
 	tidied     time.Time // when old rows were last deleted
@@ -80,6 +81,8 @@ func newShard(n *Node, id uint32) *Shard {
 	s.inbox = newInbox(n.backgroundSlots, s.isBackground)
 	s.edges = edgeTable{shard: s, known: map[core.Edge]bool{}, lostAt: map[core.Edge]time.Time{}}
 	s.timers.shard, s.faults.shard, s.events.shard = s, s, s
+	s.grace.shard = s
+	s.On.Flush.Add(s.grace.save)
 	s.props = actor.PropsFromProducer(
 		func() actor.Actor { return s.spawning },
 		actor.WithMailbox(func() actor.Mailbox { return &s.spawning.mailbox }))

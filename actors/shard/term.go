@@ -93,6 +93,9 @@ func (s *Shard) start(out *outlet, start Start) {
 	}
 	start.Awaited, start.AllKnown = n.awaitedEdges()
 	start.Linked = n.linkedEdges()
+	if start.NewTerm {
+		s.grace.open(start.LastWrite, s.Now())
+	}
 	for _, f := range s.On.Start {
 		f(start, s.Now())
 	}

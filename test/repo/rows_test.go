@@ -30,6 +30,7 @@ var rowOwners = map[string][]string{
 	"actors/presence":               {""},
 	"actors/quota":                  {"message-tallies"},
 	"actors/reports":                {"reports"},
+	"actors/row":                    {"grace"},
 	"actors/turns":                  {"lasting", "games"},
 }
 
@@ -73,8 +74,8 @@ func isDeclared(dir string, prefix byte) bool {
 		owners = rowOwners[d]
 	}
 	return slices.ContainsFunc(inventory.Kinds, func(k *inventory.Kind) bool {
-		if dir == "actors/row" {
-			return k.Place.Section == prefix
+		if dir == "actors/row" && k.Place.Section == prefix {
+			return true
 		}
 		return k.Place.Prefix == prefix && slices.Contains(owners, k.Place.Actor)
 	})

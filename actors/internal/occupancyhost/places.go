@@ -34,7 +34,9 @@ func (ps *placeStore) note(r *room, changed []occupancy.Unsaved, now time.Time) 
 	for _, c := range changed {
 		put := core.Put{Row: row.PlaceRow(c.User, c.Session)}
 		if p, ok := r.state.Place(c.User, c.Session); ok {
-			put.Value = &link.StoredPlace{Place: encodePlace(r.Key, p, now), Generation: ps.host.shard.Generation()}
+			s := ps.host.shard
+			put.Value = &link.StoredPlace{Place: encodePlace(r.Key, p, now), Generation: s.Generation(),
+				Deadline: s.StoreDeadline(p.Deadline, now)}
 		}
 		write := row.Puts(nil, core.Actor{Kind: row.PlacesKind, Key: r.Key}, []core.Put{put})[0]
 		key := string(write.Key)
@@ -136,6 +138,7 @@ func (ps *placeStore) restore(span row.Range, now time.Time) {
 		if stored.Place.LeftMs == 0 {
 			p.Until = time.Time{}
 		}
+		p.Deadline = s.LoadDeadline(stored.Deadline, now)
 		k := roomOf(stored.Place.Enter)
 		places[k] = append(places[k], p)
 		return true

@@ -86,6 +86,7 @@ type Host struct {
 	state      *presence.Shard // nil while the shard is closed
 	version    uint64          // of state after its last step; versions continue from it after a restart
 	records    records
+	returns    returns
 	graph      graph
 	mustSearch bool // the row at row.ReferencesKnownKey is deleted, or is about to be
 
@@ -119,6 +120,7 @@ func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
 	s.On.Second.Add(h.reportSessions)
 	s.On.Second.Add(h.tickRoomChanges)
 	s.On.Timers.Add(h)
+	s.On.Timers.Add(&h.returns)
 	s.On.Lazy.Add(&h.records)
 	registerReceiptsMigration(h)
 	if cfg.Graph != nil {
@@ -154,6 +156,7 @@ func (h *Host) start(start shard.Start, _ time.Time) {
 		h.graph = graph{host: h}
 	}
 	h.roomChanges = map[core.Key]*roomChange{}
+	h.returns = returns{storage: h.storage}
 	online := h.storage.ScanIndex(row.AllOnline(), row.ParseOnline)
 	now := h.shard.Now() // after the scan, which may take a while
 	h.state = presence.NewShard(h.cfg.Presence, h.cfg.Names, presence.Open{At: now, Term: h.shard.Term(),

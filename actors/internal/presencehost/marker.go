@@ -2,18 +2,20 @@ package presencehost
 
 import (
 	"slices"
+	"time"
 
 	"muster/actors/core"
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/userrow"
+	"muster/actors/shard"
 	"muster/actors/shard/rowcache"
 	"muster/internal/release"
 )
 
 // storedForms returns records with each Marker as its rows hold it. A leader of release 0.5 would not keep the new
 // fields up to date, so they wait for the cluster level.
-func (h *Host) storedForms(records []presence.Record) []presence.Record {
+func (h *Host) storedForms(records []presence.Record, now time.Time) []presence.Record {
 	if !slices.ContainsFunc(records, is[presence.Marker]) {
 		return records
 	}
@@ -23,6 +25,7 @@ func (h *Host) storedForms(records []presence.Record) []presence.Record {
 			if h.shard.Config.Level() < release.V06 {
 				m.Devices = ""
 			}
+			m.Deadline = h.shard.StoreDeadline(core.FromMillis(m.Deadline), now)
 			records[i] = m
 		}
 	}
@@ -35,5 +38,34 @@ func (h *Host) completeMarker(rows rowcache.Reader, k core.Key, m *presence.Mark
 	if err != nil || !ok {
 		return err
 	}
-	return userrow.DecodeOnline(v, m)
+	if err := userrow.DecodeOnline(v, m); err != nil {
+		return err
+	}
+	m.Deadline = core.Millis(h.shard.LoadDeadline(m.Deadline, h.shard.Now()))
+	return nil
+}
+
+// returnDelay is the period at whose end the returns from a failure are stored.
+const returnDelay = 100 * time.Millisecond
+
+// returns hurries the Markers of users who have returned within their failure grace. Until those are stored, another
+// failure would leave these users only the rest of the first grace. It implements shard.Timer.
+type returns struct {
+	storage *shard.Storage
+	due     time.Time
+}
+
+func (r *returns) note(now time.Time) {
+	if r.due.IsZero() {
+		r.due = now.Truncate(returnDelay).Add(returnDelay)
+	}
+}
+
+func (r *returns) Deadline() (time.Time, bool) { return r.due, !r.due.IsZero() }
+
+func (r *returns) Fire(now time.Time) {
+	r.due = time.Time{}
+	if r.storage.KeepsUp() {
+		r.storage.Flush(now)
+	}
 }

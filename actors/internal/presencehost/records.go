@@ -187,7 +187,7 @@ func (rs *records) propose(p *shard.Proposal, b *batch, now time.Time) {
 			p.AddEvent(k, r.Type, r.At, r.JSON)
 		}
 	}
-	p.Writes = profile.Append(p.Writes, k, userrow.Salted(h.storedForms(b.records), h.shard.Generation()))
+	p.Writes = profile.Append(p.Writes, k, userrow.Salted(h.storedForms(b.records, now), h.shard.Generation()))
 	if u != nil {
 		u.moreRows = profile.More
 	}

@@ -41,7 +41,7 @@ func (u *user) roomFacts(in presence.Input, now time.Time) roomFacts {
 		facts.sessions = u.state.PresentSessions()
 	case presence.Detach:
 		device, afterFailure := u.state.Goodbye(now.UnixMilli(), &in)
-		mayHaveReturned := u.inherited && now.Before(u.host.shard.ClientsReturnBy()) // under the previous leader
+		mayHaveReturned := u.inherited && u.host.shard.AwaitsClients(now) // under the previous leader
 		if device != 0 && (afterFailure || mayHaveReturned) {
 			facts.signedOut = map[uint32]uint64{device: in.Attempt}
 		}

@@ -109,7 +109,11 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 	facts := u.roomFacts(in, now)
 	profileAudience := u.state.ProfileAudience()
 	hidReceipts := u.state.HidesReceipts()
+	hadDeadline := u.state.FailureDeadline() != 0
 	out, extra := u.execute(in, cause.GetAct(), attempt, now)
+	if connected, _ := u.state.Connection(); connected && hadDeadline {
+		h.returns.note(now)
+	}
 	out.Records = presence.Vacate(u.state, out.Records)
 	p, err := h.records.store(u, out.Records, extra, hidReceipts, now)
 	if err != nil && isReport(in) {
