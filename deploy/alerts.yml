@@ -121,6 +121,10 @@ groups:
         expr: increase(muster_refused_connections_total[5m]) > 0
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} is low on file descriptors and refusing connections ({{ $labels.port }})"}
+      - alert: MusterMemoryFull
+        expr: max_over_time(muster_memory_full[5m]) > 0
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} is near its memory limit"}
   - name: muster-outward
     rules:
       - alert: MusterWebhookBehind

@@ -124,6 +124,7 @@ spec:
         - --join=muster-core-0.muster-core:7946,muster-core-1.muster-core:7946,muster-core-2.muster-core:7946
         - --listen=0.0.0.0:8000
         - --api-listen=0.0.0.0:8001
+        - --rebalance
 ---
 apiVersion: apps/v1
 kind: StatefulSet

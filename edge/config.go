@@ -36,6 +36,8 @@ type Config struct {
 
 	APIOnly bool // the node's role is to take no clients, so they cannot return to it
 
+	HasMemory func(conns int64) bool // [always] reports whether another connection fits beside those that are open
+
 	ClientRooms bool // tokens without caps may create persistent rooms and write to them
 	Check       runner.Moderation
 

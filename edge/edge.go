@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"muster/actors/core"
 	"muster/actors/link"
@@ -112,6 +113,17 @@ func (e *Edge) Close() error {
 // default within 28 s. If ctx ends first, it closes the remaining sockets and returns ctx's error. Sessions have 60 s
 // to resume.
 func (e *Edge) Drain(ctx context.Context) error { return e.conns.Drain(ctx) }
+
+// Move asks up to n clients to reconnect, spread over a window, and returns how many it has asked. It closes nothing.
+func (e *Edge) Move(ctx context.Context, n int, window time.Duration) int {
+	return e.conns.Move(ctx, n, window)
+}
+
+// Conns returns the number of open client connections.
+func (e *Edge) Conns() int64 { return e.conns.Sockets.Len() }
+
+// ReachesAllShards reports whether every shard has a leader that this node hears from.
+func (e *Edge) ReachesAllShards() bool { return e.hubs.Routing().Unready == 0 }
 
 // Refuse makes the node unready, and rejects new connections with status 503. An empty reason ends that.
 func (e *Edge) Refuse(reason string) { e.conns.Refuse(reason) }

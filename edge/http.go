@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -23,9 +24,30 @@ func (e *Edge) Handler() http.Handler {
 
 // Accept is like Handler, but speaker implements the WebSocket's protocol. If it is nil, Muster's own protocol is used.
 func (e *Edge) Accept(w http.ResponseWriter, r *http.Request, speaker conn.Speaker) {
-	if e.checkOrigin(w, r) {
-		e.conns.Accept(w, r, speaker)
+	if !e.checkOrigin(w, r) {
+		return
 	}
+	if full := e.checkMemory(); full != nil {
+		e.conns.RejectHandshake(w, http.StatusServiceUnavailable, full)
+		return
+	}
+	e.conns.Accept(w, r, speaker)
+}
+
+func (e *Edge) openStream(w http.ResponseWriter, r *http.Request) *wire.Error {
+	if full := e.checkMemory(); full != nil {
+		e.conns.Count.Rejected.Add(1)
+		return full
+	}
+	return e.conns.OpenStream(w, r)
+}
+
+// checkMemory returns an error if the node has no memory for another connection.
+func (e *Edge) checkMemory() *wire.Error {
+	if e.cfg.HasMemory == nil || e.cfg.HasMemory(e.Conns()) {
+		return nil
+	}
+	return wire.CodeNotReady.Error("this node is near its memory limit", time.Second)
 }
 
 // checkOrigin reports whether a request's origin is allowed, and rejects the request if not.
@@ -42,7 +64,7 @@ func (e *Edge) checkOrigin(w http.ResponseWriter, r *http.Request) bool {
 
 // HandleHTTP adds the endpoints for clients without a WebSocket. docs/reference/sse.md describes them.
 func (e *Edge) HandleHTTP(mux *http.ServeMux) {
-	mux.Handle("GET "+wire.StreamPath, e.withCORS(e.conns.OpenStream))
+	mux.Handle("GET "+wire.StreamPath, e.withCORS(e.openStream))
 	mux.Handle("POST "+wire.StreamPath, e.withCORS(e.withToken(e.postFrame)))
 	mux.Handle("POST "+wire.CommandPath, e.withCORS(e.withToken(e.postCommand)))
 	mux.Handle("OPTIONS "+wire.StreamPath, e.withCORS(answerPreflight))

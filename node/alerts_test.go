@@ -86,6 +86,7 @@ var sicknesses = map[string][]series{
 	"MusterConnectsWaiting":    {{"muster_edge_connects_waiting": turnsOn}},
 	"MusterOverloaded":         {{"muster_edge_shed_total": rises}},
 	"MusterConnectionsRefused": {{"muster_refused_connections_total": rises}},
+	"MusterMemoryFull":         {{"muster_memory_full": turnsOn}, {"muster_memory_full": "0x38 1 0"}},
 	"MusterWebhookBehind":      {{"muster_hooks_lag_seconds": "300x20 301x20"}},
 	"MusterWebPushBehind":      {{"muster_webpush_lag_seconds": "300x20 301x20"}},
 	"MusterNativePushBehind":   {{"muster_nativepush_lag_seconds": "300x20 301x20"}},

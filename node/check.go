@@ -126,6 +126,9 @@ func (c *Config) checkValues() error {
 	if err := c.checkNativePush(); err != nil {
 		return err
 	}
+	if _, err := c.memoryLimits(); err != nil {
+		return err
+	}
 	if _, err := ParseBytes("max-user-message-bytes", c.MaxUserMessageBytes); err != nil {
 		return err
 	}

@@ -142,6 +142,8 @@ type Config struct {
 	TraceUsers    []string `name:"trace-users" topic:"observability" default:"" agree:"all" help:"IDs of users whose commands are always traced, in addition to --trace-share."`
 
 	DrainWindow time.Duration `name:"drain-window" topic:"server" default:"20s" min:"0s" max:"10m" agree:"no" help:"On SIGTERM, disconnect clients gradually over this period so that they do not all reconnect at once."`
+	Rebalance   bool          `name:"rebalance" topic:"cluster" default:"false" since:"5" agree:"no" help:"Gradually move clients off this node while it has more than its share, such as after another node has restarted. It takes effect once all nodes run 0.6."`
+	MaxMemory   string        `name:"max-memory" topic:"limits" default:"" since:"5" agree:"no" help:"Memory that the process and its sockets may use, such as 2GiB. The node rejects new clients before it needs more. Defaults to the container's memory limit, and the node then also stays under --gomemlimit unless that is very low. With off, it never rejects clients for lack of memory."`
 
 	Ping      time.Duration `name:"ping" topic:"presence" default:"20s" min:"100ms" max:"4m" agree:"no" help:"Maximum interval between pings to a client. Each ping is sent up to 20% earlier."`
 	Pong      time.Duration `name:"pong" topic:"presence" default:"10s" min:"100ms" max:"1m" agree:"no" help:"How long to wait for the reply to a ping before closing the connection."`
@@ -173,6 +175,9 @@ type Config struct {
 	Log        *slog.Logger // nil: nothing is logged
 	Version    string       // the program's version, as reported to other nodes and in the HTTP API
 	Processors func() int   // returns how many CPUs the process may use; nil: GOMAXPROCS
+	HeapLimit  int64        // like MaxMemory, but in bytes and only for what Go's runtime manages; 0: none
 
 	Metrics []prometheus.Collector // exported at /metrics in addition to the node's own
+
+	rebalanceRound time.Duration // for tests; 0: rebalance.Round
 }

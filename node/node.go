@@ -92,6 +92,7 @@ type Node struct {
 	pusherWebhook *pusher.Webhook // nil: none
 
 	quotas         listen.Quotas
+	memory         memoryGuard
 	verifier       *auth.Verifier      // verifies client tokens
 	certificate    *listen.Certificate // for client connections; nil: no TLS
 	apiCertificate *listen.Certificate // for the HTTP API; nil: no TLS
@@ -126,6 +127,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 		failed: make(chan struct{}), edgeStarted: make(chan struct{}), registry: prometheus.NewRegistry(),
 	}
 	n.current.Store(&cfg)
+	n.memory.budget.Limits, _ = cfg.memoryLimits() // Check has validated them
 	n.tokenKeyFile = readTokenKeyFile(&cfg)
 	n.agreement.announce(&cfg, n.tokenKeyFile)
 	if err := n.open(ctx, lifetime); err != nil {
@@ -181,7 +183,12 @@ func (n *Node) open(start, ctx context.Context) error {
 	}
 	close(n.edgeStarted)
 	n.startRecovery(ctx)
-	return n.startHTTP(ctx)
+	n.startMemoryGuard(ctx)
+	if err := n.startHTTP(ctx); err != nil {
+		return err
+	}
+	n.startRebalancer(ctx)
+	return nil
 }
 
 // Name returns the node's name in its cluster.
@@ -355,7 +362,7 @@ func (n *Node) edgeConfig() edge.Config {
 		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge, APIOnly: !n.cfg.isEdge(),
 		Processors: n.cfg.Processors, Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret,
 		Files: n.fileStore(), TokenProfiles: n.cfg.TokenProfiles, Clock: n.clock.Now, Log: n.log, Tracer: n.tracer,
-		LogIgnored: n.cfg.Dev,
+		LogIgnored: n.cfg.Dev, HasMemory: n.memory.admits,
 	}
 }
 
@@ -388,6 +395,9 @@ func (n *Node) notReady() []string {
 	}
 	if err := n.edge.Ready(); err != nil {
 		why = append(why, err.Error())
+	}
+	if n.cfg.isEdge() && n.memory.isClosed(n.edge.Conns()) {
+		why = append(why, memoryFullReason)
 	}
 	return why
 }

@@ -128,6 +128,9 @@ max-user-message-bytes: 512MiB
 # Up to 10,000 visitors on one page, instead of 200.
 large-ephemeral-rooms: true
 
+# In a cluster, move clients to a node that has too few, such as after a restart.
+rebalance: true
+
 # Origins of web pages that may connect, in addition to the server's own host:
 {{if .origins}}origin: [{{list .origins}}]
 {{- else}}# origin: [https://app.example]

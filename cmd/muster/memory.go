@@ -2,9 +2,12 @@ package main
 
 import (
 	"fmt"
-	"muster/node"
+	"math"
 	"os"
 	"runtime/debug"
+
+	"muster/node"
+	"muster/node/capacity"
 )
 
 // Shares of a container's memory. The rest is for the kernel's socket buffers, which count there, too.
@@ -27,6 +30,9 @@ func (c *Config) followContainer(from sources, container func() (uint64, error))
 		} else if limited {
 			c.GOMEMLIMIT, from["gomemlimit"] = mebibytes(float64(limit)*heapShare), "container"
 		}
+	}
+	if limited && from["max-memory"] == "default" {
+		c.MaxMemory, from["max-memory"] = mebibytes(float64(limit)), "container"
 	}
 	if cache, _ := node.ParseBytes("cache", c.Cache); limited && from["cache"] == "default" &&
 		float64(limit)*cacheShare < float64(cache) {
@@ -54,4 +60,22 @@ func limitMemory(cfg Config, from sources) {
 	if limit, _ := node.ParseBytes("gomemlimit", cfg.GOMEMLIMIT); limit > 0 {
 		debug.SetMemoryLimit(limit)
 	}
+}
+
+// minHeapRoom is how far the collector's goal must exceed the cache to count as a limit. A lower goal only asks the
+// collector to work hard, and a node could exceed it without any clients.
+const minHeapRoom = 128 << 20
+
+// heapLimit returns node.Config.HeapLimit for the collector's goal. A node that needs more than that goal collects
+// garbage all the time, so it is better off rejecting clients. A max-memory that was given takes precedence.
+func heapLimit(cfg Config, from sources, goal int64) int64 {
+	cache, _ := node.ParseBytes("cache", cfg.Cache)
+	given := from["max-memory"] != "default" && from["max-memory"] != "container"
+	switch {
+	case given || goal == math.MaxInt64 || goal < cache+minHeapRoom:
+		return 0
+	case from["gomemlimit"] == "container": // heapShare leaves room for the program
+		return goal
+	}
+	return capacity.WithoutProgram(goal)
 }

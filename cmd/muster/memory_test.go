@@ -141,3 +141,38 @@ func TestAllocationRateIgnoresShortBursts(t *testing.T) {
 		}
 	}
 }
+
+// A node rejects clients only for a limit that would kill it or keep its collector running, or that was set for this.
+func TestWhichMemoryLimitsRejectClients(t *testing.T) {
+	const mib = 1 << 20
+	for name, c := range map[string]struct {
+		args      []string
+		container uint64
+		goal      int64 // of the collector
+		total     string
+		heap      int64
+	}{
+		"none":            {goal: math.MaxInt64},
+		"container":       {container: 1024 * mib, goal: 819 * mib, total: "1024MiB", heap: 819 * mib},
+		"small container": {container: 128 * mib, goal: 102 * mib, total: "128MiB"},
+		"gomemlimit":      {args: []string{"--gomemlimit=1GiB"}, goal: 1024 * mib, heap: 960 * mib},
+		"low on purpose":  {args: []string{"--gomemlimit=128MiB"}, goal: 128 * mib},
+		"below the cache": {args: []string{"--gomemlimit=1GiB", "--cache=1GiB"}, goal: 1024 * mib},
+		"max-memory":      {args: []string{"--gomemlimit=1GiB", "--max-memory=4GiB"}, goal: 1024 * mib, total: "4GiB"},
+		"off":             {args: []string{"--max-memory=off"}, container: 1024 * mib, goal: 819 * mib, total: "off"},
+	} {
+		t.Setenv("GOMEMLIMIT", "")
+		cmd := serveCommand()
+		if err := cmd.ParseFlags(c.args); err != nil {
+			t.Fatal(err)
+		}
+		cfg, from, err := loadConfig(cmd.Flags(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cfg.followContainer(from, func() (uint64, error) { return c.container, nil })
+		if heap := heapLimit(cfg, from, c.goal); cfg.MaxMemory != c.total || heap != c.heap {
+			t.Errorf("%s: max-memory is %q, and the heap's limit %d MiB", name, cfg.MaxMemory, heap/mib)
+		}
+	}
+}

@@ -61,6 +61,7 @@ need a restart. With --dev, SIGHUP stops the server instead, so that closing the
 			defer signal.Stop(hangups)
 			signal.Ignore(syscall.SIGPIPE) // of whoever read the log
 			limitMemory(cfg, from)
+			cfg.HeapLimit = heapLimit(cfg, from, debug.SetMemoryLimit(-1))
 			relaxTimers()
 			cfg.collector = newCollectorPacer(cfg, from)
 			row.Reads(cfg.Records().Newest())

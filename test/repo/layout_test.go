@@ -320,7 +320,7 @@ var rules = map[string]rule{
 	"node": {
 		module: []string{
 			"node", "edge", "actors", "cluster", "persistence", "clients/wire", "internal/nonblock", "internal/bucket",
-			"clients/go/backend",
+			"clients/go/backend", "internal/aligned",
 		},
 		thirdParty: []string{
 			"github.com/danielgtaylor/huma", "github.com/prometheus/client_golang", "github.com/prometheus/procfs",
@@ -342,7 +342,9 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{"filippo.io/age", "golang.org/x/sync", "golang.org/x/time", "google.golang.org/protobuf"},
 	},
-	"node/owner": {module: []string{"internal/bucket", "persistence"}, thirdParty: []string{"golang.org/x/time"}},
+	"node/capacity":  {},
+	"node/rebalance": {},
+	"node/owner":     {module: []string{"internal/bucket", "persistence"}, thirdParty: []string{"golang.org/x/time"}},
 	"node/recovery": {
 		module: []string{
 			"actors/ledger", "actors/link", "cluster/meta", "internal/bucket", "node/attachments", "node/backups",
@@ -360,6 +362,7 @@ var rules = map[string]rule{
 	"node/members": {
 		module: []string{
 			"actors", "cluster", "persistence", "edge/transport/listen", "edge/secret", "internal/aligned",
+			"node/rebalance",
 		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
@@ -539,6 +542,7 @@ func pure(dir string) bool {
 		"actors/bots",
 		"actors/notify", "actors/lobby", "actors/directory", "actors/match", "actors/erasure", "actors/reports",
 		"actors/turns", "actors/files", "actors/profiles", "actors/quota", "cluster/health",
+		"node/capacity", "node/rebalance",
 	}) || dir == "edge/request"
 }
 

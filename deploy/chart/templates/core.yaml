@@ -64,6 +64,9 @@ spec:
         {{- if and .Values.image.tag (not (hasKey $settings "safe-stop")) }}
         - {name: MUSTER_SAFE_STOP, value: "true"}
         {{- end }}
+        {{- if eq (include "muster.rebalance" $role) "variable" }}
+        - {name: MUSTER_REBALANCE, value: "true"}
+        {{- end }}
         {{- include "muster.probes" $role | nindent 8 }}
         args:
         - serve
@@ -71,6 +74,9 @@ spec:
         - --data=/data
         - --expect=3
         {{- include "muster.args" . | nindent 8 }}
+        {{- if eq (include "muster.rebalance" $role) "flag" }}
+        - --rebalance
+        {{- end }}
         {{- if not (or .Values.image.tag (hasKey $settings "safe-stop")) }}
         - --safe-stop
         {{- end }}

@@ -62,12 +62,16 @@ func (s *Socket) requestReconnect() {
 		return
 	}
 	retry := rand.Int64N(drainRetry)
-	s.Push(&wire.Push{Reconnect: &wire.ReconnectPush{
-		Code: uint32(wire.CloseDrain), Reason: wire.CloseDrain.Reason(), RetryAfterMs: uint64(retry),
-	}})
+	s.pushReconnect(retry)
 	at := s.server.Now() + retry + drainOverlap
 	s.deadline.Store(at)
 	s.server.wheel.schedule(s, at)
+}
+
+func (s *Socket) pushReconnect(afterMs int64) {
+	s.Push(&wire.Push{Reconnect: &wire.ReconnectPush{
+		Code: uint32(wire.CloseDrain), Reason: wire.CloseDrain.Reason(), RetryAfterMs: uint64(afterMs),
+	}})
 }
 
 // CutOff closes sockets that depend on an unreachable shard, so that their clients try another edge node. overdue

@@ -10,6 +10,7 @@ patches:
   patch: |
     - {op: test, path: /spec/template/spec/containers/0/args/1, value: --role=core}
     - {op: replace, path: /spec/template/spec/containers/0/args/1, value: --role=both}
+    - {op: add, path: /spec/template/spec/containers/0/args/-, value: --rebalance}
     - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: MUSTER_ORIGIN, value: "https://app.example"}}
 - patch: "{apiVersion: v1, kind: Service, metadata: {name: muster}, spec: {selector: {role: core}}}"
 - patch: "{apiVersion: apps/v1, kind: Deployment, metadata: {name: muster-edge}, $patch: delete}"

@@ -1,0 +1,2 @@
+//muster:kind pure
+package rebalance
