@@ -36,8 +36,11 @@ kill:
 	$(GO) test ./test/e2e/storage -timeout 2h -count=1 -v -run 'TestKill|TestTorn' -kills $(KILLS)
 
 ## chaos: break a cluster of processes, every scenario; as root also its network and disks
-chaos: build
+chaos: build packages
 	$(BIN) chaos
+	$(BIN) chaos two-machines zone-loss --cores 0 --edges 0 --both 6 --report muster-chaos/six-nodes
+	PATH="$(CURDIR)/bin/proxies/usr/sbin:$$PATH" $(BIN) chaos proxy-away proxy-freeze --proxy deploy/nginx.conf \
+	  --report muster-chaos/nginx
 	@$(MAKE) bin/releases/$(RELEASE) && $(BIN) chaos rolling --from bin/releases/$(RELEASE)
 
 ## history: replace a node, back up, restore and reclaim space with HISTORY_MB megabytes of chat history on three nodes

@@ -26,6 +26,8 @@ type app interface {
 	queue(ctx context.Context, pool string) error
 	// send sends a durable message with the body 1, and waits for its acknowledgement.
 	send(ctx context.Context, to, clientID string) error
+	// bye signs out.
+	bye(ctx context.Context) error
 	// close ends the client without a goodbye.
 	close()
 }
@@ -37,9 +39,9 @@ type goApp struct {
 	seen   *drillHistory
 }
 
-func (d *drill) connectGoApp(ctx context.Context, user string) (app, error) {
+func (d *drill) connectGoApp(ctx context.Context, user, device string) (app, error) {
 	client, err := sdk.Dial(ctx, d.load.url, sdk.Options{
-		Token: token(user), Wait: true, HTTPClient: d.load.balancedClient(nil),
+		Token: token(user), DeviceID: device, Wait: true, HTTPClient: d.load.balancedClient(nil),
 		OnConnection: func(c sdk.Connection) { d.seen.recordConnection(user, c.Up, c.Session.Node, fmt.Sprint(c.Err)) },
 	})
 	if err != nil {
@@ -54,6 +56,7 @@ func (a *goApp) enter(ctx context.Context, name string, users []string, visitor 
 			if state := c.Presence.State; state != sdk.Unknown {
 				a.seen.recordSighting(viewKey{a.user, c.User, inPresence}, state.Present(), c.Presence.Reason)
 			}
+			a.seen.recordStatus(a.user, c.User, c.Presence.Text)
 		}
 	}()
 	if err := a.client.Watch(ctx, users...); err != nil {
@@ -114,5 +117,7 @@ func (a *goApp) send(ctx context.Context, to, clientID string) error {
 	_, err := a.client.Publish(ctx, to, sdk.Message{ID: clientID, Body: 1})
 	return err
 }
+
+func (a *goApp) bye(ctx context.Context) error { return a.client.Bye(ctx) }
 
 func (a *goApp) close() { a.client.Close() }

@@ -41,6 +41,7 @@ type appRequest struct {
 	ThinkMs int64    `json:"think_ms,omitempty"`
 
 	ClientID string `json:"client_id,omitempty"` // for "send"
+	Device   string `json:"device,omitempty"`    // for "connect"
 }
 
 // appMessage is the reply to a request or, without an ID, an event of the app of User.
@@ -48,12 +49,14 @@ type appMessage struct {
 	ID, Error string
 	Occupants []string
 	RoomsOnly bool `json:"rooms_only"` // in the reply to "hello": the apps support only enter and close
+	Revision  int  // in that reply: 1 if the apps support Device, "bye" and the event "status"
 
 	User    string
-	Event   string // "connection", or the place in which About is shown
+	Event   string // "connection", "status", or the place in which About is shown
 	About   string // a user, or the node of a connection
 	Present bool
 	Reason  string
+	Text    string // of a status
 }
 
 func (d *drill) startAppProcess() (*appProcess, error) {
@@ -94,6 +97,8 @@ func (p *appProcess) readMessages(out io.Reader, seen *drillHistory) {
 			}
 		case "connection":
 			seen.recordConnection(m.User, m.Present, m.About, m.Reason)
+		case "status":
+			seen.recordStatus(m.User, m.About, m.Text)
 		default:
 			seen.recordSighting(viewKey{m.User, m.About, place(m.Event)}, m.Present, m.Reason)
 		}
@@ -128,9 +133,9 @@ func (p *appProcess) hello(ctx context.Context) (appMessage, error) {
 	return p.call(ctx, appRequest{Op: "hello", Token: pusherSecret})
 }
 
-func (p *appProcess) connect(ctx context.Context, user string) (app, error) {
+func (p *appProcess) connect(ctx context.Context, user, device string) (app, error) {
 	a := remoteApp{p, user}
-	return a, a.call(ctx, appRequest{Op: "connect", Target: p.url, Token: token(user)})
+	return a, a.call(ctx, appRequest{Op: "connect", Target: p.url, Token: token(user), Device: device})
 }
 
 // remoteApp is an app in an appProcess.
@@ -165,5 +170,7 @@ func (a remoteApp) queue(ctx context.Context, pool string) error {
 func (a remoteApp) send(ctx context.Context, to, clientID string) error {
 	return a.call(ctx, appRequest{Op: "send", Target: to, ClientID: clientID})
 }
+
+func (a remoteApp) bye(ctx context.Context) error { return a.call(ctx, appRequest{Op: "bye"}) }
 
 func (a remoteApp) close() { a.process.write(appRequest{Op: "close", User: a.user}) }

@@ -46,6 +46,9 @@ type campaign struct {
 	log           func(string)                    // prints a line about the campaign's progress
 	showProgress  func(part float64, what string) // updates the progress bar
 
+	proxies         []*node          // the processes of Options.Proxy
+	floatingAddress *floatingAddress // nil unless there are several proxies
+
 	joined     map[string]bool // nodes that have been started
 	announced  []string        // client IDs of announcements, which the history does not record
 	verdicts   []verdict
@@ -153,11 +156,11 @@ func (c *campaign) run(ctx context.Context) error {
 
 // runWorkload runs the workload and the nemesis on a started cluster, and then stops it.
 func (c *campaign) runWorkload(ctx context.Context) error {
-	stopProxy, err := c.startProxy(ctx)
+	defer c.stopProxies()
+	err := c.startProxies(ctx, 1)
 	if err != nil {
 		return err
 	}
-	defer stopProxy()
 	clientCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	work, stop := context.WithCancel(clientCtx)

@@ -11,11 +11,12 @@ import (
 
 // The limits of a drill.
 const (
-	senderLimit    = 8 * time.Second  // until a sender on a dead node is served again
+	senderLimit    = 8 * time.Second  // until a sender or listener on a dead node is served again
 	normalLimit    = 20 * time.Second // until everybody is served normally, while the node stays sick
 	outageLimit    = 45 * time.Second // likewise after the end of a total outage, in which clients have backed off
 	operatorLimit  = 30 * time.Second // until the operator is shown the node
 	departureLimit = 75 * time.Second // from the service's return until users who have left are shown as gone
+	signOutLimit   = 8 * time.Second  // from a bye until the user is shown as gone
 )
 
 // never is the time until something that did not happen.
@@ -36,6 +37,7 @@ type Outcome struct {
 	Reconnects    int `json:"reconnects"`
 
 	Sender   time.Duration `json:"sender"`          // the longest wait for a message's acknowledgement
+	Listener time.Duration `json:"listener"`        // the longest time between two updates that a listener got
 	Newcomer time.Duration `json:"newcomer"`        // the longest wait to connect, enter a room and send
 	Normal   time.Duration `json:"normal"`          // until the last slow request ended
 	Moved    time.Duration `json:"moved"`           // until the last user had reconnected for the first time
@@ -43,16 +45,26 @@ type Outcome struct {
 	Cause    string        `json:"cause,omitempty"` // that they showed
 	Gone     time.Duration `json:"gone"`            // from the service's return until the last departure was shown
 
+	Avoided time.Duration `json:"avoided,omitempty"` // until a slow node had neither shards nor users
+	Even    time.Duration `json:"even,omitempty"`    // from a node's return until the users were spread evenly
+
 	Stall time.Duration `json:"stall"` // the longest time that the clients waited for a processor
 }
 
 func (o *Outcome) String() string {
+	more := ""
+	if o.Avoided != 0 {
+		more += " avoided=" + seconds(o.Avoided)
+	}
+	if o.Even != 0 {
+		more += " even=" + seconds(o.Even)
+	}
 	return fmt.Sprintf("%s users=%d | offline=%d leave=%d seat=%d owner=%d ticket=%d game=%d quarantine=%d | "+
-		"sender=%s newcomer=%s normal=%s moved=%s operator=%s gone=%s | reconnects=%d stall=%s",
+		"sender=%s listener=%s newcomer=%s normal=%s moved=%s operator=%s gone=%s%s | reconnects=%d stall=%s",
 		strings.Join(o.Nodes, ","), o.Users, o.FalseOffline, o.FalseLeaves, o.LostSeats, o.ChangedOwners,
-		o.LostTickets, o.LostGames, o.Quarantines, seconds(o.Sender), seconds(o.Newcomer), seconds(o.Normal),
-		seconds(o.Moved), strings.TrimSuffix(seconds(o.Operator)+"/"+o.Cause, "/"), seconds(o.Gone), o.Reconnects,
-		seconds(o.Stall))
+		o.LostTickets, o.LostGames, o.Quarantines, seconds(o.Sender), seconds(o.Listener), seconds(o.Newcomer),
+		seconds(o.Normal), seconds(o.Moved), strings.TrimSuffix(seconds(o.Operator)+"/"+o.Cause, "/"),
+		seconds(o.Gone), more, o.Reconnects, seconds(o.Stall))
 }
 
 func seconds(d time.Duration) string {
@@ -94,8 +106,11 @@ func (h *drillHistory) judge(facts drillFacts) (*Outcome, []verdict) {
 		all = append(all, checkHoldings(facts.before, facts.after, o)...)
 	}
 	all = append(all, h.checkDepartures(f, o), h.checkService(f, facts.slack, o), quarantines)
-	if f.Fault != noFault && f.Fault != split {
+	if len(f.Nodes) > 0 && f.Fault != split && f.Fault != failovers { // those two leave no healthy node to ask
 		all = append(all, h.checkOperator(f, operatorLimit+facts.slack, o))
+	}
+	if f.Fault == delayedNode {
+		all = append(all, h.checkAvoided(f, avoidLimit+facts.slack, o))
 	}
 	return o, all
 }
@@ -160,15 +175,15 @@ func (v *verdict) checkSameSeats(before, after *wire.RoomState) {
 	}
 }
 
-// serviceReturn returns when the cluster served again: after a split, at the first acknowledgement, and otherwise at
+// serviceReturn returns when the cluster served again: after an outage, at the first acknowledgement, and otherwise at
 // the start of the fault, because two nodes in three keep serving.
 func (h *drillHistory) serviceReturn(f faultSpan) time.Duration {
-	if f.Fault != split {
+	if !drillRules[f.Fault].outage {
 		return f.From
 	}
 	first := f.To + outageLimit
 	for _, r := range h.requests {
-		if r.served && r.ret > f.To {
+		if r.served && !r.listen && r.ret > f.To {
 			first = min(first, r.ret)
 		}
 	}
@@ -198,35 +213,39 @@ func (h *drillHistory) awaitsDepartures(f faultSpan) bool {
 func (h *drillHistory) checkDepartures(f faultSpan, o *Outcome) verdict {
 	v := verdict{Checker: "offline in time", Of: "views of users who left"}
 	returned := h.serviceReturn(f)
+	limit := departureLimit
+	if f.Fault == reloads {
+		limit = signOutLimit
+	}
 	stillShown := false
 	for _, s := range h.departures() {
 		v.Examined++
 		since := returned
-		if !drillRules[f.Fault].dead { // their node served them until they left
+		if !drillRules[f.Fault].dead || f.Fault == reloads { // their node served them until they left
 			since = max(returned, h.residents[s.user].left)
 		}
 		o.Gone = max(o.Gone, s.at-since)
 		if s.present {
 			stillShown = true
 			v.fail("%s still sees %s in the %s", s.watcher, s.user, s.place)
-		} else if s.at-since > departureLimit {
+		} else if s.at-since > limit {
 			v.fail("only %s after the service's return, %v", seconds(s.at-since), s)
 		}
 	}
 	if stillShown {
 		o.Gone = never
 	}
-	v.Note = fmt.Sprintf("%s; allowed %s", seconds(o.Gone), seconds(departureLimit))
+	v.Note = fmt.Sprintf("%s; allowed %s", seconds(o.Gone), seconds(limit))
 	return v.finish()
 }
 
 // checkService bounds the time without service. No request may wait longer than its limit, and none may be slow once
-// the cluster has had time to adapt to the fault. After a split, times count from its end.
+// the cluster has had time to adapt to the fault. After an outage, times count from its end.
 func (h *drillHistory) checkService(f faultSpan, slack time.Duration, o *Outcome) verdict {
-	v := verdict{Checker: "liveness", Of: "messages and visits", Examined: len(h.requests)}
+	v := verdict{Checker: "liveness", Of: "messages, updates and visits", Examined: len(h.requests)}
 	from, until := f.From, f.To
 	limit := normalLimit + slack
-	if f.Fault == split {
+	if drillRules[f.Fault].outage {
 		from, until = f.To, f.Whole
 		limit = outageLimit + slack
 	}
@@ -238,17 +257,25 @@ func (h *drillHistory) checkService(f faultSpan, slack time.Duration, o *Outcome
 		began := max(r.call, from)
 		wait := r.ret - began
 		normal, allowed := noticeableDelay, sendLimit
-		if r.visit {
+		switch {
+		case r.visit:
 			normal, allowed = noticeableDelay+proxyTimeout, limit
 			o.Newcomer = max(o.Newcomer, wait)
-		} else {
+		case r.listen:
+			normal += updateEvery
+			o.Listener = max(o.Listener, wait)
+		default:
 			o.Sender = max(o.Sender, wait)
+		}
+		sinceFault := r.ret - from
+		if f.Fault == failovers {
+			sinceFault -= min(sinceFault/failoverEvery, failoverCount-1) * failoverEvery
 		}
 		slow := wait > normal && began+normal < until
 		if slow {
-			o.Normal = max(o.Normal, r.ret-from)
+			o.Normal = max(o.Normal, sinceFault)
 		}
-		late := r.ret-from > limit
+		late := sinceFault > limit
 		switch {
 		case !r.served:
 			v.fail("%s was never served: %v", r.user, r.firstError)
@@ -256,31 +283,26 @@ func (h *drillHistory) checkService(f faultSpan, slack time.Duration, o *Outcome
 			v.fail("%s waited from %s to %s", r.user, seconds(began-from), seconds(r.ret-from))
 		case late && wait > normal:
 			v.exempt("slow requests while the repaired node returns")
-		case late && wait > noticeableDelay:
+		case late && r.visit && wait > noticeableDelay:
 			v.exempt("newcomers delayed by up to one connect timeout of the proxy")
 		}
 	}
-	if until-from <= limit && f.Fault != split {
+	if until-from <= limit && !drillRules[f.Fault].outage {
 		v.exempt("faults that were repaired before the limit")
 	}
-	h.measureMoves(&v, from, limit, o)
+	h.measureMoves(from, o)
 	v.Note = fmt.Sprintf("longest send %s, allowed %s; normal after %s, allowed %s",
 		seconds(o.Sender), seconds(sendLimit), seconds(o.Normal), seconds(limit))
 	return v.finish()
 }
 
-// measureMoves measures the reconnects. An idle client notices a dead node only when a ping is missing, so its bound is
-// not limit but the failure grace, which checkStayed enforces.
-func (h *drillHistory) measureMoves(v *verdict, from, limit time.Duration, o *Outcome) {
+// measureMoves measures the reconnects. checkService bounds the waits that they cause.
+func (h *drillHistory) measureMoves(from time.Duration, o *Outcome) {
 	for _, r := range h.residents {
 		o.Reconnects += len(r.reconnects)
 		i, _ := slices.BinarySearch(r.reconnects, from)
-		if i == len(r.reconnects) {
-			continue
-		}
-		o.Moved = max(o.Moved, r.reconnects[i]-from)
-		if r.reconnects[i]-from > limit {
-			v.exempt("idle users who reconnected after the limit")
+		if i < len(r.reconnects) {
+			o.Moved = max(o.Moved, r.reconnects[i]-from)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -29,6 +30,30 @@ func (d *drillStory) waits(from, to float64, visit bool) {
 
 func (d *drillStory) blames(at float64, asked, node string) {
 	d.recordReading(clusterReading{asked: asked, at: afterFault(at), blamed: map[string]string{node: "disk"}})
+}
+
+// hears gives ann a new status of the speaker at each of the times.
+func (d *drillStory) hears(times ...float64) {
+	for _, at := range times {
+		d.clock = afterFault(at)
+		d.recordStatus("ann", speaker, fmt.Sprint(at))
+	}
+}
+
+// slowNodeLeads makes b1 slow, and sets how many shards it leads after 15, 30 and 45 s.
+func (d *drillStory) slowNodeLeads(shards ...int) {
+	d.facts.fault.Fault = delayedNode
+	for i, n := range shards {
+		d.recordReading(clusterReading{asked: "b2", at: afterFault(float64(15 * (i + 1))), led: map[string]int{"b1": n}})
+	}
+}
+
+func TestEvenSpread(t *testing.T) {
+	for want, users := range map[bool]map[string]int{true: {"a": 11, "b": 11, "c": 8}, false: {"a": 12, "b": 11, "c": 7}} {
+		if got := isEven(users, []string{"a", "b", "c"}); got != want {
+			t.Errorf("isEven(%v) = %v", users, got)
+		}
+	}
 }
 
 func holdingsInTurn(turn uint64) []holdings {
@@ -89,6 +114,37 @@ func TestDrillCheckers(t *testing.T) {
 		"an early verdict": {"false quarantine", func(d *drillStory) { d.blames(-1, "b2", "b1") }},
 		"a counted quarantine": {"false quarantine", func(d *drillStory) {
 			d.facts.quarantines.checkQuarantineCount("b2", map[string]float64{"muster_quarantines_total": 1})
+		}},
+		"a listener who hears again": {"", func(d *drillStory) { d.hears(-0.4, 7.5) }},
+		"a stuck listener":           {"liveness", func(d *drillStory) { d.hears(-0.4, 8.5) }},
+		"a listener with a late gap": {"liveness", func(d *drillStory) { d.hears(30, 32) }},
+		"a listener who never hears again": {"liveness", func(d *drillStory) {
+			d.hears(-0.4)
+			d.clock = afterFault(75)
+			d.endListening()
+		}},
+		"a repeated status is not news": {"liveness", func(d *drillStory) {
+			d.hears(0)
+			d.clock = afterFault(5)
+			d.recordStatus("ann", speaker, "0")
+			d.hears(10)
+		}},
+		"a ghost after a bye": {"offline in time", func(d *drillStory) { d.facts.fault.Fault = reloads }},
+		"a wait after the third failover": {"", func(d *drillStory) {
+			d.facts.fault.Fault = failovers
+			d.facts.fault.To = afterFault(77)
+			d.waits(66, 70, false)
+		}},
+		"a wait between failovers": {"liveness", func(d *drillStory) {
+			d.facts.fault.Fault = failovers
+			d.waits(56, 60, false)
+		}},
+		"a slow node is avoided":  {"", func(d *drillStory) { d.slowNodeLeads(3, 0, 0) }},
+		"a slow node leads again": {"slow node avoided", func(d *drillStory) { d.slowNodeLeads(0, 0, 3) }},
+		"a slow node yields late": {"slow node avoided", func(d *drillStory) { d.slowNodeLeads(3, 3, 0) }},
+		"a slow node keeps a user": {"slow node avoided", func(d *drillStory) {
+			d.slowNodeLeads(0, 0, 0)
+			d.residents["bob"].node = "b1"
 		}},
 		"a wait during a split": {"", func(d *drillStory) {
 			d.facts.fault.Fault = split

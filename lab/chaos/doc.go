@@ -24,8 +24,9 @@
 //
 // A drill is a campaign with one lasting fault, default settings and a workload of its own. Its users, the residents,
 // stay for the whole drill and are mostly idle, so any report that one has left is wrong, unless the drill made them
-// leave. Visitors keep arriving, and compare a fresh snapshot of a room with its residents. The checkers of stored data
-// are the same as in other campaigns, and so are the workloads of persistent rooms and statuses.
+// leave. Some only listen to a speaker. Visitors keep arriving, and compare a fresh snapshot of a room with its
+// residents. The checkers of stored data are the same as in other campaigns, and so are the workloads of persistent
+// rooms and statuses.
 //
 // # Files
 //
@@ -57,10 +58,12 @@
 //
 //	drill.go, drill_plan.go, drill_faults.go  one drill from start to end; choosing its fault; injecting it
 //	drill_users.go, drill_backend.go          residents and visitors; what the backend and the operator see
+//	drill_speaker.go, drill_listeners.go      status updates, and how long the listeners wait for them
 //	drill_history.go                          what they all have seen
 //	drill_messages.go                         recording their messages, and reading them back after the repair
 //	app.go, app_process.go                    a user's client on the Go SDK, or in another process
 //	proxy.go, proxy_config.go                 nginx, HAProxy and Caddy, which other scenarios can use too
+//	floating_address.go                       one address for two proxies
 //
 // Results:
 //

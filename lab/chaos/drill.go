@@ -26,6 +26,7 @@ type drill struct {
 	seen      *drillHistory
 	process   *appProcess // nil if the apps use the Go SDK
 	roomsOnly bool        // the apps have no messages, lobbies or tickets
+	basic     bool        // the apps report no statuses, and can neither choose their device nor say bye
 	groups    []*group
 	stall     time.Duration
 }
@@ -46,11 +47,15 @@ func (c *campaign) runDrill(ctx context.Context) error {
 		return err
 	}
 	c.log("the cluster is ready")
-	stopProxy, err := c.startProxy(ctx)
-	if err != nil {
+	if d.plan.fault == twoMachines {
+		if err := c.setCopies(ctx, moreCopies); err != nil {
+			return err
+		}
+	}
+	defer c.stopProxies()
+	if err := c.startProxies(ctx, max(1, drillRules[d.plan.fault].proxies)); err != nil {
 		return err
 	}
-	defer stopProxy()
 	if c.opt.Clients != "" {
 		process, err := d.startAppProcess()
 		if err != nil {
@@ -63,6 +68,10 @@ func (c *campaign) runDrill(ctx context.Context) error {
 		}
 		d.process = process
 		d.roomsOnly = hello.RoomsOnly
+		d.basic = hello.RoomsOnly || hello.Revision == 0
+	}
+	if d.basic && d.plan.fault == reloads {
+		return errors.New("the program of --clients cannot reload")
 	}
 	if err := d.execute(ctx); err != nil {
 		return err
@@ -72,10 +81,14 @@ func (c *campaign) runDrill(ctx context.Context) error {
 }
 
 func (d *drill) connect(ctx context.Context, user string) (app, error) {
-	if d.process != nil {
-		return d.process.connect(ctx, user)
+	device := "" // the SDK's default
+	if d.plan.fault == reloads {
+		device = "tab" // a browser tab keeps its ID across a reload
 	}
-	return d.connectGoApp(ctx, user)
+	if d.process != nil {
+		return d.process.connect(ctx, user, device)
+	}
+	return d.connectGoApp(ctx, user, device)
 }
 
 // serverFlags enables the features that the drill uses. It changes no timeout or limit.
@@ -88,6 +101,12 @@ func (d *drill) serverFlags(name, backend string) []string {
 	}
 	if d.top.spec(name).isCore() {
 		flags = append(flags, "--audit", d.auditFile(name))
+	}
+	switch d.plan.fault {
+	case zoneLoss:
+		flags = append(flags, "--zone", d.top.spec(name).zone)
+	case nodeReturn:
+		flags = append(flags, "--rebalance")
 	}
 	if d.opt.Proxy != "" {
 		flags = append(flags, "--trusted-proxy", d.net.hostIP())
@@ -123,7 +142,7 @@ func (d *drill) execute(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if span.Fault == noFault {
+	if len(span.Nodes) == 0 {
 		d.checkNoQuarantines(ctx, &quarantines)
 	}
 	served := d.callRoll(ctx)
@@ -135,6 +154,9 @@ func (d *drill) execute(ctx context.Context) error {
 		fault: span, before: before, after: after, quarantines: quarantines, slack: d.opt.Slack,
 	})
 	d.verdicts = append(d.verdicts, served)
+	if span.Fault == nodeReturn {
+		d.verdicts = append(d.verdicts, d.seen.checkSpreadAgain(span, d.top.frontends(), d.outcome))
+	}
 	d.outcome.Stall = d.stall
 	d.settleMessages(ctx)
 	if err := d.load.readBackOutboxes(ctx, d.opt.Settle); err != nil {
@@ -167,6 +189,10 @@ func (d *drill) observeFault(ctx context.Context) (faultSpan, error) {
 	active.Go(func() { d.load.runBackendSender(work) })
 	active.Go(func() { d.measureStall(work) })
 	active.Go(func() { d.runVisitors(work, requests) })
+	active.Go(func() { d.load.runBackendLoad(work, drillRules[d.plan.fault].load, d.servingFrontends()) })
+	if !d.basic {
+		active.Go(func() { d.runSpeaker(work) })
+	}
 	for _, name := range d.top.cores() {
 		active.Go(func() { d.pollCluster(work, name) })
 	}
@@ -180,7 +206,7 @@ func (d *drill) observeFault(ctx context.Context) (faultSpan, error) {
 	d.log(d.plan.String())
 	span := faultSpan{Fault: d.plan.fault, Nodes: d.plan.nodes, From: d.now()}
 	for _, g := range d.groups {
-		active.Go(func() { d.runLeaver(work, g.members[leaver]) })
+		active.Go(func() { d.runLeaver(work, g) })
 	}
 	err := d.holdDrillFault(ctx, d.plan)
 	span.To = d.now()
@@ -189,9 +215,12 @@ func (d *drill) observeFault(ctx context.Context) (faultSpan, error) {
 		sleep(ctx, aftermath-lastLook)
 		for d.seen.awaitsDepartures(span) && sleep(ctx, time.Second) {
 		}
+		for span.Fault == nodeReturn && d.seen.awaitsSpread(span, d.top.frontends()) && sleep(ctx, time.Second) {
+		}
 		sleep(ctx, lastLook)
 	}
 	span.Whole = d.now()
+	d.seen.endListening()
 	stop()
 	defer time.AfterFunc(d.opt.Settle, abandon).Stop()
 	active.Wait()

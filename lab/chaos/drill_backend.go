@@ -106,7 +106,10 @@ func (d *drill) pollCluster(ctx context.Context, asked string) {
 		if d.load.call(ctx, d.top.spec(asked), callTimeout, http.MethodGet, "/v1/cluster", "", &s) != nil {
 			continue
 		}
-		reading := clusterReading{asked: asked, at: d.now(), blamed: map[string]string{}}
+		reading := clusterReading{asked: asked, at: d.now(), blamed: map[string]string{}, led: map[string]int{}}
+		for _, shard := range s.Shards {
+			reading.led[shard.Leader]++
+		}
 		for _, n := range s.Nodes {
 			if n.Sick != nil {
 				reading.blamed[n.Name] = n.Sick.Cause

@@ -3,6 +3,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -24,20 +25,32 @@ const (
 func (c *campaign) holdDrillFault(ctx context.Context, i injection) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, i.hold)
 	defer cancel()
-	if i.fault == noFault {
-		<-ctx.Done()
-		return nil
+	var nodes []*node
+	for _, name := range i.nodes {
+		nodes = append(nodes, c.nodes[name])
 	}
-	n := c.nodes[i.nodes[0]]
+	if drillRules[i.fault].proxies > 0 {
+		nodes = c.proxies[:1]
+	}
+	n := cmp.Or(nodes...) // the first, if there is one
 	switch i.fault {
-	case powerLoss:
-		err = c.net.unplug(n.nodeSpec) // first, so that nobody sees the kernel close the sockets
-		n.kill()
-	case crash:
-		n.kill()
+	case powerLoss, reloads, zoneLoss, twoMachines:
+		for _, n := range nodes {
+			err = errors.Join(err, c.net.unplug(n.nodeSpec)) // first, so that nobody sees the kernel close the sockets
+		}
+		inParallel(nodes, (*node).kill)
+	case failovers:
+		err = c.crashInTurn(ctx, nodes)
+	case delayedNode:
+		err = c.degradeLinks(i)
+	case proxyFreeze:
+		defer c.floatingAddress.withdraw(0)()
+		fallthrough
 	case freeze:
 		n.signal(syscall.SIGSTOP)
 		defer n.signal(syscall.SIGCONT)
+	case crash, nodeReturn, proxyAway:
+		n.kill()
 	case split, lostPeers, cutLink:
 		err = c.cutLinks(i)
 	case flapping:
@@ -64,7 +77,20 @@ func (c *campaign) holdDrillFault(ctx context.Context, i injection) (err error) 
 	}
 	<-ctx.Done()
 	c.net.heal()
-	return c.restart([]*node{n})
+	return c.restart(nodes)
+}
+
+// crashInTurn kills each node, and starts it again well before the next one.
+func (c *campaign) crashInTurn(ctx context.Context, nodes []*node) error {
+	for _, n := range nodes {
+		n.kill()
+		sleep(ctx, failoverOutage)
+		if err := n.start(); err != nil {
+			return err
+		}
+		sleep(ctx, failoverEvery-failoverOutage)
+	}
+	return nil
 }
 
 func (c *campaign) flap(ctx context.Context, n *node) error {

@@ -46,12 +46,17 @@ type residentState struct {
 	reconnects   []time.Duration
 	left         time.Duration // when the drill closed their app; 0 if they have stayed
 	onDisconnect func()
+
+	update  string        // the latest that a listener has received
+	heardAt time.Duration // when
 }
 
-// request is the wait of a sender for one message, or of a visitor for their whole visit.
+// request is the wait of a sender for one message, of a visitor for their whole visit, or of a listener for the next
+// update.
 type request struct {
 	user       string
 	visit      bool
+	listen     bool
 	call, ret  time.Duration
 	served     bool
 	firstError error
@@ -62,6 +67,7 @@ type clusterReading struct {
 	asked  string
 	at     time.Duration
 	blamed map[string]string // the cause for each node that is shown as sick or lost
+	led    map[string]int    // the number of shards that each node leads
 }
 
 // note is a line of the timeline.
@@ -76,6 +82,7 @@ type drillHistory struct {
 
 	mu        sync.Mutex
 	judging   bool // the setup is over
+	deaf      bool // the updates have ended
 	residents map[string]*residentState
 	shown     map[viewKey]sighting // the latest change of each view
 	wrong     []sighting           // of residents as gone who had not left

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	sdk "muster/clients/go"
@@ -28,6 +29,25 @@ func (l *workload) sendFrom(ctx context.Context, a app, to string) error {
 func (l *workload) runBackendSender(work context.Context) {
 	for n := uint64(0); sleep(work, backendSendEvery); n++ {
 		l.sendMessage(nil, n)
+	}
+}
+
+// runBackendLoad publishes messages at a fixed rate per second until work ends. It tries each only once.
+func (l *workload) runBackendLoad(work context.Context, rate int, frontends []nodeSpec) {
+	if rate == 0 {
+		return
+	}
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	begin := time.Now()
+	for n := 0; sleep(work, time.Until(begin.Add(time.Duration(n)*time.Second/time.Duration(rate)))); n++ {
+		sending.Go(func() {
+			s := send{id: newID(), user: fmt.Sprint("r", n%recipients), body: "1", call: l.now()}
+			_, err := l.publish(l.ctx, frontends[n%len(frontends)], callTimeout, s.user, s.id, s.body, "")
+			s.ret = l.now()
+			s.acked = err == nil
+			l.withLock(func() { l.sends = append(l.sends, s) })
+		})
 	}
 }
 

@@ -24,27 +24,48 @@ const (
 	gossipPort     fault = "blocked gossip port"
 	actorPort      fault = "blocked actor port"
 	raftPort       fault = "blocked Raft port"
+	delayedNode    fault = "network delay"
+	reloads        fault = "power loss and reloads"
+	failovers      fault = "three failovers"
+	zoneLoss       fault = "zone loss"
+	twoMachines    fault = "loss of two machines"
+	nodeReturn     fault = "crash and return"
+	proxyAway      fault = "proxy away"
+	proxyFreeze    fault = "frozen proxy"
 	noFault        fault = "no fault"
 )
 
 const (
 	drillHold = 65 * time.Second // outlasts the failure grace, so that the repair cannot rescue a stuck client
-	splitHold = 45 * time.Second
-	groupSize = 6 // residents who share a room, one for each part
+	groupSize = 6                // residents who share a room, one for each part
+
+	failoverCount  = 3
+	failoverEvery  = 33 * time.Second
+	failoverOutage = 11 * time.Second
+
+	zones      = 3
+	moreCopies = 5
+	addedDelay = 60 * time.Millisecond // each way; with the jitter, a round trip gains 150 ms on average
 )
 
 // drillRule describes the fault of a drill.
 type drillRule struct {
-	needs capability
-	hits  func(nodeSpec) bool // which nodes can have the fault; nil means all
-	dead  bool                // the node no longer answers its clients, so senderLimit applies
+	needs   capability
+	hits    func(nodeSpec) bool // which nodes can have the fault; nil means all
+	hold    time.Duration       // 0 means drillHold
+	cores   int                 // how many core nodes it needs; 0 means replicas
+	proxies int                 // how many proxies it needs; the first one has the fault, instead of a node
+	load    int                 // messages per second that the backend publishes in addition
+
+	dead   bool // the node or proxy no longer answers its clients, so senderLimit applies
+	outage bool // nobody can be served, so waits count from the repair
 }
 
 var drillRules = map[fault]drillRule{
 	powerLoss:      {needs: canDropByAddress, dead: true},
 	crash:          {dead: true},
 	freeze:         {dead: true},
-	split:          {needs: canDropByAddress},
+	split:          {needs: canDropByAddress, hold: 45 * time.Second, outage: true},
 	lostPeers:      {needs: canDropByAddress},
 	cutLink:        {needs: canDropByAddress},
 	flapping:       {needs: canDropByAddress},
@@ -56,6 +77,14 @@ var drillRules = map[fault]drillRule{
 	gossipPort:     {needs: canDropByPort},
 	actorPort:      {needs: canDropByPort, hits: nodeSpec.isCore},
 	raftPort:       {needs: canDropByPort, hits: nodeSpec.isCore},
+	delayedNode:    {needs: canDelay, hits: nodeSpec.isCore, load: 500},
+	reloads:        {needs: canDropByAddress, hits: nodeSpec.isFrontend, dead: true},
+	failovers:      {hits: nodeSpec.isFrontend, hold: (failoverCount-1)*failoverEvery + failoverOutage, dead: true},
+	zoneLoss:       {needs: canDropByAddress, dead: true},
+	twoMachines:    {needs: canDropByAddress, hits: nodeSpec.isCore, cores: moreCopies, dead: true},
+	nodeReturn:     {hits: nodeSpec.isFrontend, dead: true},
+	proxyAway:      {proxies: 1, hold: 4 * time.Second, outage: true},
+	proxyFreeze:    {proxies: 2, dead: true},
 	noFault:        {},
 }
 
@@ -71,12 +100,16 @@ func possibleVictims(f fault, o Options) []string {
 // filterDrill is filterFaults for a drill.
 func filterDrill(f fault, o Options, supports map[capability]bool) (can []fault, skipped []string) {
 	top := newTopology(o)
+	rule := drillRules[f]
+	cores := cmp.Or(rule.cores, replicas)
 	var reason string
 	switch frontends := len(top.frontends()); {
-	case !supports[drillRules[f].needs]:
+	case !supports[rule.needs]:
 		reason = "not on this machine, or not without root"
-	case len(top.cores()) < replicas || frontends < 2:
-		reason = "needs 3 core nodes, and 2 nodes that accept clients"
+	case len(top.cores()) < cores || frontends < 2:
+		reason = fmt.Sprintf("needs %d core nodes, and 2 nodes that accept clients", cores)
+	case rule.proxies > 0 && o.Proxy == "":
+		reason = "needs --proxy"
 	case o.Sessions < groupSize*frontends:
 		reason = fmt.Sprintf("needs %d sessions", groupSize*frontends)
 	case len(possibleVictims(f, o)) == 0:
@@ -89,12 +122,22 @@ func filterDrill(f fault, o Options, supports map[capability]bool) (can []fault,
 
 // planDrill chooses the nodes and the duration of a drill's fault.
 func planDrill(f fault, o Options) injection {
-	p := newPlanner(o.Seed, nil, newTopology(o), 0)
+	top := newTopology(o)
+	p := newPlanner(o.Seed, nil, top, 0)
 	victim := p.pickNames(possibleVictims(f, o), 1)
-	i := injection{fault: f, nodes: victim, hold: cmp.Or(o.Hold, drillHold)}
+	i := injection{fault: f, nodes: victim, hold: cmp.Or(o.Hold, drillRules[f].hold, drillHold)}
 	switch f {
-	case noFault:
+	case noFault, proxyAway, proxyFreeze:
 		i.nodes = nil
+	case delayedNode:
+		i.link = linkQuality{delay: addedDelay}
+	case failovers:
+		i.nodes = slices.Concat(victim, p.pickNames(without(p.cores, victim), failoverCount-1))
+		i.hold = drillRules[f].hold
+	case zoneLoss:
+		i.nodes = top.where(func(n nodeSpec) bool { return n.zone == top.spec(victim[0]).zone })
+	case twoMachines:
+		i.nodes = slices.Concat(victim, p.pickNames(without(p.cores, victim), 1))
 	case lostPeers:
 		i.cuts = cutsBetween(victim, without(p.all, victim))
 	case cutLink:
@@ -103,7 +146,6 @@ func planDrill(f fault, o Options) injection {
 		i.cuts = cutsBetween(victim, peer)
 	case split:
 		i.nodes = p.all
-		i.hold = cmp.Or(o.Hold, splitHold)
 		for n := range p.all {
 			i.cuts = append(i.cuts, cutsBetween(p.all[n:n+1], p.all[n+1:])...)
 		}

@@ -19,7 +19,7 @@ import (
 
 // The parts in a group. Most are idle, because an idle client is the last to notice a dead node.
 const (
-	lobbyOwner   = iota // owns a lobby
+	lobbyOwner   = iota // owns a lobby, and only listens
 	ticketHolder        // has a seat there, and waits for a match
 	sender              // has a seat there, and sends messages
 	white               // plays against black
@@ -34,8 +34,9 @@ const (
 	recipients     = 1024 // enough to reach every shard
 	visitEvery     = 500 * time.Millisecond
 	leaveAfter     = 12 * time.Second
-	// spareTurnTime is what a turn allows beyond the player's thinking. It is less than an idle client needs to notice
-	// a dead node, so a game survives only if its clock stops.
+	byeAfter       = 3 * time.Second // from a reload
+	// spareTurnTime is what a turn allows beyond the player's thinking. It is less than a client without beats needs
+	// to notice a dead node, so its game survives only if the clock stops.
 	spareTurnTime = 14 * time.Second
 )
 
@@ -159,8 +160,12 @@ func (d *drill) checkSpread() error {
 }
 
 func (d *drill) setUpGroup(ctx context.Context, g *group) error {
-	for _, r := range g.members {
-		if _, err := r.enter(ctx, g.room(), without(g.names(), []string{r.name}), false); err != nil {
+	for part, r := range g.members {
+		watched := without(g.names(), []string{r.name})
+		if part == lobbyOwner && !d.basic {
+			watched = append(watched, speaker)
+		}
+		if _, err := r.enter(ctx, g.room(), watched, false); err != nil {
 			return err
 		}
 	}
@@ -215,12 +220,33 @@ func (d *drill) runSender(work, ctx context.Context, g *group) {
 }
 
 // runLeaver closes an app when it loses its connection, so that no node sees the user go, or else after leaveAfter.
-func (d *drill) runLeaver(ctx context.Context, r resident) {
-	ctx, cancel := context.WithTimeout(ctx, min(leaveAfter, d.plan.hold))
+func (d *drill) runLeaver(ctx context.Context, g *group) {
+	r := g.members[leaver]
+	staying, cancel := context.WithTimeout(ctx, min(leaveAfter, d.plan.hold))
 	defer cancel()
-	d.seen.awaitDisconnect(ctx, r.name)
-	d.seen.recordDeparture(r.name)
+	d.seen.awaitDisconnect(staying, r.name)
+	if d.plan.fault != reloads {
+		d.seen.recordDeparture(r.name)
+		r.close()
+	} else if err := d.reloadAndSignOut(ctx, r, g.room()); err != nil {
+		d.failf("%s failed to reload and sign out: %v", r.name, err)
+	}
+}
+
+// reloadAndSignOut replaces a user's app with a new one on the same device, which later says bye.
+func (d *drill) reloadAndSignOut(ctx context.Context, r resident, room string) error {
 	r.close()
+	page, err := d.connect(ctx, r.name)
+	if err != nil {
+		return err
+	}
+	defer page.close()
+	if _, err := page.enter(ctx, room, nil, false); err != nil {
+		return err
+	}
+	sleep(ctx, byeAfter)
+	d.seen.recordDeparture(r.name)
+	return page.bye(ctx)
 }
 
 // runVisitors lets new users arrive at a fixed rate, however long the earlier ones wait.

@@ -52,11 +52,7 @@ func (c *campaign) runFault(ctx context.Context, i injection, nodes []*node) (er
 		c.holdPartition(ctx, i)
 		c.net.heal()
 	case slowLine, thinLine:
-		var others []nodeSpec
-		for _, name := range without(c.top.where(func(nodeSpec) bool { return true }), i.nodes) {
-			others = append(others, c.top.spec(name))
-		}
-		err = c.net.degradeLink(nodes[0].nodeSpec, others, i.link)
+		err = c.degradeLinks(i)
 		sleep(ctx, i.hold)
 		c.net.heal()
 	case rolling:
@@ -103,6 +99,17 @@ func (c *campaign) cutLinks(i injection) error {
 		}
 	}
 	return nil
+}
+
+// degradeLinks gives the links between an injection's node and all others its quality, until the network is healed.
+func (c *campaign) degradeLinks(i injection) error {
+	var others []nodeSpec
+	for _, p := range c.top.specs {
+		if p.name != i.nodes[0] {
+			others = append(others, p)
+		}
+	}
+	return c.net.degradeLink(c.top.spec(i.nodes[0]), others, i.link)
 }
 
 func inParallel(nodes []*node, f func(*node)) {
@@ -219,6 +226,9 @@ type clusterState struct {
 		Voters   []string `json:"voters"`
 		Learners []string `json:"learners"`
 	} `json:"shards"`
+	Survives struct {
+		Nodes int `json:"nodes"`
+	} `json:"survives"`
 }
 
 // activeCores returns the names of the core nodes in the state "active".

@@ -27,50 +27,78 @@ import (
 // spareConns is how many connections a proxy accepts in addition to two for each session.
 const spareConns = 2000
 
-// certificateFile returns the path of the proxy's certificate, which is in the directory of its configuration.
-func (c *campaign) certificateFile() string { return filepath.Join(c.dir, "proxy", "chat.example.pem") }
+// certificateFile returns the path of the certificate that all proxies use.
+func (c *campaign) certificateFile() string { return filepath.Join(c.dir, "chat.example.pem") }
 
-// startProxy starts the proxy of Options.Proxy, if any, and points the workload's clients at it.
-func (c *campaign) startProxy(ctx context.Context) (stop func(), err error) {
+// startProxies starts the proxies of Options.Proxy, if that is set, and points the workload's clients at them.
+func (c *campaign) startProxies(ctx context.Context, count int) error {
 	if c.opt.Proxy == "" {
-		return func() {}, nil
-	}
-	port, err := launch.ReservePort()
-	if err != nil {
-		return nil, err
-	}
-	addr := fmt.Sprint("127.0.0.1:", port)
-	command, err := c.configureProxy(addr)
-	if err != nil {
-		return nil, fmt.Errorf("--proxy: %w", err)
+		return nil
 	}
 	roots, err := writeCertificate(c.certificateFile())
 	if err != nil {
-		return nil, err
+		return err
 	}
-	proxy := &node{
-		nodeSpec: nodeSpec{name: "proxy"}, program: "env", args: command, crashed: c.crashed,
-		logFile: filepath.Join(c.dir, "logs", "proxy.log"),
+	addrs := make([]string, count)
+	for i := range addrs {
+		name := "proxy"
+		if i > 0 {
+			name += fmt.Sprint(i + 1)
+		}
+		if addrs[i], err = c.startProxy(ctx, name); err != nil {
+			return err
+		}
 	}
-	if err := proxy.start(); err != nil {
-		return nil, err
+	addr := addrs[0]
+	if count > 1 {
+		if c.floatingAddress, err = openFloatingAddress(addrs); err != nil {
+			return err
+		}
+		addr = c.floatingAddress.listener.Addr().String()
 	}
 	c.load.url = "wss://" + addr + "/v1/ws"
 	c.load.transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}
+	return nil
+}
+
+func (c *campaign) stopProxies() {
+	inParallel(c.proxies, (*node).kill)
+	if c.floatingAddress != nil {
+		c.floatingAddress.close()
+	}
+}
+
+// startProxy starts one proxy, and returns its address once it accepts connections.
+func (c *campaign) startProxy(ctx context.Context, name string) (addr string, err error) {
+	port, err := launch.ReservePort()
+	if err != nil {
+		return "", err
+	}
+	addr = fmt.Sprint("127.0.0.1:", port)
+	command, err := c.configureProxy(addr, filepath.Join(c.dir, name))
+	if err != nil {
+		return "", fmt.Errorf("--proxy: %w", err)
+	}
+	proxy := &node{
+		nodeSpec: nodeSpec{name: name}, program: "env", args: command, crashed: c.crashed,
+		logFile: filepath.Join(c.dir, "logs", name+".log"),
+	}
+	if err := proxy.start(); err != nil {
+		return "", err
+	}
+	c.proxies = append(c.proxies, proxy)
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	for proxy.running() && sleep(ctx, pollInterval) {
 		if conn, err := net.Dial("tcp4", addr); err == nil {
-			conn.Close()
-			return proxy.kill, nil
+			return addr, conn.Close()
 		}
 	}
-	proxy.kill()
-	return nil, fmt.Errorf("the proxy did not start: %s", proxy.failure(nil).lastLine())
+	return "", fmt.Errorf("the proxy did not start: %s", proxy.failure(nil).lastLine())
 }
 
-// configureProxy writes the proxy's configuration, and returns its environment and command line as arguments for env.
-func (c *campaign) configureProxy(addr string) (command []string, err error) {
+// configureProxy writes a proxy's configuration to dir. It returns its environment and command as arguments for env.
+func (c *campaign) configureProxy(addr, dir string) (command []string, err error) {
 	name := filepath.Base(c.opt.Proxy)
 	program := proxyPrograms[name]
 	shipped, err := os.ReadFile(c.opt.Proxy)
@@ -81,7 +109,7 @@ func (c *campaign) configureProxy(addr string) (command []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	dir, err := filepath.Abs(filepath.Dir(c.certificateFile()))
+	dir, err = filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ http {
 	"Caddyfile": {
 		command: []string{"caddy", "run", "--adapter", "caddyfile", "--config", "$DIR/main"},
 		shipped: "chat.example {",
-		local:   "https://$ADDR {\nbind 127.0.0.1\ntls $DIR/chat.example.pem $DIR/chat.example.key",
+		local:   "https://$ADDR {\nbind 127.0.0.1\ntls $DIR/../chat.example.pem $DIR/../chat.example.key",
 		main:    "{\nadmin off\nauto_https off\n}\nimport $DIR/Caddyfile\n",
 	},
 }
@@ -59,5 +59,5 @@ func (p proxyProgram) localize(text string, frontends []nodeSpec) (string, error
 		quoted := regexp.QuoteMeta(address)
 		text = regexp.MustCompile(`(?m)^\s*server .*`+quoted+`.*$| `+quoted).ReplaceAllString(text, "")
 	}
-	return strings.NewReplacer(p.shipped, p.local, "/etc/ssl", "$DIR").Replace(text), nil
+	return strings.NewReplacer(p.shipped, p.local, "/etc/ssl", "$DIR/..").Replace(text), nil
 }

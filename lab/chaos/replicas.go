@@ -4,7 +4,9 @@ package chaos
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"time"
 
 	"muster/actors/link"
 )
@@ -26,6 +28,23 @@ func (c *campaign) compareReplicas(ctx context.Context) verdict {
 			return checkReplicas(reports, link.Shards+1)
 		}
 	}
+}
+
+// setCopies changes the number of each shard's voters, and waits until the cluster reports that it has them.
+func (c *campaign) setCopies(ctx context.Context, copies int) error {
+	ctx, cancel := context.WithTimeout(ctx, rebuildTimeout)
+	defer cancel()
+	core := c.top.spec(c.top.cores()[0])
+	err := c.load.call(ctx, core, startTimeout, http.MethodPost, fmt.Sprint("/v1/cluster/copies?count=", copies), "", nil)
+	if err != nil {
+		return err
+	}
+	for sleep(ctx, time.Second) {
+		if s, err := c.fetchClusterState(ctx); err == nil && s.Survives.Nodes == copies/2 {
+			return nil
+		}
+	}
+	return fmt.Errorf("the shards did not get %d copies: %w", copies, ctx.Err())
 }
 
 // fetchReplicas returns a core node's replica reports, or nil if it does not respond.

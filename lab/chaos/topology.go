@@ -26,6 +26,7 @@ var fixedPorts = ports{listen: 8000, api: 8001, gossip: 7946, actor: 7947, raft:
 type nodeSpec struct {
 	name  string
 	role  role
+	zone  string // which the node is told only in the drill that loses one
 	ip    string
 	ports ports
 	ns    string // network namespace; "" means that of this process
@@ -62,7 +63,8 @@ func newTopology(o Options) topology {
 		n      int
 	}{{core, "c", o.Cores}, {both, "b", o.Both}, {edge, "e", o.Edges}} {
 		for i := range kind.n {
-			t.specs = append(t.specs, nodeSpec{name: fmt.Sprint(kind.prefix, i+1), role: kind.role})
+			zone := fmt.Sprint("zone", len(t.specs)%zones+1)
+			t.specs = append(t.specs, nodeSpec{name: fmt.Sprint(kind.prefix, i+1), role: kind.role, zone: zone})
 		}
 	}
 	return t

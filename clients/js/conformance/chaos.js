@@ -13,7 +13,7 @@ import WebSocket from "ws";
 /**
  * @typedef {object} Request
  * @property {string} id
- * @property {"hello" | "connect" | "enter" | "join" | "play" | "queue" | "send" | "close"} op
+ * @property {"hello" | "connect" | "enter" | "join" | "play" | "queue" | "send" | "bye" | "close"} op
  * @property {string} user
  * @property {string} target
  * @property {string} token
@@ -21,6 +21,7 @@ import WebSocket from "ws";
  * @property {boolean} [visitor]
  * @property {number} think_ms
  * @property {string} client_id
+ * @property {string} [device]
  *
  * @typedef {Partial<Record<Request["op"], (request: Request) => unknown>>} App
  */
@@ -64,16 +65,17 @@ async function answerTurns(lobby, thinkMs) {
  * @param {Request} request
  * @returns {App}
  */
-function musterApp({ user, target: url, token }) {
+function musterApp({ user, target: url, token, device }) {
   /** @type {import("../dist/muster.js").Muster} */
-  const muster = new library.Muster({ url, token, transport, WebSocket });
+  const muster = new library.Muster({ url, token, transport, WebSocket, deviceId: device });
   muster.addEventListener("state", ({ detail: { state, code, reason } }) => {
     if (state !== "connecting") report(user, "connection", muster.node, state === "connected", `${code} ${reason}`);
   });
   for (const type of /** @type {const} */ (["enter", "update", "leave"])) {
     muster.addEventListener(type, ({ detail }) => {
-      const { state, reason } = detail.presence;
+      const { state, reason, text } = detail.presence;
       if (state !== "unknown") report(user, "presence", detail.user, state !== "offline", reason);
+      if (text) write({ user, event: "status", about: detail.user, text });
     });
   }
   return {
@@ -97,6 +99,7 @@ function musterApp({ user, target: url, token }) {
     },
     queue: ({ target }) => muster.lobbies.queue({ pool: target, attributes: { key: user }, ttl_ms: 3_600_000 }),
     send: ({ target, client_id }) => muster.publish(target, 1, { client_id }),
+    bye: () => muster.bye(),
     close: () => muster.close(),
   };
 }
@@ -157,7 +160,7 @@ async function handle(request) {
   const { op, user } = request;
   if (op === "hello") {
     pusherSecret = request.token;
-    return { rooms_only: transport === "pusher" };
+    return { rooms_only: transport === "pusher", revision: 1 };
   }
   if (op === "connect") apps.set(user, transport === "pusher" ? pusherApp(request) : musterApp(request));
   const method = apps.get(user)?.[op];
