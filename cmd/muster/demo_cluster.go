@@ -27,7 +27,8 @@ A script has one command per line. NODE is n1, n2, n3, all, or busiest for the o
   silence NODE   cut the power: nothing responds, and no socket is closed
   freeze NODE    pause the process until "thaw NODE"
   restart NODE   restart gracefully, or start a node that is out
-  recover        bring back every node that is out
+  kill proxy     break all client connections, and accept none until "restart proxy"
+  recover        bring back everything that is out
   wait 30s       do nothing for this long
   wait ready     wait until the running nodes serve all users
   exit           stop, like Ctrl-C
@@ -86,7 +87,7 @@ type faultFlags struct {
 func (f *faultFlags) declare(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.Var(&f.script, "script", "File with commands to run once the cluster is ready, or - for standard input.")
-	flags.Var(&f.faults, "faults", "Faults to inject in turn into the busiest node: kill, silence, freeze or restart.")
+	flags.Var(&f.faults, "faults", "Faults to inject in turn: kill, silence, freeze or restart for the busiest node, or proxy.")
 	flags.DurationVar(&f.interval, "interval", 30*time.Second, "How long all nodes are ready before each of --faults.")
 	flags.DurationVar(&f.outage, "outage", 45*time.Second, "How long each of --faults keeps its node out.")
 	ignoreFlags(cmd, without("faults"), "interval", "outage")

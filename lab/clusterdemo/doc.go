@@ -11,6 +11,7 @@
 //	events.go               the log of what has happened
 //	janitor.go              a process that cleans up, even after the parent was killed
 //	proxy.go                passing requests to the nodes, with package balancer
+//	proxyfault.go           killing and restarting that proxy
 //	actors.go               the sample users and rooms, and which node hosts them
 //	routes.go               the page and its routes
 //	signals_*.go            what depends on the operating system

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// event is something that happened to a node's process.
+// event is something that happened to a node's process, or to the proxy.
 type event struct {
 	Seq    int    `json:"seq"`
 	Node   string `json:"node"`

@@ -41,12 +41,18 @@ func (d *demo) runStep(ctx context.Context, s step) error {
 	case readyCommand:
 		return d.awaitReady(ctx)
 	case recoverCommand:
-		return d.recoverNodes()
+		return d.recoverAll()
 	case exitCommand:
 		return errExit
 	}
 	a, _ := findAction(s.command) // the parser has checked it
 	for _, target := range s.targets {
+		if target == proxyName {
+			if err := d.applyToProxy(a.name); err != nil {
+				return fmt.Errorf("cannot %s the proxy: %w", a.name, err)
+			}
+			continue
+		}
 		nodes := d.selectNodes(target, a)
 		if len(nodes) == 0 {
 			return fmt.Errorf("there is no node to %s", a.name)
@@ -81,8 +87,11 @@ func (d *demo) nodesIn(states ...state) (nodes []*process) {
 	return nodes
 }
 
-// recoverNodes ends every fault.
-func (d *demo) recoverNodes() (err error) {
+// recoverAll ends every fault.
+func (d *demo) recoverAll() (err error) {
+	if d.proxySwitch.isKilled() {
+		err = d.applyToProxy("restart")
+	}
 	thaw, _ := findAction("thaw")
 	for _, p := range d.nodesIn(frozen) {
 		err = errors.Join(err, p.apply(thaw))

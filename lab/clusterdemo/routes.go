@@ -39,12 +39,15 @@ func (d *demo) routes() http.Handler {
 	})
 	own.HandleFunc("POST "+pagePath+"/tokens/{user}", d.serveToken)
 	own.HandleFunc("POST "+pagePath+"/nodes/{node}/{action}", d.serveAction)
+	own.HandleFunc("POST "+pagePath+"/nodes/"+proxyName+"/{action}", func(w http.ResponseWriter, r *http.Request) {
+		d.writeOutcome(w, d.applyToProxy(r.PathValue("action")))
+	})
 
 	mux := http.NewServeMux()
 	mux.Handle(pagePath, protect(own))
 	mux.Handle(pagePath+"/", protect(own))
 	mux.Handle("GET "+ui.Path, ui.Handler())
-	mux.Handle("/", d.proxy(balancer.Clients))
+	mux.Handle("/", d.proxySwitch.guard(d.proxy(balancer.Clients)))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// Nodes that require the user's keys may be reached under any name, as from an Android emulator.
 		authenticated := d.app != nil && !d.app.Dev && !strings.HasPrefix(r.URL.Path, pagePath)
@@ -84,6 +87,7 @@ type snapshot struct {
 	Actors    []actor        `json:"actors"`
 	Events    []event        `json:"events"`
 	CanFreeze bool           `json:"can_freeze"`
+	ProxyDown bool           `json:"proxy_down"`
 }
 
 type nodeSnapshot struct {
@@ -97,7 +101,7 @@ type nodeSnapshot struct {
 func (d *demo) snapshot() snapshot {
 	s := snapshot{
 		Cluster: d.placement.latest().Cluster, Leaders: d.placement.leaders(), Actors: d.actors,
-		Events: d.events.list(), CanFreeze: !platform.Windows,
+		Events: d.events.list(), CanFreeze: !platform.Windows, ProxyDown: d.proxySwitch.isKilled(),
 	}
 	for i, p := range d.nodes {
 		n := nodeSnapshot{Name: p.name, Health: d.balancer.Health(i)}
@@ -120,7 +124,12 @@ func (d *demo) serveAction(w http.ResponseWriter, r *http.Request) {
 			"the nodes are n1, n2 and n3, and the actions are kill, silence, freeze, thaw and restart")
 		return
 	}
-	switch err := d.nodes[p].apply(a); {
+	d.writeOutcome(w, d.nodes[p].apply(a))
+}
+
+// writeOutcome answers an action with its error, or with the new state.
+func (d *demo) writeOutcome(w http.ResponseWriter, err error) {
+	switch {
 	case errors.Is(err, errWrongState):
 		writeError(w, http.StatusConflict, wire.CodeConflict, err.Error())
 	case err != nil:

@@ -40,6 +40,8 @@ type demo struct {
 	balancer  *balancer.Balancer
 	placement placement
 	actors    []actor // set before the page is served
+
+	proxySwitch proxySwitch // of the clients' address
 }
 
 // Run runs the demo until ctx or its script ends it. When it returns, its processes have exited and their data is
@@ -208,7 +210,7 @@ func (d *demo) notice(address, api net.Addr) string {
 		fmt.Fprintf(&b, "  clients    ws://%s/v1/ws   token: muster token alice\n", address)
 		fmt.Fprintf(&b, "  HTTP API   http://%s   key: %s\n", api, node.DevSecret)
 	} else {
-		fmt.Fprintf(&b, "  buttons    http://%s%s   (kill, silence, freeze and restart nodes)\n", address, pagePath)
+		fmt.Fprintf(&b, "  buttons    http://%s%s   (break the nodes and the proxy)\n", address, pagePath)
 		fmt.Fprintf(&b, "  clients    ws://%s/v1/ws   with your app's tokens\n", address)
 		fmt.Fprintf(&b, "  HTTP API   http://%s   with your backend's key\n", api)
 	}

@@ -75,22 +75,26 @@ func StreamScript(name string, r io.Reader, interactive bool) *Script {
 // Schedule returns an endless script that injects the faults in turn. Each follows a quiet period with all nodes ready.
 func Schedule(faults []string, quiet, outage time.Duration) (*Script, error) {
 	if len(faults) == 0 {
-		return nil, errors.New("--faults: the list is empty; use kill, silence, freeze or restart")
+		return nil, errors.New("--faults: the list is empty; use kill, silence, freeze, restart or proxy")
 	}
 	if quiet < 0 || outage < 0 {
 		return nil, errors.New("--interval and --outage cannot be negative")
 	}
 	var round []step
 	for _, name := range faults {
-		a, known := findAction(strings.ToLower(name))
+		command, target := strings.ToLower(name), busiestNode
+		if command == proxyName {
+			command, target = "kill", proxyName
+		}
+		a, known := findAction(command)
 		if !known || a.name == "thaw" {
-			return nil, fmt.Errorf("--faults: %q is not a fault; use kill, silence, freeze or restart", name)
+			return nil, fmt.Errorf("--faults: %q is not a fault; use kill, silence, freeze, restart or proxy", name)
 		}
 		if err := a.checkSupported(); err != nil {
 			return nil, fmt.Errorf("--faults: %w", err)
 		}
 		round = append(round,
-			step{command: waitCommand, duration: quiet}, step{command: a.name, targets: []string{busiestNode}})
+			step{command: waitCommand, duration: quiet}, step{command: a.name, targets: []string{target}})
 		if a.name != "restart" {
 			round = append(round, step{command: waitCommand, duration: outage})
 		}
@@ -160,11 +164,15 @@ func parseStep(command, argument string) (step, error) {
 	}
 	targets := strings.Fields(strings.ReplaceAll(argument, ",", " "))
 	if len(targets) == 0 {
-		return step{}, fmt.Errorf("%s needs a node; add n1, n2, n3, busiest or all", command)
+		return step{}, fmt.Errorf("%s needs a node; add n1, n2, n3, busiest, all or proxy", command)
 	}
 	for _, target := range targets {
-		if target != allNodes && target != busiestNode && !slices.Contains(nodeNames[:], target) {
-			return step{}, fmt.Errorf("%q is not a node; use n1, n2, n3, busiest or all", target)
+		if target == proxyName {
+			if err := checkProxyAction(command); err != nil {
+				return step{}, err
+			}
+		} else if target != allNodes && target != busiestNode && !slices.Contains(nodeNames[:], target) {
+			return step{}, fmt.Errorf("%q is not a node; use n1, n2, n3, busiest, all or proxy", target)
 		}
 	}
 	return step{command: command, targets: targets}, a.checkSupported()

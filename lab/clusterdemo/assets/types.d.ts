@@ -8,6 +8,7 @@ export interface State {
   actors: Actor[];
   events: NodeEvent[];
   can_freeze: boolean;
+  proxy_down: boolean;
 }
 
 export type Action = "kill" | "silence" | "freeze" | "thaw" | "restart";

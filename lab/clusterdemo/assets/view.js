@@ -60,6 +60,9 @@ function statusOf(node, state) {
 /** Returns the tone and text of the line that explains the cluster's condition. @param {Props} props */
 function explain({ state, users, stopped }) {
   if (stopped) return ["bad", "The demo has stopped. To continue, run muster demo-cluster again."];
+  if (state.proxy_down) {
+    return ["bad", "The proxy is down, so all sockets broke at once. Muster keeps the users online for a minute."];
+  }
   const named = (/** @type {Node[]} */ nodes) =>
     `${listFormat.format(nodes.map(({ name }) => name))} ${nodes.length > 1 ? "are" : "is"}`;
   const out = state.nodes.filter((node) => node.state !== "running" && node.state !== "stopping");
@@ -74,7 +77,7 @@ function explain({ state, users, stopped }) {
   const stranded = sockets.filter((name) => name === out[0]?.name).length;
   if (stranded) {
     return ["busy", `${named(out)} out, but still has ${count(stranded, "socket")}. A client moves when it misses a `
-      + "reply or, if it only listens, a ping. That can take 23 seconds."];
+      + "reply or a beat, which takes a few seconds."];
   }
   if (users && (!users.started || sockets.includes(""))) {
     const why = " After a long outage they wait up to 20 seconds between attempts.";
@@ -162,6 +165,22 @@ function NodeCard(props) {
       button("kill"), button("silence"), button(node.state === "frozen" ? "thaw" : "freeze"), button("restart")));
 }
 
+/** @param {Props} props */
+function ProxyCard({ state, stopped, act }) {
+  const action = state.proxy_down ? "restart" : "kill";
+  const status = stopped || state.proxy_down ? "down" : "up";
+  const attributes = {
+    "data-action": action, "aria-label": `${BUTTONS[action]} the proxy`, "aria-disabled": stopped,
+    onClick: () => stopped || act("proxy", action),
+  };
+  return h("section", { id: "proxy", className: "card node proxy", "data-status": status, "aria-label": "Proxy" },
+    h("header", null,
+      h("h2", null, "Proxy"),
+      h("small", null, "carries all sockets"),
+      h("b", { className: "status" }, status)),
+    h("div", { className: "buttons" }, h(Button, attributes, BUTTONS[action])));
+}
+
 /** The actors and sockets that are between two nodes. @param {Props} props */
 function Between(props) {
   const { actors, sockets } = contentsOf(props, "");
@@ -202,6 +221,7 @@ function overview(props) {
   return [
     h("p", { id: "condition", role: "status", "data-tone": tone }, text, error && ` ${error}`),
     h("div", { className: "nodes" }, state.nodes.map((node) => h(NodeCard, { key: node.name, node, ...props }))),
+    h(ProxyCard, props),
   ];
 }
 

@@ -31,6 +31,12 @@ func TestDemoCluster(t *testing.T) {
 	awaitCluster(tb, "up", "up", "up")
 	tb.Eventually("the sample users chat", chrome.Visible(".mu-message"))
 
+	pressNodeButton(tb, "proxy", "kill", "proxy was killed")
+	tb.Eventually("all sockets are gone", `document.querySelectorAll('#between .sockets li').length === 6`)
+	saveScreenshot(tb, "cluster-proxy")
+	pressNodeButton(tb, "proxy", "restart", "proxy was restarted")
+	awaitCluster(tb, "up", "up", "up")
+
 	pressNodeButton(tb, "n3", "freeze", "n3 was frozen")
 	tb.Eventually("the shards move", `document.querySelectorAll('[data-status="up"] .led').length === 64`)
 	saveScreenshot(tb, "cluster-frozen")
@@ -58,7 +64,6 @@ func TestDemoCluster(t *testing.T) {
 	awaitCluster(tb, "up", "up", "up")
 
 	pressNodeButton(tb, "n2", "silence", "n2 lost power")
-	submit(tb, ".mu-main textarea", "anyone there?") // a client that only listens takes longer to move
 	awaitCluster(tb, "up", "silenced", "up")
 
 	absences := tb.Eval(`document.querySelector("#offline .value").textContent`) // possible without a majority

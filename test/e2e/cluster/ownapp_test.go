@@ -65,6 +65,15 @@ func TestOwnAppUnderFaults(t *testing.T) {
 
 	fmt.Fprintln(script, "recover")
 	ann.Await("the socket to end with the node's restart", func() bool { return ann.Closed != nil })
+
+	cat := connectWithOwnToken(t, address, config, "cat")
+	fmt.Fprintln(script, "kill proxy")
+	cat.Await("the socket to end with the proxy", func() bool { return cat.Closed != nil })
+	if _, _, err := testkit.Dial(t, "ws://"+address+"/v1/ws", nil); err == nil {
+		t.Error("a client has connected although the proxy is down")
+	}
+	fmt.Fprintln(script, "recover")
+	connectWithOwnToken(t, address, config, "cat")
 	fmt.Fprintln(script, "exit")
 	if code := demo.Wait(); code != 0 || !strings.Contains(demo.Output(), " restart n") {
 		t.Errorf("exit code %d:\n%s", code, demo.Output())
