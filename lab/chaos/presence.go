@@ -263,19 +263,16 @@ func (p *person) awaitConnection(ctx context.Context) {
 	}
 }
 
-// maxSilentLeavers limits how many users finally leave without a goodbye. It is below the storm guard's threshold,
-// which would delay showing them as offline.
-const maxSilentLeavers = 300
-
-// setFinalStates puts every person into a known state. Every second person leaves, half of them without a goodbye. The
+// setFinalStates puts every person into a known state. Every second person leaves, some of them without a goodbye. The
 // others connect and set a unique status. It gives up when ctx ends.
 func setFinalStates(ctx context.Context, people []*person) {
+	silentLeavers := min(300, max(3, len(people)/12)) // too few for a storm, which would keep them online for a minute
 	var all sync.WaitGroup
 	for i, p := range people {
 		all.Go(func() {
 			if i%2 == 1 {
 				p.awaitConnection(ctx)
-				p.leave(i%4 == 1 || i/4 >= maxSilentLeavers)
+				p.leave(i%4 == 1 || i/4 >= silentLeavers)
 				return
 			}
 			for ctx.Err() == nil {
