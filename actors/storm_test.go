@@ -51,6 +51,28 @@ func TestStorm(t *testing.T) {
 	})
 }
 
+// A proxy that sends close frames looks like closed tabs, so only a crowd of such losses is a storm.
+func TestOrderlyLossesAreAStormOnlyInACrowd(t *testing.T) {
+	for users, wantStorm := range map[int]bool{300: false, 700: true} {
+		inBubble(t, 2, Config{}, func(c *cluster) {
+			e := c.edges[0]
+			for i, u := range crowd(users) {
+				e.attach(u, "s-"+u, uint64(i+1))
+			}
+			pass(2 * time.Second)
+			for i, u := range crowd(users) {
+				detach := &link.Detach{App: app, User: u, Session: "s-" + u, Conn: uint64(i + 1), Attempt: uint64(i + 1),
+					Cause: link.Cause_GONE, Expected: true}
+				e.send(&link.Up{Shard: shardOf(u), Body: &link.Up_Detach{Detach: detach}})
+			}
+			pass(10 * time.Second)
+			if online := c.countsBy(e)["online"]; (online == uint64(users)) != wantStorm {
+				t.Errorf("%d of %d users are online after 10 s", online, users)
+			}
+		})
+	}
+}
+
 // A balancer ends each socket in turn, and all come back at once: nobody is lost, and who leaves is gone after 5 s.
 func TestSocketsThatEndAreNoStorm(t *testing.T) {
 	const n = 20 // more than half of them end within 5 s

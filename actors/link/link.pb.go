@@ -1725,7 +1725,7 @@ type Detach struct {
 	Inactive      bool                   `protobuf:"varint,7,opt,name=inactive,proto3" json:"inactive,omitempty"`
 	Away          bool                   `protobuf:"varint,8,opt,name=away,proto3" json:"away,omitempty"`
 	ActiveAt      int64                  `protobuf:"varint,9,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
-	Expected      bool                   `protobuf:"varint,10,opt,name=expected,proto3" json:"expected,omitempty"` // nothing suggests a fault of the network, so it does not count toward a storm
+	Expected      bool                   `protobuf:"varint,10,opt,name=expected,proto3" json:"expected,omitempty"` // nothing suggests a fault of the network; see shard.Node.Counts
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

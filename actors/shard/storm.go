@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/link"
 )
 
 // A storm is a time in which so many connections break that the fault must lie between the users and Muster, as when a
@@ -15,6 +16,7 @@ const (
 	stormPercent = 20 // of all sessions
 	crowdUsers   = 500
 	crowdPercent = 2 // is enough from crowdUsers on
+	minSample    = 4 // shards, below which a few users would pass for a crowd
 
 	reconnectTime = time.Second     // a user who is back within it was not lost
 	stormHold     = 5 * time.Second // how long a storm outlasts the losses, which covers stragglers
@@ -63,11 +65,23 @@ func (n *Node) watchForStorm() {
 }
 
 // Counts returns this node's part of the storm guard's counts: live sessions, and lost users.
+//
+// A proxy that closes its connections in good order looks like users who close their tabs. Such losses count only if
+// they amount to a crowd, which the node estimates from its own shards, because a hash assigns the users to them.
 func (n *Node) Counts() (sessions, lost uint64) {
 	now := time.Now()
+	var led, allOrderly uint64
 	for _, s := range n.shards {
+		if n.terms[s.ID].Load() != 0 {
+			led++
+		}
+		broken, orderly := s.losses.count(now)
 		sessions += s.losses.sessions.Load()
-		lost += s.losses.count(now)
+		lost += broken
+		allOrderly += orderly
+	}
+	if allOrderly*link.Shards >= crowdUsers*max(led, minSample) {
+		lost += allOrderly
 	}
 	return sessions, lost
 }
@@ -91,23 +105,29 @@ type losses struct {
 }
 
 // loss is the time in which a user counts as lost.
-type loss struct{ from, until time.Time }
+type loss struct {
+	from, until time.Time
+	orderly     bool // nothing suggests a fault of the network
+}
 
-func (l *losses) count(now time.Time) (lost uint64) {
+func (l *losses) count(now time.Time) (broken, orderly uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for user, span := range l.users {
 		switch {
 		case !now.Before(span.until):
 			delete(l.users, user)
-		case !now.Before(span.from):
-			lost++
+		case now.Before(span.from):
+		case span.orderly:
+			orderly++
+		default:
+			broken++
 		}
 	}
 	if len(l.users) == 0 {
 		l.users = nil // a map never shrinks
 	}
-	return lost
+	return broken, orderly
 }
 
 // InStorm reports whether a connection that ends without a goodbye now gets the failure grace.
@@ -116,16 +136,16 @@ func (s *Shard) InStorm() bool { return s.node.storm.on.Load() }
 // ReportSessions sets the number of the shard's live sessions.
 func (s *Shard) ReportSessions(n uint64) { s.losses.sessions.Store(n) }
 
-// NoteBreak counts a user whose connection has broken as lost, for the length of its ordinary grace period. Losses
+// NoteLoss counts a user whose connection has ended as lost, for the length of its ordinary grace period. Losses
 // that take long to notice have a longer one, so connections that fall silent together also count together.
-func (s *Shard) NoteBreak(user core.Key, grace time.Duration) {
+func (s *Shard) NoteLoss(user core.Key, grace time.Duration, orderly bool) {
 	l, now := &s.losses, time.Now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.users == nil {
 		l.users = map[core.Key]loss{}
 	}
-	l.users[user] = loss{from: now.Add(reconnectTime), until: now.Add(grace)}
+	l.users[user] = loss{from: now.Add(reconnectTime), until: now.Add(grace), orderly: orderly}
 }
 
 // NoteConnect stops counting a user as lost.

@@ -8,7 +8,7 @@ import (
 	"muster/actors/presence"
 )
 
-// guardStorm reports a user's connects and broken connections to the storm guard, and returns the input to apply.
+// guardStorm reports a user's connects and lost connections to the storm guard, and returns the input to apply.
 func (u *user) guardStorm(in presence.Input, cause *link.Up) presence.Input {
 	s := u.host.shard
 	switch d := in.(type) {
@@ -19,8 +19,8 @@ func (u *user) guardStorm(in presence.Input, cause *link.Up) presence.Input {
 			break
 		}
 		gainsTime := func(grace time.Duration) bool { return grace < s.Config.FailureGrace }
-		if grace, ok := u.state.GraceAfter(&d); ok && gainsTime(grace) && !cause.GetDetach().GetExpected() {
-			s.NoteBreak(u.Key, grace)
+		if grace, ok := u.state.GraceAfter(&d); ok && gainsTime(grace) {
+			s.NoteLoss(u.Key, grace, cause.GetDetach().GetExpected())
 		}
 		if s.InStorm() {
 			d.Cause = core.NodeLost
