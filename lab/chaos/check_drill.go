@@ -46,7 +46,7 @@ type Outcome struct {
 	Gone     time.Duration `json:"gone"`            // from the service's return until the last departure was shown
 
 	Avoided time.Duration `json:"avoided,omitempty"` // until a slow node had neither shards nor users
-	Even    time.Duration `json:"even,omitempty"`    // from a node's return until the users were spread evenly
+	Even    time.Duration `json:"even,omitempty"`    // from a node's return until the sockets were spread evenly
 
 	Stall time.Duration `json:"stall"` // the longest time that the clients waited for a processor
 }

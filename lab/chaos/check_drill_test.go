@@ -49,9 +49,9 @@ func (d *drillStory) slowNodeLeads(shards ...int) {
 }
 
 func TestEvenSpread(t *testing.T) {
-	for want, users := range map[bool]map[string]int{true: {"a": 11, "b": 11, "c": 8}, false: {"a": 12, "b": 11, "c": 7}} {
-		if got := isEven(users, []string{"a", "b", "c"}); got != want {
-			t.Errorf("isEven(%v) = %v", users, got)
+	for want, sockets := range []map[string]float64{{"a": 11, "b": 11, "c": 8}, {"a": 12, "b": 11, "c": 7}} {
+		if v := checkEven(sockets); len(v.Violations) != want {
+			t.Errorf("%v: %q, want %d violations", sockets, v.Violations, want)
 		}
 	}
 }

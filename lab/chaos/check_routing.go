@@ -3,13 +3,12 @@ package chaos
 import (
 	"fmt"
 	"math"
-	"slices"
 	"time"
 )
 
 const (
 	avoidLimit  = 30 * time.Second // until a slow node has neither shards nor users
-	spreadLimit = 5 * time.Minute  // from a node's return until the users are spread evenly
+	spreadLimit = 5 * time.Minute  // from a node's return until the sockets are spread evenly
 	evenWithin  = 0.2              // of the mean
 )
 
@@ -37,53 +36,28 @@ func (h *drillHistory) checkAvoided(f faultSpan, limit time.Duration, o *Outcome
 	} else if o.Avoided > limit {
 		v.fail("%s had shards or users for %s", slow, seconds(o.Avoided))
 	}
-	if users := h.usersPerNode()[slow]; users > 0 {
-		o.Avoided = never
-		v.fail("%s still has %d users", slow, users)
+	for user, r := range h.residents {
+		if r.node == slow && r.left == 0 {
+			o.Avoided = never
+			v.fail("%s has stayed on %s", user, slow)
+		}
 	}
 	v.Note = fmt.Sprintf("%s, its shards after %s; allowed %s", seconds(o.Avoided), seconds(shed), seconds(limit))
 	return v.finish()
 }
 
-// usersPerNode counts the residents who have stayed by the node that they last connected to.
-func (h *drillHistory) usersPerNode() map[string]int {
-	users := map[string]int{}
-	for _, r := range h.residents {
-		if r.left == 0 {
-			users[r.node]++
+// checkEven requires that each node's number of sockets is close to the mean.
+func checkEven(sockets map[string]float64) verdict {
+	v := verdict{Checker: "even again", Of: "nodes", Examined: len(sockets)}
+	mean := 0.0
+	for _, n := range sockets {
+		mean += n / float64(len(sockets))
+	}
+	for name, n := range sockets {
+		if math.Abs(n-mean) > evenWithin*mean {
+			v.fail("%s has %.0f sockets, and the mean is %.0f", name, n, mean)
 		}
 	}
-	return users
-}
-
-func isEven(users map[string]int, nodes []string) bool {
-	mean := 0.0
-	for _, name := range nodes {
-		mean += float64(users[name]) / float64(len(nodes))
-	}
-	return !slices.ContainsFunc(nodes, func(name string) bool {
-		return math.Abs(float64(users[name])-mean) > evenWithin*mean
-	})
-}
-
-// awaitsSpread reports whether the users are spread unevenly, and there is still time for that to change.
-func (h *drillHistory) awaitsSpread(f faultSpan, nodes []string) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return !isEven(h.usersPerNode(), nodes) && h.now() < f.To+spreadLimit
-}
-
-// checkSpreadAgain requires that the users are spread evenly at the end of the drill, which has waited for that.
-func (h *drillHistory) checkSpreadAgain(f faultSpan, nodes []string, o *Outcome) verdict {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	v := verdict{Checker: "even again", Of: "nodes", Examined: len(nodes)}
-	users := h.usersPerNode()
-	o.Even = f.Whole - f.To
-	if !isEven(users, nodes) {
-		o.Even = never
-		v.fail("the users per node are still %v", users)
-	}
-	v.Note = fmt.Sprintf("%v after %s; allowed %s", users, seconds(o.Even), seconds(spreadLimit))
+	v.Note = fmt.Sprint(sockets)
 	return v.finish()
 }

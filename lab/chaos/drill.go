@@ -29,6 +29,8 @@ type drill struct {
 	basic     bool        // the apps report no statuses, and can neither choose their device nor say bye
 	groups    []*group
 	stall     time.Duration
+	spread    verdict       // of the sockets, after a node's return
+	evenAfter time.Duration // see Outcome.Even
 }
 
 // runDrill starts the backend, the cluster, the proxy and the clients' process, and runs the drill on them.
@@ -155,7 +157,8 @@ func (d *drill) execute(ctx context.Context) error {
 	})
 	d.verdicts = append(d.verdicts, served)
 	if span.Fault == nodeReturn {
-		d.verdicts = append(d.verdicts, d.seen.checkSpreadAgain(span, d.top.frontends(), d.outcome))
+		d.verdicts = append(d.verdicts, d.spread)
+		d.outcome.Even = d.evenAfter
 	}
 	d.outcome.Stall = d.stall
 	d.settleMessages(ctx)
@@ -212,10 +215,11 @@ func (d *drill) observeFault(ctx context.Context) (faultSpan, error) {
 	span.To = d.now()
 	if err == nil {
 		d.log("repaired")
+		if span.Fault == nodeReturn {
+			d.spread, d.evenAfter = d.awaitEvenSpread(ctx)
+		}
 		sleep(ctx, aftermath-lastLook)
 		for d.seen.awaitsDepartures(span) && sleep(ctx, time.Second) {
-		}
-		for span.Fault == nodeReturn && d.seen.awaitsSpread(span, d.top.frontends()) && sleep(ctx, time.Second) {
 		}
 		sleep(ctx, lastLook)
 	}

@@ -120,3 +120,18 @@ func (d *drill) pollCluster(ctx context.Context, asked string) {
 		d.seen.recordReading(reading)
 	}
 }
+
+// awaitEvenSpread reads the frontends' numbers of sockets until they are even, for up to spreadLimit.
+func (d *drill) awaitEvenSpread(ctx context.Context) (v verdict, took time.Duration) {
+	for began := d.now(); d.now() < began+spreadLimit && sleep(ctx, time.Second); {
+		sockets := map[string]float64{}
+		for _, p := range d.load.frontends {
+			metrics, _ := d.fetchMetrics(ctx, p) // a node that does not respond has none
+			sockets[p.name] = metrics["muster_edge_conns"]
+		}
+		if v = checkEven(sockets); len(v.Violations) == 0 {
+			return v, d.now() - began
+		}
+	}
+	return v, never
+}
