@@ -154,7 +154,7 @@ type Config struct {
 	GraceDrain    time.Duration `name:"grace-drain" topic:"presence" default:"60s" min:"0s" max:"10m" agree:"core" help:"Delay before a device goes offline after a node disconnects it while shutting down."`
 	GraceFailure  time.Duration `name:"grace-failure" topic:"presence" default:"0s" min:"0s" max:"10m" since:"5" agree:"core" help:"How long users keep their presence, rooms and seats after their node fails. 0s derives it from the time that clients need to return, which is 60s by default. With less, a failure can show users as offline."`
 	GraceInactive time.Duration `name:"grace-inactive" topic:"presence" default:"2m" min:"0s" max:"10m" agree:"core" help:"Delay before a mobile device goes offline while its app is in the background."`
-	StormGuard    bool          `name:"storm-guard" topic:"presence" default:"true" agree:"core" help:"Delay showing users as offline while a very large number of sessions is lost at once, as in a network outage."`
+	StormGuard    bool          `name:"storm-guard" topic:"presence" default:"true" agree:"core" help:"Give the failure grace to connections that break in large numbers at once, as when a proxy fails."`
 	ResumeWindow  time.Duration `name:"resume-window" topic:"presence" default:"2m" min:"0s" max:"15m" agree:"core" help:"How long after a disconnect a client can reconnect with the same session ID. The device appears offline and the session's claims end when the grace period ends, even within this window."`
 
 	GhostAudit time.Duration `name:"ghost-audit" topic:"observability" default:"5m" min:"0s" max:"24h" agree:"no" help:"Interval between ghost audits, which compare the users shown as online with the open connections. 0s disables them."`
