@@ -80,7 +80,7 @@ Before the server closes a WebSocket, it sends a ´disconnect´ push with the cl
 4000–4499 and after the standard WebSocket close codes. Don't reconnect after codes 4500–4999.
 
 The grace period is how long the device still appears online after its socket closes. The table
-shows the defaults. You can [configure](configuration.md) other periods, and the [storm guard](presence.md#disconnects-and-grace-periods) can extend
+shows the defaults. You can [configure](configuration.md) other periods, and the [storm guard](presence.md#when-a-proxy-fails) can extend
 them when many clients disconnect at once.
 
 | Code | Reason | Reconnect | Grace period | What happened | What to do |
