@@ -61,8 +61,8 @@ func TestOrderlyLossesAreAStormOnlyInACrowd(t *testing.T) {
 			}
 			pass(2 * time.Second)
 			for i, u := range crowd(users) {
-				detach := &link.Detach{App: app, User: u, Session: "s-" + u, Conn: uint64(i + 1), Attempt: uint64(i + 1),
-					Cause: link.Cause_GONE, Expected: true}
+				detach := &link.Detach{App: app, User: u, Session: "s-" + u, Conn: uint64(i + 1),
+					Attempt: uint64(i + 1), Cause: link.Cause_GONE, Expected: true}
 				e.send(&link.Up{Shard: shardOf(u), Body: &link.Up_Detach{Detach: detach}})
 			}
 			pass(10 * time.Second)

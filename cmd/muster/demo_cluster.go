@@ -87,7 +87,8 @@ type faultFlags struct {
 func (f *faultFlags) declare(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.Var(&f.script, "script", "File with commands to run once the cluster is ready, or - for standard input.")
-	flags.Var(&f.faults, "faults", "Faults to inject in turn: kill, silence, freeze or restart for the busiest node, or proxy.")
+	flags.Var(&f.faults, "faults",
+		"Faults to inject in turn: kill, silence, freeze or restart for the busiest node, or proxy.")
 	flags.DurationVar(&f.interval, "interval", 30*time.Second, "How long all nodes are ready before each of --faults.")
 	flags.DurationVar(&f.outage, "outage", 45*time.Second, "How long each of --faults keeps its node out.")
 	ignoreFlags(cmd, without("faults"), "interval", "outage")

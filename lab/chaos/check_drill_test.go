@@ -44,7 +44,8 @@ func (d *drillStory) hears(times ...float64) {
 func (d *drillStory) slowNodeLeads(shards ...int) {
 	d.facts.fault.Fault = delayedNode
 	for i, n := range shards {
-		d.recordReading(clusterReading{asked: "b2", at: afterFault(float64(15 * (i + 1))), led: map[string]int{"b1": n}})
+		at := afterFault(float64(15 * (i + 1)))
+		d.recordReading(clusterReading{asked: "b2", at: at, led: map[string]int{"b1": n}})
 	}
 }
 

@@ -35,8 +35,8 @@ func (c *campaign) setCopies(ctx context.Context, copies int) error {
 	ctx, cancel := context.WithTimeout(ctx, rebuildTimeout)
 	defer cancel()
 	core := c.top.spec(c.top.cores()[0])
-	err := c.load.call(ctx, core, startTimeout, http.MethodPost, fmt.Sprint("/v1/cluster/copies?count=", copies), "", nil)
-	if err != nil {
+	path := fmt.Sprint("/v1/cluster/copies?count=", copies)
+	if err := c.load.call(ctx, core, startTimeout, http.MethodPost, path, "", nil); err != nil {
 		return err
 	}
 	for sleep(ctx, time.Second) {
