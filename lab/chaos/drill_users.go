@@ -89,7 +89,7 @@ func (d *drill) setUpResidents(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		context.AfterFunc(ctx, a.close)
+		context.AfterFunc(ctx, func() { d.dismiss(a) })
 		residents[i] = resident{a, name}
 		return d.awaitConnected(ctx, name)
 	})
@@ -112,6 +112,17 @@ func (d *drill) setUpResidents(ctx context.Context) error {
 	}
 	d.seen.startJudging()
 	return nil
+}
+
+// dismiss ends an app after the drill. Without goodbyes, the residents would cause a storm, whose grace periods keep
+// the replicas changing for another minute.
+func (d *drill) dismiss(a app) {
+	defer a.close()
+	if !d.basic {
+		ctx, cancel := context.WithTimeout(d.load.ctx, d.opt.Settle)
+		defer cancel()
+		_ = a.bye(ctx) // fails for those who have left
+	}
 }
 
 func (d *drill) awaitConnected(ctx context.Context, user string) error {

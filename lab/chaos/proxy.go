@@ -57,7 +57,8 @@ func (c *campaign) startProxies(ctx context.Context, count int) error {
 		addr = c.floatingAddress.listener.Addr().String()
 	}
 	c.load.url = "wss://" + addr + "/v1/ws"
-	c.load.transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}
+	resuming := &tls.Config{RootCAs: roots, ClientSessionCache: tls.NewLRUClientSessionCache(0)} // as browsers are
+	c.load.transport = &http.Transport{TLSClientConfig: resuming, DisableKeepAlives: true}
 	return nil
 }
 

@@ -15,7 +15,7 @@ import (
 // the same index, and then compares the hashes.
 func (c *campaign) compareReplicas(ctx context.Context) verdict {
 	c.showProgress(1, c.scenario.Name+"  comparing replicas")
-	ctx, cancel := context.WithTimeout(ctx, c.opt.Settle)
+	ctx, cancel := context.WithTimeout(ctx, c.opt.Settle+departureLimit) // grace periods may still be running
 	defer cancel()
 	var reports []replica
 	for {
