@@ -25381,7 +25381,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xe3\xb2\x01\n" +
+	"\x04NONE\x10\x02\"\xe0\xb2\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -25605,10 +25605,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\xaa\x01\x9a\xb5\x18\x1e\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\x06outbox\xa0\x01\x03\xa2\xb5\x18\x83\x01\n" +
 	"\x06invite\x12\x1dPOST /v1/rooms/{room}/invites\x1a\x1eInvite users or revoke invites\"1Muster notifies the users through their outboxes.R\alobbiesH\x00R\flobby.invite\x12\xb9\x01\n" +
 	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyB~\x9a\xb5\x18\b\b\a\x10\x02\x18\x008\x01\xa2\xb5\x18n\n" +
-	"\vwebpush-key\x12\x13GET /v1/webpush/key\x1a3Get the public VAPID key for Web Push subscriptions*\x06outboxJ\rnotificationsH\x00R\vwebpush.key\x12\xb0\x02\n" +
+	"\vwebpush-key\x12\x13GET /v1/webpush/key\x1a3Get the public VAPID key for Web Push subscriptions*\x06outboxJ\rnotificationsH\x00R\vwebpush.key\x12\xad\x02\n" +
 	"\n" +
-	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListB\xf7\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x01H\x01\xa2\xb5\x18\xe2\x01\n" +
-	"\flist-lobbies\x12\x15POST /v1/lobbies/list\x1a\fList lobbies\"\x96\x01Returns the listed lobbies of one kind. While the list is still being assembled, the request fails with NOT_READY instead of returning a partial list.B\vlistLobbiesJ\alobbiesH\x00R\n" +
+	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListB\xf4\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x01H\x01\xa2\xb5\x18\xdf\x01\n" +
+	"\flist-lobbies\x12\x15POST /v1/lobbies/list\x1a\fList lobbies\"\x93\x01Returns the listed lobbies of one kind. While the list is still being assembled, the request fails with NOT_READY, unless it allows a partial list.B\vlistLobbiesJ\alobbiesH\x00R\n" +
 	"lobby.list\x12\xfd\x01\n" +
 	"\n" +
 	"lobby_mine\x18A \x01(\v2\x14.muster.v1.LobbyMineB\xc4\x01\x9a\xb5\x18\n" +

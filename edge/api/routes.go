@@ -968,7 +968,7 @@ func (a *API) addCommandRoutes() {
 	handle(a, access.Reads(access.Lobbies), huma.Operation{
 		OperationID: "list-lobbies", Method: "POST", Path: "/v1/lobbies/list", Tags: []string{"lobbies"},
 		Summary:     "List lobbies",
-		Description: "Returns the listed lobbies of one kind. While the list is still being assembled, the request fails with NOT_READY instead of returning a partial list.",
+		Description: "Returns the listed lobbies of one kind. While the list is still being assembled, the request fails with NOT_READY, unless it allows a partial list.",
 	}, a.listLobbies)
 
 	handle(a, access.Reads(access.Lobbies), huma.Operation{

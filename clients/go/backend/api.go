@@ -215,7 +215,7 @@ func (c *Client) FindLobby(ctx context.Context, r FindLobbyRequest) (RoomState, 
 }
 
 // ListLobbies calls POST /v1/lobbies/list. List lobbies. Returns the listed lobbies of one kind. While the
-// list is still being assembled, the request fails with NOT_READY instead of returning a partial list.
+// list is still being assembled, the request fails with NOT_READY, unless it allows a partial list.
 func (c *Client) ListLobbies(ctx context.Context, r ListLobbiesRequest) (LobbyPage, error) {
 	return ask[LobbyPage](ctx, c, call{
 		method: "POST", path: "/v1/lobbies/list",

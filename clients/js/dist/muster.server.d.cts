@@ -166,7 +166,7 @@ declare abstract class Operations {
   findLobby(request?: FindLobbyRequest, options?: CallOptions): Promise<RoomState>;
   /**
    * List lobbies. Returns the listed lobbies of one kind. While the list is still being assembled, the request
-   * fails with NOT_READY instead of returning a partial list.
+   * fails with NOT_READY, unless it allows a partial list.
    */
   listLobbies(request?: ListLobbiesRequest, options?: CallOptions): Promise<LobbyPage>;
   /**

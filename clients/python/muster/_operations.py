@@ -291,7 +291,7 @@ class Operations(ABC):
     ) -> t.LobbyPage:
         """
         List lobbies. Returns the listed lobbies of one kind. While the list is still being assembled, the request
-        fails with NOT_READY instead of returning a partial list.
+        fails with NOT_READY, unless it allows a partial list.
         :param after: The pagination cursor: the `next` value of the previous page.
         :param filters: The conditions that a lobby must meet, all at once. At most 10.
         :param full: If true, include lobbies that have no free seat for a player.
@@ -2658,7 +2658,7 @@ class AsyncOperations(ABC):
     ) -> t.LobbyPage:
         """
         List lobbies. Returns the listed lobbies of one kind. While the list is still being assembled, the request
-        fails with NOT_READY instead of returning a partial list.
+        fails with NOT_READY, unless it allows a partial list.
         :param after: The pagination cursor: the `next` value of the previous page.
         :param filters: The conditions that a lobby must meet, all at once. At most 10.
         :param full: If true, include lobbies that have no free seat for a player.

@@ -195,7 +195,7 @@ export abstract class Operations {
 
   /**
    * List lobbies. Returns the listed lobbies of one kind. While the list is still being assembled, the request
-   * fails with NOT_READY instead of returning a partial list.
+   * fails with NOT_READY, unless it allows a partial list.
    */
   listLobbies(request?: ListLobbiesRequest, options?: CallOptions): Promise<LobbyPage> {
     return this.call({ method: "POST", path: "/v1/lobbies/list", body: true }, request, options);
