@@ -17,8 +17,11 @@ const (
 	maxPatience      = 5 * time.Second
 	patienceHalfLife = time.Minute
 	uploadPerByte    = time.Second / 4000     // on the thinnest line that the client allows for
-	quickSpares      = 3                      // from then on, even refused spares come half as often as before
+	quickSpares      = 3                      // each later spare gets twice as long to open as the one before
 	beatSlack        = 500 * time.Millisecond // how late a beat may be
+
+	// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
+	crowdOpenTime = 6 * time.Second
 )
 
 // patience is what a client has learned about its network. It outlives the sockets.
@@ -70,6 +73,7 @@ type stall struct {
 
 	beatTimer *time.Timer   // nil if the server sends no beats
 	beatWait  time.Duration // after which a beat is late
+	beatLate  bool          // one is
 
 	ctx context.Context // set once a probe is late; ends when data arrives or the socket dies
 	end context.CancelFunc
@@ -116,6 +120,7 @@ func (s *socket) pingCommand() *wire.Command {
 func (s *socket) handleLateBeat() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.stall.beatLate = true
 	if !s.stall.probing {
 		s.stall.schedule(0)
 	}
@@ -126,7 +131,7 @@ func (s *socket) recordLife() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := &s.stall
-	st.probing = false
+	st.probing, st.beatLate = false, false
 	if st.ctx != nil {
 		st.end()
 		st.ctx = nil
@@ -187,9 +192,8 @@ func (c *Client) openSpare(old *socket) *socket {
 	ctx, cancel := context.WithCancel(stalled)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
-	limit := 2 * c.patience.current() // less than Options.Timeout, because an attempt may be routed to the dead node
 	for n := 1; ctx.Err() == nil && !c.isLeaving(); n++ {
-		deadline := time.Now().Add(limit)
+		deadline := time.Now().Add(old.timeToOpen() << max(n-quickSpares, 0))
 		attempt, stop := context.WithDeadline(ctx, deadline)
 		spare, err := c.dial(attempt)
 		stop()
@@ -198,13 +202,20 @@ func (c *Client) openSpare(old *socket) *socket {
 			c.patience.recordMove()
 			return spare
 		}
-		// The clients of a dead node all open sockets at once, and would keep abandoning each other's slow handshakes.
-		if abandoned := !time.Now().Before(deadline); abandoned || n >= quickSpares {
-			limit *= 2
-		}
 		sleep(ctx, time.Until(deadline), nil)
 	}
 	return nil
+}
+
+// timeToOpen returns how long a spare may take to open. It may be routed to the dead node, so it gets less than
+// Options.Timeout.
+func (s *socket) timeToOpen() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stall.beatLate {
+		return max(2*s.patience.current(), crowdOpenTime)
+	}
+	return 2 * s.patience.current()
 }
 
 // progressReader reads a frame, and counts each part of a large one as a sign of life.

@@ -78,7 +78,7 @@ func (r *stallRig) answer(id uint64) {
 }
 
 func TestLateReplyMovesTheSession(t *testing.T) {
-	for hangs, within := range []time.Duration{2 * time.Second, 4 * time.Second, 7 * time.Second, 13 * time.Second} {
+	for hangs, within := range []time.Duration{2 * time.Second, 4 * time.Second, 5 * time.Second, 7 * time.Second} {
 		withStallRig(t, func(t *testing.T, r *stallRig) {
 			r.hangs.Store(int32(hangs))
 			began := time.Now()
@@ -145,8 +145,8 @@ func TestLargeFramesOnAThinLine(t *testing.T) {
 }
 
 func TestMissingBeatMovesTheSession(t *testing.T) {
-	// A handshake of 2 s is abandoned once.
-	for handshake, within := range map[time.Duration]time.Duration{0: 3500, 2 * time.Second: 7000} {
+	// In a crowd, a handshake can take 4 s, and must not be abandoned.
+	for handshake, within := range map[time.Duration]time.Duration{0: 3500, 4 * time.Second: 7500} {
 		withBeatRig(t, func(t *testing.T, r *stallRig) {
 			r.delay.Store(int64(handshake))
 			for range 5 {

@@ -20,7 +20,7 @@ void main() {
     expect([for (final socket in sim.sockets) socket.isClosed], [true, true, false]);
   });
 
-  simTest('an announced frame gets time to arrive, and a slow handshake is abandoned only once', (sim) async {
+  simTest('an announced frame gets time to arrive, and a slow handshake is not abandoned', (sim) async {
     sim.beatMs = 2000;
     await sim.connected();
     sim.socket.push(const Push(beat: Beat(nextBytes: 40000)));
@@ -30,7 +30,7 @@ void main() {
     await sim.elapse(13000);
     expect(sim.sockets.length, 1);
     await sim.elapse(4000);
-    expect([sim.sockets.length, sim.sent('connect').length], [3, 2]);
+    expect([sim.sockets.length, sim.sent('connect').length], [2, 2]);
   });
 
   simTest('an app expects beats only in the foreground', (sim) async {

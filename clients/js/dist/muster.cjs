@@ -4864,6 +4864,7 @@ const HALF_LIFE_MS = 6e4;
 const AFTER_MOVE_MS = 1e4;
 const QUICK_SPARES = 3;
 const BEAT_SLACK_MS = 500;
+const CROWD_OPEN_MS = 6e3;
 const since = (time) => Math.abs(Date.now() - time);
 var Patience = class {
 	#learned = 0;
@@ -4890,7 +4891,8 @@ var Stall = class {
 	#beatTimer;
 	#probes = 0;
 	#spares = 0;
-	#openMs = 0;
+	#probing = false;
+	#beatLate = false;
 	constructor(patience, socket) {
 		this.#patience = patience;
 		this.#socket = socket;
@@ -4906,25 +4908,33 @@ var Stall = class {
 		clearTimeout(this.#timer);
 		clearTimeout(this.#beatTimer);
 		this.#spares = 0;
+		this.#probing = this.#beatLate = false;
 	}
 	reset(owed) {
 		this.stop();
 		const wait = this.#patience.ms * 2 ** Math.min(this.#probes, 2);
 		this.#timer = owed ? setTimeout(() => this.#probe(), wait) : void 0;
 		const beatMs = this.#socket.beatMs();
-		if (beatMs) this.#beatTimer = setTimeout(() => this.#socket.beatMs() && this.#probe(), beatMs + BEAT_SLACK_MS);
+		if (beatMs) this.#beatTimer = setTimeout(() => this.#missBeat(), beatMs + BEAT_SLACK_MS);
+	}
+	#missBeat() {
+		if (!this.#socket.beatMs()) return;
+		this.#beatLate = true;
+		if (!this.#probing) this.#probe();
 	}
 	#probe() {
-		this.stop();
+		clearTimeout(this.#timer);
+		this.#probing = true;
 		const sentAt = Date.now();
 		this.#probes++;
 		this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.bytesAhead()));
 		this.#socket.ping().then(() => this.#patience.recordRoundTrip(since(sentAt)), () => {});
 	}
 	#openSpare() {
-		if (!this.#spares++) this.#openMs = 2 * this.#patience.ms;
-		if (this.#socket.openSpare() || this.#spares > QUICK_SPARES) this.#openMs *= 2;
-		if (this.#spares) this.#timer = setTimeout(() => this.#openSpare(), this.#openMs);
+		this.#spares++;
+		const wait = Math.max(2 * this.#patience.ms, this.#beatLate ? CROWD_OPEN_MS : 0);
+		this.#timer = setTimeout(() => this.#openSpare(), wait * 2 ** Math.max(this.#spares - QUICK_SPARES, 0));
+		this.#socket.openSpare();
 	}
 };
 // src/conn.ts
@@ -5426,10 +5436,7 @@ var Session = class {
 			this.#next.discard();
 			this.#next = null;
 			this.dial(this.#spare);
-			return true;
-		}
-		if (!this.#next && !stalled.followed) this.dial(true);
-		return false;
+		} else if (!this.#next && !stalled.followed) this.dial(true);
 	}
 	#dropSpare() {
 		if (!this.#spare) return;

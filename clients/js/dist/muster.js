@@ -5362,6 +5362,7 @@ const HALF_LIFE_MS = 6e4;
 const AFTER_MOVE_MS = 1e4;
 const QUICK_SPARES = 3;
 const BEAT_SLACK_MS = 500;
+const CROWD_OPEN_MS = 6e3;
 const since = (time) => Math.abs(Date.now() - time);
 /** @internal What a client has learned about its network. It outlives the sockets. */
 var Patience = class {
@@ -5395,7 +5396,8 @@ var Stall = class {
 	#beatTimer;
 	#probes = 0;
 	#spares = 0;
-	#openMs = 0;
+	#probing = false;
+	#beatLate = false;
 	constructor(patience, socket) {
 		this.#patience = patience;
 		this.#socket = socket;
@@ -5412,6 +5414,7 @@ var Stall = class {
 		clearTimeout(this.#timer);
 		clearTimeout(this.#beatTimer);
 		this.#spares = 0;
+		this.#probing = this.#beatLate = false;
 	}
 	/** Ends the silence. If replies or beats are still owed, a new one begins. */
 	reset(owed) {
@@ -5419,19 +5422,26 @@ var Stall = class {
 		const wait = this.#patience.ms * 2 ** Math.min(this.#probes, 2);
 		this.#timer = owed ? setTimeout(() => this.#probe(), wait) : void 0;
 		const beatMs = this.#socket.beatMs();
-		if (beatMs) this.#beatTimer = setTimeout(() => this.#socket.beatMs() && this.#probe(), beatMs + BEAT_SLACK_MS);
+		if (beatMs) this.#beatTimer = setTimeout(() => this.#missBeat(), beatMs + BEAT_SLACK_MS);
+	}
+	#missBeat() {
+		if (!this.#socket.beatMs()) return;
+		this.#beatLate = true;
+		if (!this.#probing) this.#probe();
 	}
 	#probe() {
-		this.stop();
+		clearTimeout(this.#timer);
+		this.#probing = true;
 		const sentAt = Date.now();
 		this.#probes++;
 		this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.bytesAhead()));
 		this.#socket.ping().then(() => this.#patience.recordRoundTrip(since(sentAt)), () => {});
 	}
 	#openSpare() {
-		if (!this.#spares++) this.#openMs = 2 * this.#patience.ms;
-		if (this.#socket.openSpare() || this.#spares > QUICK_SPARES) this.#openMs *= 2;
-		if (this.#spares) this.#timer = setTimeout(() => this.#openSpare(), this.#openMs);
+		this.#spares++;
+		const wait = Math.max(2 * this.#patience.ms, this.#beatLate ? CROWD_OPEN_MS : 0);
+		this.#timer = setTimeout(() => this.#openSpare(), wait * 2 ** Math.max(this.#spares - QUICK_SPARES, 0));
+		this.#socket.openSpare();
 	}
 };
 // src/conn.ts
@@ -5998,19 +6008,13 @@ var Session = class {
 			this.#retry(0, String(asError(error).message), 0);
 		}
 	}
-	/**
-	* Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node, and
-	* returns whether it did.
-	*/
+	/** Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node. */
 	#openSpare(stalled) {
 		if (this.#next instanceof Conn && this.#next.opening) {
 			this.#next.discard();
 			this.#next = null;
 			this.dial(this.#spare);
-			return true;
-		}
-		if (!this.#next && !stalled.followed) this.dial(true);
-		return false;
+		} else if (!this.#next && !stalled.followed) this.dial(true);
 	}
 	#dropSpare() {
 		if (!this.#spare) return;

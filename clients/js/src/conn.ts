@@ -34,11 +34,8 @@ export interface Listener {
   strayError(error: MusterError): void;
   /** Sees the result of each command. `scope` is its room, or else its method. */
   answered?(method: Method, scope: string, error: wire.Error | undefined): void;
-  /**
-   * Asks for a spare socket, because this one does not answer a probe. It repeats while the silence lasts. Returns
-   * whether an earlier spare was still opening.
-   */
-  stalled(conn: Conn): boolean;
+  /** Asks for a spare socket, because this one does not answer a probe. It repeats while the silence lasts. */
+  stalled(conn: Conn): void;
   lost(conn: Conn, code: number, reason: string): void;
 }
 

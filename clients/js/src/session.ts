@@ -167,19 +167,13 @@ export class Session {
       this.#retry(0, String(asError(error).message), 0);
     }
   }
-  /**
-   * Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node, and
-   * returns whether it did.
-   */
-  #openSpare(stalled: Conn): boolean {
+  /** Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node. */
+  #openSpare(stalled: Conn): void {
     if (this.#next instanceof Conn && this.#next.opening) {
       this.#next.discard();
       this.#next = null;
       void this.dial(this.#spare);
-      return true;
-    }
-    if (!this.#next && !stalled.followed) void this.dial(true); // a failed `connect` has its own backoff
-    return false;
+    } else if (!this.#next && !stalled.followed) void this.dial(true); // a failed `connect` has its own backoff
   }
   #dropSpare(): void {
     if (!this.#spare) return;

@@ -4,8 +4,10 @@ const MIN_PATIENCE_MS = 750;
 const MAX_PATIENCE_MS = 5_000;
 const HALF_LIFE_MS = 60_000;
 const AFTER_MOVE_MS = 10_000;
-const QUICK_SPARES = 3; // from then on, even refused spares come half as often as before
+const QUICK_SPARES = 3; // each later spare gets twice as long to open as the one before
 const BEAT_SLACK_MS = 500; // how late a beat may be
+// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
+const CROWD_OPEN_MS = 6_000;
 /** @internal The speed of the thinnest line that the client allows for. */
 export const BYTES_PER_MS = 4;
 
@@ -43,8 +45,7 @@ interface Watched {
   /** Returns the longest time between beats, or 0 if the server sends none now. */
   beatMs(): number;
   ping(): Promise<unknown>;
-  /** Returns whether the new socket replaces one that has not opened in time. */
-  openSpare(): boolean;
+  openSpare(): void;
 }
 
 /** @internal Tracks the silence of a socket that owes replies or beats. */
@@ -55,7 +56,8 @@ export class Stall {
   #beatTimer: ReturnType<typeof setTimeout> | undefined;
   #probes = 0; // since the last command
   #spares = 0; // since the last data
-  #openMs = 0; // how long the latest spare may take to open
+  #probing = false; // nothing has arrived since the last probe
+  #beatLate = false;
 
   constructor(patience: Patience, socket: Watched) {
     this.#patience = patience;
@@ -73,6 +75,7 @@ export class Stall {
     clearTimeout(this.#timer);
     clearTimeout(this.#beatTimer);
     this.#spares = 0;
+    this.#probing = this.#beatLate = false;
   }
   /** Ends the silence. If replies or beats are still owed, a new one begins. */
   reset(owed: boolean): void {
@@ -80,20 +83,26 @@ export class Stall {
     const wait = this.#patience.ms * 2 ** Math.min(this.#probes, 2); // a node that is merely busy gets fewer probes
     this.#timer = owed ? setTimeout(() => this.#probe(), wait) : undefined;
     const beatMs = this.#socket.beatMs();
-    if (beatMs) this.#beatTimer = setTimeout(() => this.#socket.beatMs() && this.#probe(), beatMs + BEAT_SLACK_MS);
+    if (beatMs) this.#beatTimer = setTimeout(() => this.#missBeat(), beatMs + BEAT_SLACK_MS);
   }
 
+  #missBeat(): void {
+    if (!this.#socket.beatMs()) return; // the client has gone into the background
+    this.#beatLate = true;
+    if (!this.#probing) this.#probe();
+  }
   #probe(): void {
-    this.stop();
+    clearTimeout(this.#timer);
+    this.#probing = true;
     const sentAt = Date.now();
     this.#probes++;
     this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.bytesAhead()));
     this.#socket.ping().then(() => this.#patience.recordRoundTrip(since(sentAt)), () => {});
   }
   #openSpare(): void {
-    if (!this.#spares++) this.#openMs = 2 * this.#patience.ms;
-    // The clients of a dead node all open sockets at once, and would keep abandoning each other's slow handshakes.
-    if (this.#socket.openSpare() || this.#spares > QUICK_SPARES) this.#openMs *= 2;
-    if (this.#spares) this.#timer = setTimeout(() => this.#openSpare(), this.#openMs);
+    this.#spares++;
+    const wait = Math.max(2 * this.#patience.ms, this.#beatLate ? CROWD_OPEN_MS : 0);
+    this.#timer = setTimeout(() => this.#openSpare(), wait * 2 ** Math.max(this.#spares - QUICK_SPARES, 0));
+    this.#socket.openSpare();
   }
 }

@@ -108,7 +108,7 @@ test("a refused spare is no error, and causes no fallback to a stream", async (t
 const beat = (socket, fields = {}) => socket.say({ push: { beat: fields } });
 const counts = (socket) => ({ pings: socket.of("ping").length, sockets: Socket.all.length });
 
-test("a listener moves when its beats stop, and a slow handshake is abandoned only once", async () => {
+test("a listener moves when its beats stop, and gives a slow handshake six seconds", async () => {
   const socket = await up(client({ strict: true }), { beat_ms: 2_000 });
   for (let i = 0; i < 5; i++) {
     await elapse(2_000);
@@ -117,7 +117,9 @@ test("a listener moves when its beats stop, and a slow handshake is abandoned on
   assert.deepEqual(socket.sent.slice(1), [{ ping: { beats: true } }]);
   await elapse(3_300);
   assert.deepEqual(counts(socket), { pings: 2, sockets: 2 });
-  await elapse(4_400);
+  await elapse(5_800);
+  assert.equal(Socket.all.length, 2);
+  await elapse(300);
   const [, abandoned, next] = Socket.all;
   assert.deepEqual([abandoned.readyState, next.readyState], [3, 0]);
   next.open();

@@ -137,21 +137,17 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node,
-		/// and returns whether it did.
+		/// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node.
 		/// </summary>
-		public bool OpenSpare() {
+		public void OpenSpare() {
 			if (next != null && !next.Opened) {
 				next.Discard();
 				Open();
-				return true;
-			}
-			if (token.Current != null && dial == null && !Link.Followed) { // a failed connect has its backoff
+			} else if (token.Current != null && dial == null && !Link.Followed) { // a failed connect has its backoff
 				nextIsSpare = true;
 				tokenIsNew = false;
 				Open();
 			}
-			return false;
 		}
 
 		void DropSpare() {

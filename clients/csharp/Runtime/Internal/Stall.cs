@@ -35,15 +35,16 @@ namespace Muster.Internal {
 	/// docs/internals/writing-an-sdk.md.
 	/// </summary>
 	sealed class Stall {
-		const int QuickSpares = 3; // from then on, even refused spares come half as often as before
+		const int QuickSpares = 3; // each later spare gets twice as long to open as the one before
 		const int BeatSlackMs = 500; // how late a beat may be
+		// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
+		const int CrowdOpenMs = 6000;
 
 		readonly Link link;
 		readonly Session session;
 		readonly Loop loop;
 		long? due; // of the next step
 		long silentSince;
-		long openMs; // how long the latest spare may take to open
 		bool probing; // nothing has arrived since the last probe
 		int probes; // since the last command
 		int spares; // since the last data
@@ -71,8 +72,10 @@ namespace Muster.Internal {
 			if (owed) due = loop.Now + (session.Patience.Ms << Math.Min(probes, 2)); // a busy node gets fewer probes
 		}
 
+		bool IsBeatLate => link.BeatsAreDue && loop.Now >= silentSince + link.BeatMs + BeatSlackMs;
+
 		public void Poll() {
-			if (!probing && link.BeatsAreDue && loop.Now >= silentSince + link.BeatMs + BeatSlackMs) due = loop.Now;
+			if (!probing && IsBeatLate) due = loop.Now;
 			if (due == null || loop.Now < due) return;
 			if (probing) OpenSpare();
 			else Probe();
@@ -94,10 +97,10 @@ namespace Muster.Internal {
 		}
 
 		void OpenSpare() {
-			if (spares++ == 0) openMs = 2 * session.Patience.Ms;
-			// The clients of a dead node all open sockets at once, and would keep abandoning their slow handshakes.
-			if (session.OpenSpare() || spares > QuickSpares) openMs *= 2;
-			due = loop.Now + openMs;
+			spares++;
+			var wait = Math.Max(2 * session.Patience.Ms, IsBeatLate ? CrowdOpenMs : 0);
+			due = loop.Now + (wait << Math.Max(spares - QuickSpares, 0));
+			session.OpenSpare();
 		}
 	}
 }

@@ -178,18 +178,15 @@ final class Session {
     _next = _fetching = null;
   }
 
-  /// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node,
-  /// and returns whether it did.
-  bool openSpare() {
+  /// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node.
+  void openSpare() {
     if (_next case final next? when !next.isOpen) {
       next.discard();
       _next = null;
       _dial(spare: _isSpare);
-      return true;
+    } else if (_fetching == null && link?.superseded == false) {
+      _dial(spare: true); // once a connect has been sent, its failure has its own backoff
     }
-    // Once a connect has been sent, its failure has its own backoff.
-    if (_fetching == null && link?.superseded == false) _dial(spare: true);
-    return false;
   }
 
   void _dropSpare() {

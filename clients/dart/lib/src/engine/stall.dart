@@ -39,8 +39,10 @@ final class Stall {
     required this.openSpare,
   });
 
-  static const _quickSpares = 3; // from then on, even refused spares come half as often as before
+  static const _quickSpares = 3; // each later spare gets twice as long to open as the one before
   static const _beatSlackMs = 500; // how late a beat may be
+  // The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
+  static const _crowdOpenMs = 6000;
 
   final Scheduler _scheduler;
   final Patience _patience;
@@ -51,11 +53,10 @@ final class Stall {
   /// Returns the longest time between beats, or 0 if the server sends none now.
   final int Function() beatMs;
   final void Function(void Function() onReply) ping;
-
-  /// Returns whether the new socket replaces one that has not opened in time.
-  final bool Function() openSpare;
+  final void Function() openSpare;
   Alarm? _alarm, _beatAlarm;
-  int _openMs = 0; // how long the latest spare may take to open
+  bool _isProbing = false; // nothing has arrived since the last probe
+  bool _isBeatLate = false;
   int _probes = 0; // since the last command
   int _spares = 0; // since the last data
 
@@ -70,31 +71,37 @@ final class Stall {
   /// Starts the wait for the next beat, or ends it if the server sends none now.
   void expectBeat() {
     _beatAlarm?.cancel();
-    if (beatMs() > 0) _beatAlarm = _scheduler.after(beatMs() + _beatSlackMs, _probe);
+    if (beatMs() > 0) _beatAlarm = _scheduler.after(beatMs() + _beatSlackMs, _missBeat);
   }
 
   /// Ends the silence. If replies are still [owed], or beats, a new one begins.
   void reset({required bool owed}) {
     _alarm?.cancel();
     _spares = 0;
+    _isProbing = _isBeatLate = false;
     expectBeat();
     // A node that is merely busy gets fewer probes.
     _alarm = owed ? _scheduler.after(_patience.ms << min(_probes, 2), _probe) : null;
   }
 
+  void _missBeat() {
+    _isBeatLate = true;
+    if (!_isProbing) _probe();
+  }
+
   void _probe() {
     final sentAt = _scheduler.now;
     _alarm?.cancel();
-    _beatAlarm?.cancel();
+    _isProbing = true;
     _probes++;
     _alarm = _scheduler.after(_patience.forProbe(bytesAhead()), _nextSpare);
     ping(() => _patience.recordRoundTrip(_scheduler.now - sentAt));
   }
 
   void _nextSpare() {
-    if (_spares++ == 0) _openMs = 2 * _patience.ms;
-    // The clients of a dead node all open sockets at once, and would keep abandoning each other's slow handshakes.
-    if (openSpare() || _spares > _quickSpares) _openMs *= 2;
-    if (isActive) _alarm = _scheduler.after(_openMs, _nextSpare);
+    _spares++;
+    final wait = max(2 * _patience.ms, _isBeatLate ? _crowdOpenMs : 0);
+    _alarm = _scheduler.after(wait << max(_spares - _quickSpares, 0), _nextSpare);
+    openSpare();
   }
 }
