@@ -397,10 +397,10 @@ export interface RefreshReply {
 export type Bye = Record<string, never>;
 
 /** Ping returns the server's current time. It also keeps proxies from closing an idle socket. */
-export interface Ping {
+export type Ping = {
   /** If true, the server from now on sends a `beat` push whenever it has sent nothing else for the `beat_ms` of the `connect` reply, unless the client is in the background. It also sends one ahead of each large frame. */
   beats?: boolean;
-}
+};
 
 /** PingReply holds the server's current time. */
 export interface PingReply {

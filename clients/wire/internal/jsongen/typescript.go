@@ -33,7 +33,11 @@ func writeInterface(g *protogen.GeneratedFile, m *protogen.Message) {
 		g.P("export type ", m.GoIdent.GoName, " = Record<string, never>;")
 		return
 	}
-	g.P("export interface ", m.GoIdent.GoName, " {")
+	begin, end := "export interface "+m.GoIdent.GoName+" {", "}"
+	if m.GoIdent.GoName == "Ping" { // it was released without fields, and so as an alias
+		begin, end = "export type Ping = {", "};"
+	}
+	g.P(begin)
 	for _, f := range m.Fields {
 		comment(g, "  ", prose(cmp.Or(f.Comments.Leading, f.Comments.Trailing)))
 		key := jsonName(f)
@@ -42,7 +46,7 @@ func writeInterface(g *protogen.GeneratedFile, m *protogen.Message) {
 		}
 		g.P("  ", key, when(!optionsOf(f).Required, "?"), ": ", typeOf(f), ";")
 	}
-	g.P("}")
+	g.P(end)
 }
 
 // typeOf returns the TypeScript type of a field's JSON form.
