@@ -79,7 +79,9 @@ func TestStoredDeadlineIgnoresTheLeadersClocks(t *testing.T) {
 		p.cfg.Clock = func() time.Time { return time.Now().Add(-time.Hour) }
 		late := &member{commons: p.commons, name: "late"}
 		p.start(late)
+		p.mu.Lock()
 		p.cfg, p.cores = cfg, append(p.cores, late)
+		p.mu.Unlock()
 		pass(time.Second)
 		p.leader(id).node.Load().Closed(id, p.term[id])
 		late.lead(id)
