@@ -369,11 +369,15 @@ func underLoad(t *testing.T, fault func(ctx context.Context, s *system, victim *
 		go func() { results <- s.send(ctx, fmt.Sprint("user", i), uint64(i)<<32, stop) }()
 	}
 	for round := range 3 {
+		if s.leader(ctx, fmt.Sprint("user", round)) == nil {
+			t.Fatal("no leader")
+		}
+		<-time.NewTimer(300 * time.Millisecond).C
+		// Leadership can move meanwhile, and a node that leads none of the senders' shards reaches no failpoint.
 		victim := s.leader(ctx, fmt.Sprint("user", round))
 		if victim == nil {
 			t.Fatal("no leader")
 		}
-		<-time.NewTimer(300 * time.Millisecond).C
 		fault(ctx, s, victim, round)
 	}
 	close(stop)
