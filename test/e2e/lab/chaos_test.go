@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -82,7 +83,7 @@ func runOnThreeNodes(t *testing.T, scenario string, flags ...string) chaos.Resul
 		"chaos", scenario, "--seed=1", "--cores=0", "--edges=0", "--both=3", "--settle=2m", "--slack=2m",
 		"--report", dir,
 	}
-	p := testkit.Start(t, append(args, flags...)...)
+	p := startInOwnNetwork(t, append(args, flags...))
 	p.WaitWithin(2 * testkit.LongTimeout)
 	t.Log(p.Output())
 	result := readReport(t, dir).Results[0]
@@ -99,6 +100,17 @@ func runOnThreeNodes(t *testing.T, scenario string, flags ...string) chaos.Resul
 		}
 	}
 	return result
+}
+
+// startInOwnNetwork starts muster in a new network namespace, if it runs as root. A scenario then adds an interface,
+// and Chromium, which other tests run at the same time, aborts all requests whenever the host's addresses change.
+func startInOwnNetwork(t *testing.T, args []string) *testkit.Process {
+	t.Helper()
+	if os.Geteuid() != 0 {
+		return testkit.Start(t, args...)
+	}
+	unshare := []string{"--net", "sh", "-c", `ip link set lo up && exec "$0" "$@"`, testkit.Binary(t)}
+	return testkit.StartCommand(t, exec.Command("unshare", append(unshare, args...)...))
 }
 
 // requireExamined requires that each of the checkers has examined at least the given number of cases.
