@@ -112,3 +112,18 @@ func TestTicketFollowsTheSessionsAcrossAFailover(t *testing.T) {
 		})
 	}
 }
+
+func TestFailoversDoNotProlongATicket(t *testing.T) {
+	inQueue(t, false, func(e *testEdge, _ *cluster, d *disk, want func(string)) {
+		pass(5 * time.Second)
+		e.detach("ann", "ann", 1, link.Cause_NODE_LOST)
+		for range 2 {
+			pass(25 * time.Second)
+			d.lose(shardOf("ann"), true)
+		}
+		pass(8 * time.Second)
+		want("waitingdisconnected")
+		pass(10 * time.Second)
+		want("none")
+	})
+}

@@ -85,7 +85,10 @@ func (h *host) checkAttendee(k core.Key, _ bool, _ []presence.Record, now time.T
 }
 
 func (h *host) checkAttendees(now time.Time) (busy bool) {
-	for k := range h.attendees {
+	for k, a := range h.attendees {
+		if _, inGrace := h.users.Connection(k); inGrace { // presence knows the deadline, even from an earlier term
+			a.presumed = time.Time{}
+		}
 		h.checkAttendee(k, false, nil, now)
 	}
 	return len(h.attendees) > 0
