@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/coder/websocket"
+
 	"muster/clients/wire"
 )
 
@@ -63,6 +65,30 @@ func TestWhatRemainsAfterEachEnding(t *testing.T) {
 			p.end()
 		})
 	}
+}
+
+func TestCloseSendsACloseFrame(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), currentServer)
+		c.Close()
+		p.end()
+		if websocket.CloseStatus(p.err) != websocket.StatusGoingAway {
+			t.Errorf("the socket ended with %v, want the close code 1001", p.err)
+		}
+	})
+}
+
+func TestCloseDoesNotWaitForADeadServer(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		srv.stall = true
+		c, p, _ := srv.dial(srv.options(), currentServer)
+		defer close(p.freed)
+		began := time.Now()
+		c.Close()
+		if took := time.Since(began); took > time.Second {
+			t.Errorf("Close took %v", took)
+		}
+	})
 }
 
 func TestAnotherUsersTokenIsNeverSent(t *testing.T) {

@@ -41,6 +41,7 @@ type peer struct {
 	in chan []byte // closed at the end of the socket
 
 	freed chan struct{} // closed to end a peer that has stalled
+	err   error         // why the socket has ended, once in is closed
 }
 
 func bubble(t *testing.T, f func(t *testing.T, srv *server)) {
@@ -88,12 +89,13 @@ func (srv *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	ws.SetReadLimit(wire.MaxFrame)
-	p := &peer{srv.t, ws, make(chan []byte, 1024), make(chan struct{})}
+	p := &peer{t: srv.t, ws: ws, in: make(chan []byte, 1024), freed: make(chan struct{})}
 	srv.accept <- p
 	defer close(p.in)
 	for {
 		_, frame, err := ws.Read(context.Background())
 		if err != nil {
+			p.err = err
 			return
 		}
 		var cmd wire.Command

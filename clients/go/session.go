@@ -180,8 +180,7 @@ func (c *Client) pause(wait time.Duration, old *socket) bool {
 
 func (c *Client) abandon(old *socket) *socket {
 	if old != nil {
-		old.drop(ErrClosed)
-		<-old.done
+		old.goAway()
 		c.retireSocket(old)
 	}
 	return nil

@@ -128,6 +128,18 @@ func (c *Client) dial(ctx context.Context) (*socket, error) {
 // drop closes the socket immediately with the given cause.
 func (s *socket) drop(cause error) { s.cancel(cause) }
 
+// goAwayTimeout is how long a closing client waits for the server to answer its close frame.
+const goAwayTimeout = 200 * time.Millisecond
+
+// goAway closes the socket with a close frame, and waits until it has ended. Without the frame, the server would take
+// many clients that close together for a failed proxy.
+func (s *socket) goAway() {
+	defer time.AfterFunc(goAwayTimeout, func() { s.drop(ErrClosed) }).Stop()
+	_ = s.conn.Close(websocket.StatusGoingAway, "")
+	s.drop(ErrClosed)
+	<-s.done
+}
+
 // end fails all pending calls and closes done.
 func (s *socket) end() {
 	s.mu.Lock()
