@@ -32,7 +32,7 @@ func (v *View) Survival() Survival {
 	return result
 }
 
-// String returns the words that follow "the cluster survives the loss of".
+// String names the failures that the cluster survives.
 func (s Survival) String() string {
 	var nodes string
 	switch {

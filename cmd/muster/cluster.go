@@ -111,8 +111,14 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 }
 
 func printSurvival(out io.Writer, doc node.ClusterDoc) {
-	if doc.Survives.Summary != "" { // 0.5 does not report it
-		fmt.Fprintln(out, "right now, the cluster survives the loss of", doc.Survives.Summary)
+	switch survives := doc.Survives; {
+	case survives.Summary == "": // 0.5 does not report it
+	case survives.Nodes < 0:
+		fmt.Fprintln(out, "right now, part of the cluster is unavailable")
+	case survives.Nodes == 0:
+		fmt.Fprintln(out, "right now, the cluster may not survive the loss of a core node")
+	default:
+		fmt.Fprintln(out, "right now, the cluster survives the loss of", survives.Summary)
 	}
 	if doc.CopiesProblem != "" {
 		fmt.Fprintln(out, doc.CopiesProblem)

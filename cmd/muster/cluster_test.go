@@ -155,3 +155,13 @@ func TestClusterSaysWhatItSurvives(t *testing.T) {
 		}
 	}
 }
+
+func TestClusterWarnsWhenItSurvivesNothing(t *testing.T) {
+	for nodes, want := range map[int]string{0: "may not survive the loss of a core node", -1: "is unavailable"} {
+		var out strings.Builder
+		printSurvival(&out, node.ClusterDoc{Survives: node.SurvivalDoc{Nodes: nodes, Summary: "no node"}})
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("with %d nodes to spare, the output lacks %q:\n%s", nodes, want, &out)
+		}
+	}
+}

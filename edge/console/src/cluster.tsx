@@ -90,7 +90,7 @@ function Summary({ cluster, now }: { cluster: Cluster; now: Interval[] }) {
         [`Shards with ${copies} live voters`]: cluster.nodes.length > 1 && (
           <Part are={cluster.shards.filter((s) => s.live.length >= copies).length} of={cluster.shards.length} />
         ),
-        "Survives the loss of": cluster.nodes.length > 1 && survives && (
+        "Can afford to lose": cluster.nodes.length > 1 && survives && (
           <span class={survives.nodes < (copies - 1) / 2 ? "short" : undefined}>{survives.summary}</span>
         ),
         "Last good backup": cluster.backup && <LastBackup {...cluster.backup} />,
