@@ -8512,6 +8512,7 @@ var Stream = class {
 	#url;
 	#token;
 	#key = "";
+	#owesNotice = false;
 	#lines = [];
 	#frames = 0;
 	#posting = null;
@@ -8527,7 +8528,12 @@ var Stream = class {
 	}
 	/** Closes the stream after the pending commands, such as `bye`, have been sent, as a WebSocket does. */
 	close() {
+		const notifies = this.readyState === 1 && this.#owesNotice;
 		this.readyState = 3;
+		if (notifies) this.#attemptPost("close", {
+			"Muster-Stream": this.#key,
+			"Muster-Frame": "1"
+		});
 		Promise.resolve(this.#posting).then(() => this.#abort.abort());
 	}
 	#end(code, reason = "") {
@@ -8560,7 +8566,12 @@ var Stream = class {
 		const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
 		if (this.readyState === 3) return;
 		if (name === "stream") {
-			[this.#key, this.readyState] = [JSON.parse(data).key, 1];
+			const { key, close_notice } = JSON.parse(data);
+			[this.#key, this.#owesNotice, this.readyState] = [
+				key,
+				Boolean(close_notice),
+				1
+			];
 			this.onopen?.();
 		} else if (name === "close") {
 			const { code, reason } = JSON.parse(data);

@@ -23,6 +23,7 @@ export class Stream implements Socket {
   #url: string;
   #token: () => string;
   #key = "";
+  #owesNotice = false; // the server wants to be told when the client closes the stream
   #lines: string[] = []; // commands that wait for the next POST
   #frames = 0;
   #posting: Promise<void> | null = null;
@@ -43,7 +44,10 @@ export class Stream implements Socket {
   }
   /** Closes the stream after the pending commands, such as `bye`, have been sent, as a WebSocket does. */
   close(): void {
+    const notifies = this.readyState === 1 && this.#owesNotice;
     this.readyState = 3;
+    // Without the notice, many tabs that close together look like a failed proxy. A closing page cannot wait or retry.
+    if (notifies) void this.#attemptPost("close", { "Muster-Stream": this.#key, "Muster-Frame": "1" });
     void Promise.resolve(this.#posting).then(() => this.#abort.abort());
   }
   #end(code: number, reason = ""): void {
@@ -71,7 +75,8 @@ export class Stream implements Socket {
     const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
     if (this.readyState === 3) return;
     if (name === "stream") {
-      [this.#key, this.readyState] = [JSON.parse(data).key, 1];
+      const { key, close_notice } = JSON.parse(data);
+      [this.#key, this.#owesNotice, this.readyState] = [key, Boolean(close_notice), 1];
       this.onopen?.();
     } else if (name === "close") {
       const { code, reason } = JSON.parse(data);

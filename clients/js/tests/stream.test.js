@@ -5,8 +5,9 @@ import { Socket, client, pass, turn, welcome } from "./harness.js";
 
 /** A server of streams. posts has what it was sent; answer says what a POST is answered. */
 function server(t) {
-  const s = { streams: [], posts: [], down: false, answer: () => ({ status: 204 }) };
-  t.mock.method(globalThis, "fetch", async (url, { method, headers, body, signal }) => {
+  const s = { streams: [], posts: [], notices: [], offers: "", down: false, answer: () => ({ status: 204 }) };
+  t.mock.method(globalThis, "fetch", async (url, { method, headers, body, signal, keepalive }) => {
+    if (body === "close") return (s.notices.push({ keepalive, key: headers["Muster-Stream"] }), { status: 204 });
     if (method === "POST") {
       const lines = body.split("\n").map((line) => JSON.parse(line));
       s.posts.push({ url, number: +headers["Muster-Frame"], headers, lines });
@@ -20,7 +21,7 @@ function server(t) {
       while (!stream.parts.length) await new Promise((more) => (stream.more = more));
       return { value: Uint8Array.from(stream.parts.splice(0, 7)) }; // lines and characters are cut
     };
-    void stream.write(`event: stream\ndata: {"key":"k${s.streams.length}"}\n\n`);
+    void stream.write(`event: stream\ndata: {"key":"k${s.streams.length}"${s.offers}}\n\n`);
     return { ok: true, body: { getReader: () => ({ read }) } };
   });
   s.say = (message) => s.streams.at(-1).write(`data: ${JSON.stringify(message)}\n\n`);
@@ -90,6 +91,18 @@ test("a goodbye is posted before the stream ends", async (t) => {
   m.bye();
   await settle();
   assert.deepEqual([s.posts.at(-1).lines.at(-1), ended, s.streams[0].signal.aborted], [{ bye: {} }, false, true]);
+});
+
+test("closing a stream posts a notice at once, if the server wants one", async (t) => {
+  const s = server(t);
+  (await streaming(s, "sse")).close();
+  s.offers = `,"close_notice":true`;
+  const m = await streaming(s, "sse");
+  s.answer = () => new Promise(() => {});
+  m.call("ping", {}).catch(() => {});
+  await settle();
+  m.close();
+  assert.deepEqual(s.notices, [{ keepalive: true, key: "k2" }]);
 });
 
 test("a close event and a refused token end it as they end a socket", async (t) => {

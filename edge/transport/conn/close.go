@@ -20,8 +20,8 @@ type CloseReason struct {
 	Retry time.Duration  // how long the client should wait before it reconnects
 	Cause link.Cause     // for the core node, which derives the session's grace period from it
 
-	// Broken means that the network may have ended the socket: it fell silent, or its WebSocket ended without a close
-	// frame. The end of a stream of server-sent events does not count, because closing a tab looks the same.
+	// Broken means that the network may have ended the socket: it fell silent, or ended without a close frame or a
+	// stream's closeNotice.
 	Broken bool
 }
 
@@ -83,8 +83,12 @@ func (s *Socket) Lost(err error) {
 	if s.speaker == nil && websocket.CloseStatus(err) == websocket.StatusNormalClosure {
 		cause = link.Cause_BYE
 	}
+	s.endLost(CloseReason{Cause: cause, Broken: s.IsWebSocket() && websocket.CloseStatus(err) == -1})
+}
+
+func (s *Socket) endLost(why CloseReason) {
 	if from, ok := s.Advance(closing); ok {
-		s.reportEnd(from, CloseReason{Cause: cause, Broken: s.IsWebSocket() && websocket.CloseStatus(err) == -1})
+		s.reportEnd(from, why)
 	}
 	s.shutDownReader()
 }

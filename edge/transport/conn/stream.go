@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 	"unicode/utf8"
 
 	"github.com/coder/websocket"
@@ -28,6 +29,13 @@ const (
 	FrameHeader  = "Muster-Frame"  // the frame's sequence number
 )
 
+// A stream that its client closes looks like one whose proxy has died. A client that asks for beats therefore posts
+// closeNotice before it closes, and the end of its stream waits up to closeNoticeWait for that.
+const (
+	closeNotice     = "close"
+	closeNoticeWait = time.Second
+)
+
 // stream is the transport of a socket whose frames leave as server-sent events and arrive as POST requests. The layers
 // above cannot tell it from a WebSocket.
 type stream struct {
@@ -36,6 +44,8 @@ type stream struct {
 
 	reading  sync.Mutex // its holder acts as the socket's reading goroutine
 	received uint64     // the number of frames so far
+
+	closedByClient chan struct{} // has a value once closeNotice has arrived
 }
 
 // Write receives whole frames, because the sequencer never splits them for a connection without a descriptor.
@@ -85,7 +95,7 @@ func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request) *wire.Erro
 		return wire.CodeNotAvailable.Error("streams need HTTP/1.1", 0)
 	}
 	srv.limitSendBuffer(nc)
-	t := &stream{Conn: nc, secret: rand.Text()}
+	t := &stream{Conn: nc, secret: rand.Text(), closedByClient: make(chan struct{}, 1)}
 	s.nc.Conn = t
 	t.reading.Lock() // a connect pauses the socket too, and would lose its reply to the Resume below
 	defer t.reading.Unlock()
@@ -98,10 +108,24 @@ func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request) *wire.Erro
 	nc.Write(streamPreamble(h, fmt.Sprintf("%d.%s.%s", s.ID, t.secret, url.QueryEscape(srv.cfg.Node))))
 	s.Resume()
 	go func() {
-		_, err := nc.Read(make([]byte, 1)) // the client sends nothing, so this returns when it disconnects
-		s.Lost(err)
+		_, _ = nc.Read(make([]byte, 1)) // the client sends nothing, so this returns when it disconnects
+		s.endLost(CloseReason{Cause: link.Cause_GONE, Broken: t.isBroken(s)})
 	}()
 	return nil
+}
+
+// isBroken reports whether a stream has ended without the notice that its client owes.
+func (t *stream) isBroken(s *Socket) bool {
+	if !s.Is(wantsBeats) || s.Closing() {
+		return false
+	}
+	select {
+	case <-t.closedByClient:
+		return false
+	case <-time.After(closeNoticeWait):
+	case <-s.server.done:
+	}
+	return true
 }
 
 // streamPreamble returns the response header and the first event, which carries the stream's key.
@@ -109,7 +133,7 @@ func streamPreamble(h http.Header, key string) []byte {
 	b := bytes.NewBufferString("HTTP/1.1 200 OK\r\nConnection: close\r\n")
 	h.Write(b)
 	io.WriteString(b, "\r\nevent: stream\ndata: ")
-	json.NewEncoder(b).Encode(map[string]string{"key": key})
+	json.NewEncoder(b).Encode(map[string]any{"key": key, "close_notice": true})
 	return append(b.Bytes(), '\n')
 }
 
@@ -146,6 +170,11 @@ func (srv *Server) ReceivePost(m *link.Post) *link.Answer {
 	switch {
 	case s.User != nil && s.User.Key != UserKey{m.App, m.User}:
 		return &link.Answer{Code: link.Code_DENIED, Message: "the stream belongs to another user"}
+	case string(m.Frame) == closeNotice: // in any order: a closing page cannot wait for its turn
+		select {
+		case t.closedByClient <- struct{}{}:
+		default:
+		}
 	case m.Number <= t.received:
 	case s.Closing():
 		return ended
