@@ -20,8 +20,9 @@ const (
 	quickSpares      = 3                      // each later spare gets twice as long to open as the one before
 	beatSlack        = 500 * time.Millisecond // how late a beat may be
 
-	// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
-	crowdOpenTime = 6 * time.Second
+	// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes. Their
+	// first spare gets this long to open, which soon gives up on a frozen proxy, and each later one twice as long.
+	crowdOpenTime = 3 * time.Second
 )
 
 // patience is what a client has learned about its network. It outlives the sockets.
@@ -73,7 +74,7 @@ type stall struct {
 
 	beatTimer *time.Timer   // nil if the server sends no beats
 	beatWait  time.Duration // after which a beat is late
-	beatLate  bool          // one is
+	crowdWait time.Duration // for the next spare to open; 0 until a beat is late
 
 	ctx context.Context // set once a probe is late; ends when data arrives or the socket dies
 	end context.CancelFunc
@@ -120,7 +121,7 @@ func (s *socket) pingCommand() *wire.Command {
 func (s *socket) handleLateBeat() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.stall.beatLate = true
+	s.stall.crowdWait = crowdOpenTime
 	if !s.stall.probing {
 		s.stall.schedule(0)
 	}
@@ -131,7 +132,7 @@ func (s *socket) recordLife() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := &s.stall
-	st.probing, st.beatLate = false, false
+	st.probing, st.crowdWait = false, 0
 	if st.ctx != nil {
 		st.end()
 		st.ctx = nil
@@ -193,7 +194,7 @@ func (c *Client) openSpare(old *socket) *socket {
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
 	for n := 1; ctx.Err() == nil && !c.isLeaving(); n++ {
-		deadline := time.Now().Add(old.timeToOpen() << max(n-quickSpares, 0))
+		deadline := time.Now().Add(old.timeToOpen(n))
 		attempt, stop := context.WithDeadline(ctx, deadline)
 		spare, err := c.dial(attempt)
 		stop()
@@ -207,15 +208,14 @@ func (c *Client) openSpare(old *socket) *socket {
 	return nil
 }
 
-// timeToOpen returns how long a spare may take to open. It may be routed to the dead node, so it gets less than
+// timeToOpen returns how long the nth spare may take to open. It may be routed to the dead node, so it gets less than
 // Options.Timeout.
-func (s *socket) timeToOpen() time.Duration {
+func (s *socket) timeToOpen(n int) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.stall.beatLate {
-		return max(2*s.patience.current(), crowdOpenTime)
-	}
-	return 2 * s.patience.current()
+	wait := max(2*s.patience.current()<<max(n-quickSpares, 0), s.stall.crowdWait)
+	s.stall.crowdWait *= 2
+	return wait
 }
 
 // progressReader reads a frame, and counts each part of a large one as a sign of life.

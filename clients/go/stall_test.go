@@ -145,8 +145,9 @@ func TestLargeFramesOnAThinLine(t *testing.T) {
 }
 
 func TestMissingBeatMovesTheSession(t *testing.T) {
-	// In a crowd, a handshake can take 4 s, and must not be abandoned.
-	for handshake, within := range map[time.Duration]time.Duration{0: 3500, 4 * time.Second: 7500} {
+	// In a crowd, handshakes are slow. One of 5 s is abandoned only once.
+	limits := map[time.Duration]time.Duration{0: 3500, 2 * time.Second: 5500, 5 * time.Second: 11500}
+	for handshake, within := range limits {
 		withBeatRig(t, func(t *testing.T, r *stallRig) {
 			r.delay.Store(int64(handshake))
 			for range 5 {
@@ -163,6 +164,17 @@ func TestMissingBeatMovesTheSession(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestListenerAbandonsASpareAtAFrozenProxy(t *testing.T) {
+	withBeatRig(t, func(t *testing.T, r *stallRig) {
+		r.hangs.Store(1)
+		began := time.Now()
+		r.srv.next(`,"resumed":true,"done":true`)
+		if took := time.Since(began); took > 6500*time.Millisecond {
+			t.Errorf("the session moved after %v", took)
+		}
+	})
 }
 
 func TestBackgroundClientExpectsNoBeats(t *testing.T) {

@@ -41,12 +41,13 @@ static class Stalls {
 		Want.Equal($"{sim.All("ping").Count} {sim.Sockets.Count} {spare.Sent.Count} {spare.Closed}", "1 1 0 True");
 	}
 
-	public static void AnAnnouncedFrameGetsTimeAndASpareSixSeconds() {
+	public static void AnAnnouncedFrameGetsTimeAndEachSpareTwiceAsLong() {
 		var sim = new Sim().Connected(more: ",'beat_ms':2000");
 		sim.SparesHang = true;
 		sim.Push("'beat':{'next_bytes':40000}");
 		Want.Between(sim.Until(() => sim.Sockets.Count == 2), 13250, 13350);
-		Want.Between(sim.Until(() => sim.Sockets.Count == 3), 6000, 6050);
+		Want.Between(sim.Until(() => sim.Sockets.Count == 3), 3000, 3050);
+		Want.Between(sim.Until(() => sim.Sockets.Count == 4), 6000, 6050);
 	}
 
 	public static void AGameInTheBackgroundExpectsNoBeats() {

@@ -33,6 +33,17 @@ void main() {
     expect([sim.sockets.length, sim.sent('connect').length], [2, 2]);
   });
 
+  simTest('a listener abandons a spare after three seconds, and gives the next twice as long', (sim) async {
+    sim.beatMs = 2000;
+    await sim.connected();
+    sim.socket.isDead = true;
+    sim.openMs = 5000;
+    await sim.elapse(6500);
+    expect([sim.sockets.length, sim.sent('connect').length], [3, 1]);
+    await sim.elapse(5000);
+    expect([sim.sockets.length, sim.sent('connect').length], [3, 2]);
+  });
+
   simTest('an app expects beats only in the foreground', (sim) async {
     sim.beatMs = 2000;
     final client = await sim.connected();

@@ -5362,7 +5362,7 @@ const HALF_LIFE_MS = 6e4;
 const AFTER_MOVE_MS = 1e4;
 const QUICK_SPARES = 3;
 const BEAT_SLACK_MS = 500;
-const CROWD_OPEN_MS = 6e3;
+const CROWD_OPEN_MS = 3e3;
 const since = (time) => Math.abs(Date.now() - time);
 /** @internal What a client has learned about its network. It outlives the sockets. */
 var Patience = class {
@@ -5397,7 +5397,7 @@ var Stall = class {
 	#probes = 0;
 	#spares = 0;
 	#probing = false;
-	#beatLate = false;
+	#crowdMs = 0;
 	constructor(patience, socket) {
 		this.#patience = patience;
 		this.#socket = socket;
@@ -5413,8 +5413,8 @@ var Stall = class {
 	stop() {
 		clearTimeout(this.#timer);
 		clearTimeout(this.#beatTimer);
-		this.#spares = 0;
-		this.#probing = this.#beatLate = false;
+		this.#spares = this.#crowdMs = 0;
+		this.#probing = false;
 	}
 	/** Ends the silence. If replies or beats are still owed, a new one begins. */
 	reset(owed) {
@@ -5426,7 +5426,7 @@ var Stall = class {
 	}
 	#missBeat() {
 		if (!this.#socket.beatMs()) return;
-		this.#beatLate = true;
+		this.#crowdMs = CROWD_OPEN_MS;
 		if (!this.#probing) this.#probe();
 	}
 	#probe() {
@@ -5439,8 +5439,9 @@ var Stall = class {
 	}
 	#openSpare() {
 		this.#spares++;
-		const wait = Math.max(2 * this.#patience.ms, this.#beatLate ? CROWD_OPEN_MS : 0);
-		this.#timer = setTimeout(() => this.#openSpare(), wait * 2 ** Math.max(this.#spares - QUICK_SPARES, 0));
+		const wait = 2 * this.#patience.ms * 2 ** Math.max(this.#spares - QUICK_SPARES, 0);
+		this.#timer = setTimeout(() => this.#openSpare(), Math.max(wait, this.#crowdMs));
+		this.#crowdMs *= 2;
 		this.#socket.openSpare();
 	}
 };

@@ -6,8 +6,9 @@ const HALF_LIFE_MS = 60_000;
 const AFTER_MOVE_MS = 10_000;
 const QUICK_SPARES = 3; // each later spare gets twice as long to open as the one before
 const BEAT_SLACK_MS = 500; // how late a beat may be
-// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
-const CROWD_OPEN_MS = 6_000;
+// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes. Their
+// first spare gets this long to open, which soon gives up on a frozen proxy, and each later one twice as long.
+const CROWD_OPEN_MS = 3_000;
 /** @internal The speed of the thinnest line that the client allows for. */
 export const BYTES_PER_MS = 4;
 
@@ -57,7 +58,7 @@ export class Stall {
   #probes = 0; // since the last command
   #spares = 0; // since the last data
   #probing = false; // nothing has arrived since the last probe
-  #beatLate = false;
+  #crowdMs = 0; // for the next spare to open; 0 until a beat is late
 
   constructor(patience: Patience, socket: Watched) {
     this.#patience = patience;
@@ -74,8 +75,8 @@ export class Stall {
   stop(): void {
     clearTimeout(this.#timer);
     clearTimeout(this.#beatTimer);
-    this.#spares = 0;
-    this.#probing = this.#beatLate = false;
+    this.#spares = this.#crowdMs = 0;
+    this.#probing = false;
   }
   /** Ends the silence. If replies or beats are still owed, a new one begins. */
   reset(owed: boolean): void {
@@ -88,7 +89,7 @@ export class Stall {
 
   #missBeat(): void {
     if (!this.#socket.beatMs()) return; // the client has gone into the background
-    this.#beatLate = true;
+    this.#crowdMs = CROWD_OPEN_MS;
     if (!this.#probing) this.#probe();
   }
   #probe(): void {
@@ -101,8 +102,9 @@ export class Stall {
   }
   #openSpare(): void {
     this.#spares++;
-    const wait = Math.max(2 * this.#patience.ms, this.#beatLate ? CROWD_OPEN_MS : 0);
-    this.#timer = setTimeout(() => this.#openSpare(), wait * 2 ** Math.max(this.#spares - QUICK_SPARES, 0));
+    const wait = 2 * this.#patience.ms * 2 ** Math.max(this.#spares - QUICK_SPARES, 0);
+    this.#timer = setTimeout(() => this.#openSpare(), Math.max(wait, this.#crowdMs));
+    this.#crowdMs *= 2;
     this.#socket.openSpare();
   }
 }

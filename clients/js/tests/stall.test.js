@@ -108,7 +108,7 @@ test("a refused spare is no error, and causes no fallback to a stream", async (t
 const beat = (socket, fields = {}) => socket.say({ push: { beat: fields } });
 const counts = (socket) => ({ pings: socket.of("ping").length, sockets: Socket.all.length });
 
-test("a listener moves when its beats stop, and gives a slow handshake six seconds", async () => {
+test("a listener moves when its beats stop, and gives each spare twice as long to open", async () => {
   const socket = await up(client({ strict: true }), { beat_ms: 2_000 });
   for (let i = 0; i < 5; i++) {
     await elapse(2_000);
@@ -117,9 +117,11 @@ test("a listener moves when its beats stop, and gives a slow handshake six secon
   assert.deepEqual(socket.sent.slice(1), [{ ping: { beats: true } }]);
   await elapse(3_300);
   assert.deepEqual(counts(socket), { pings: 2, sockets: 2 });
-  await elapse(5_800);
+  await elapse(2_800);
   assert.equal(Socket.all.length, 2);
   await elapse(300);
+  assert.equal(Socket.all.length, 3);
+  await elapse(5_600);
   const [, abandoned, next] = Socket.all;
   assert.deepEqual([abandoned.readyState, next.readyState], [3, 0]);
   next.open();

@@ -38,7 +38,8 @@ namespace Muster.Internal {
 		const int QuickSpares = 3; // each later spare gets twice as long to open as the one before
 		const int BeatSlackMs = 500; // how late a beat may be
 		// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
-		const int CrowdOpenMs = 6000;
+		// Their first spare gets this long to open, which soon gives up on a frozen proxy, and each later one double.
+		const int CrowdOpenMs = 3000;
 
 		readonly Link link;
 		readonly Session session;
@@ -48,6 +49,7 @@ namespace Muster.Internal {
 		bool probing; // nothing has arrived since the last probe
 		int probes; // since the last command
 		int spares; // since the last data
+		long crowdMs; // what the last spare got to open; 0 unless a beat was late
 
 		public Stall(Link link, Session session, Loop loop) {
 			this.link = link;
@@ -67,6 +69,7 @@ namespace Muster.Internal {
 		public void Reset(bool owed) {
 			probing = false;
 			spares = 0;
+			crowdMs = 0;
 			silentSince = loop.Now;
 			due = null;
 			if (owed) due = loop.Now + (session.Patience.Ms << Math.Min(probes, 2)); // a busy node gets fewer probes
@@ -98,8 +101,9 @@ namespace Muster.Internal {
 
 		void OpenSpare() {
 			spares++;
-			var wait = Math.Max(2 * session.Patience.Ms, IsBeatLate ? CrowdOpenMs : 0);
-			due = loop.Now + (wait << Math.Max(spares - QuickSpares, 0));
+			if (IsBeatLate) crowdMs = Math.Max(CrowdOpenMs, 2 * crowdMs);
+			var wait = (2 * session.Patience.Ms) << Math.Max(spares - QuickSpares, 0);
+			due = loop.Now + Math.Max(wait, crowdMs);
 			session.OpenSpare();
 		}
 	}

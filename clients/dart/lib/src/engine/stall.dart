@@ -41,8 +41,9 @@ final class Stall {
 
   static const _quickSpares = 3; // each later spare gets twice as long to open as the one before
   static const _beatSlackMs = 500; // how late a beat may be
-  // The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
-  static const _crowdOpenMs = 6000;
+  // The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes. Their
+  // first spare gets this long to open, which soon gives up on a frozen proxy, and each later one twice as long.
+  static const _crowdOpenMs = 3000;
 
   final Scheduler _scheduler;
   final Patience _patience;
@@ -56,7 +57,7 @@ final class Stall {
   final void Function() openSpare;
   Alarm? _alarm, _beatAlarm;
   bool _isProbing = false; // nothing has arrived since the last probe
-  bool _isBeatLate = false;
+  int _crowdMs = 0; // for the next spare to open; 0 until a beat is late
   int _probes = 0; // since the last command
   int _spares = 0; // since the last data
 
@@ -77,15 +78,15 @@ final class Stall {
   /// Ends the silence. If replies are still [owed], or beats, a new one begins.
   void reset({required bool owed}) {
     _alarm?.cancel();
-    _spares = 0;
-    _isProbing = _isBeatLate = false;
+    _spares = _crowdMs = 0;
+    _isProbing = false;
     expectBeat();
     // A node that is merely busy gets fewer probes.
     _alarm = owed ? _scheduler.after(_patience.ms << min(_probes, 2), _probe) : null;
   }
 
   void _missBeat() {
-    _isBeatLate = true;
+    _crowdMs = _crowdOpenMs;
     if (!_isProbing) _probe();
   }
 
@@ -100,8 +101,9 @@ final class Stall {
 
   void _nextSpare() {
     _spares++;
-    final wait = max(2 * _patience.ms, _isBeatLate ? _crowdOpenMs : 0);
-    _alarm = _scheduler.after(wait << max(_spares - _quickSpares, 0), _nextSpare);
+    final wait = (2 * _patience.ms) << max(_spares - _quickSpares, 0);
+    _alarm = _scheduler.after(max(wait, _crowdMs), _nextSpare);
+    _crowdMs *= 2;
     openSpare();
   }
 }
