@@ -58,7 +58,7 @@ func (v *View) CopiesProblem() string {
 		nodes += size
 	}
 	if nodes < maxCopies {
-		return fmt.Sprintf("five copies need five core nodes that are not draining or lost, and there are %d", nodes)
+		return fmt.Sprintf("five copies need five core nodes that are not draining or lost; the cluster has %d", nodes)
 	}
 	return "five copies would put a majority in one zone; add a core node in a smaller zone"
 }

@@ -193,7 +193,7 @@ func (m *model) expectSurvival(t *testing.T, want string) View {
 
 func TestFiveCopiesSayWhatTheyLack(t *testing.T) {
 	for zones, want := range map[string]struct{ survives, problem string }{
-		"aaa":  {"one node, but not a zone", "there are 4"},
+		"aaa":  {"one node, but not a zone", "the cluster has 4"},
 		"aabc": {"one node, or a zone", "add a core node in a smaller zone"},
 		"aaaa": {"two nodes, but not a zone", ""},
 		"abbc": {"two nodes, or a zone", ""},
