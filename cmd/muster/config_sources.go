@@ -221,3 +221,14 @@ func fromFlags(flags *pflag.FlagSet) (list []typed) {
 	})
 	return list
 }
+
+// repeatedHooks returns a warning for each hook that the command line gives several URLs, although it takes only one.
+func repeatedHooks(flags *pflag.FlagSet) (warnings []string) {
+	flags.Visit(func(f *pflag.Flag) {
+		flag, ok := f.Value.(*settingFlag)
+		if ok && strings.HasSuffix(f.Name, "hook") && len(slices.Compact(slices.Clone(flag.texts))) > 1 {
+			warnings = append(warnings, fmt.Sprintf("--%s takes one URL, so only the last one receives requests", f.Name))
+		}
+	})
+	return warnings
+}

@@ -180,3 +180,20 @@ func TestOneLetterAway(t *testing.T) {
 		}
 	}
 }
+
+func TestSecondHookCausesAWarning(t *testing.T) {
+	for args, want := range map[string]string{
+		"--webhook=https://a --webhook=https://b":       "[--webhook takes one URL",
+		"--check-hook=https://a --check-hook=https://b": "[--check-hook takes one URL",
+		"--webhook=https://a --webhook=https://a":       "[]",
+		"--zone=a --zone=b":                             "[]",
+	} {
+		flags := serveCommand().Flags()
+		if err := flags.Parse(strings.Fields(args)); err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(repeatedHooks(flags)); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %s, want %s", args, got, want)
+		}
+	}
+}

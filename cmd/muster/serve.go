@@ -43,7 +43,7 @@ need a restart. With --dev, SIGHUP stops the server instead, so that closing the
 			if err != nil {
 				return err
 			}
-			for _, doubt := range cfg.doubts(from, environment()) {
+			for _, doubt := range append(cfg.doubts(from, environment()), repeatedHooks(cmd.Flags())...) {
 				newLogger(cfg, cmd.ErrOrStderr()).Warn(doubt)
 			}
 			if printOnly {
