@@ -80,8 +80,8 @@ func TestGuide(t *testing.T) {
 	if len(blocks) != 4 {
 		t.Fatalf("%d blocks", len(blocks))
 	}
-	w := &worker{shard: 12}
-	_, body, err := w.encodeBatch([]*link.Event{
+	w := &worker{shard: 12, limit: maxBatch}
+	r, err := w.encodeRequest([]*link.Event{
 		{Seq: 7, Generation: 1, App: "default", User: "alice", Type: "user.online", At: 1_800_000_000_000, Json: `{"state":"online","since_at":1800000000000}`},
 		{Seq: 8, Generation: 1, App: "default", User: "alice", Type: "user.state", At: 1_800_000_060_000, Json: `{"state":"dnd","since_at":1800000060000,"text":"in a call","emoji":"📞"}`},
 		{Seq: 9, Generation: 1, App: "default", User: "alice", Type: "user.offline", At: 1_800_000_120_000, Json: `{"reason":"explicit","last_seen_at":1800000120000}`},
@@ -93,8 +93,8 @@ func TestGuide(t *testing.T) {
 	if err := json.Unmarshal([]byte(blocks[0][2]), &want); err != nil {
 		t.Fatal(err)
 	}
-	if json.Unmarshal(body, &got); !reflect.DeepEqual(got, want) {
-		t.Errorf("the guide shows\n%s\nsent is\n%s", blocks[0][2], body)
+	if json.Unmarshal(r.body, &got); !reflect.DeepEqual(got, want) {
+		t.Errorf("the guide shows\n%s\nsent is\n%s", blocks[0][2], r.body)
 	}
 	self, err := os.ReadFile("docs_test.go")
 	if err != nil {

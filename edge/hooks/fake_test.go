@@ -15,6 +15,8 @@ import (
 	"muster/actors/link"
 )
 
+type batch = requestBody[Event]
+
 // store is a Source in memory.
 type store struct {
 	mu      sync.Mutex

@@ -27,7 +27,7 @@ type Feed struct {
 	source  Source
 	log     *slog.Logger
 	follow  Follower // if it is set, it replaces source, log and deliver
-	deliver func(w *worker, events []*link.Event, missed *gap) (dead []*link.Event, err error)
+	deliver func(w *worker, events []*link.Event, missed *gap) (outcome, error)
 
 	ctx  context.Context
 	stop context.CancelFunc
@@ -41,11 +41,12 @@ type Feed struct {
 // is done. It reports whether any of the events was relevant to it.
 func NewFeed(source Source, log *slog.Logger, take func(ctx context.Context, events []*link.Event) bool) *Feed {
 	f := newFeed(source, log)
-	f.deliver = func(w *worker, events []*link.Event, _ *gap) ([]*link.Event, error) {
+	f.deliver = func(w *worker, events []*link.Event, _ *gap) (outcome, error) {
+		all := outcome{finished: len(events)}
 		if !take(w.ctx, events) && w.ctx.Err() == nil {
-			return nil, errSkipped
+			return all, errSkipped
 		}
-		return nil, w.ctx.Err()
+		return all, w.ctx.Err()
 	}
 	return f
 }
@@ -81,7 +82,7 @@ func (f *Feed) Opened(shard uint32, term, _ uint64, _ int64) {
 		}
 		old.cancel()
 	}
-	w := &worker{feed: f, shard: shard, term: term}
+	w := &worker{feed: f, shard: shard, term: term, limit: maxBatch}
 	w.newEvents, w.rewinds, w.done = make(chan struct{}, 1), make(chan rewind), make(chan struct{})
 	w.ctx, w.cancel = context.WithCancel(f.ctx)
 	f.workers[shard] = w

@@ -15,7 +15,6 @@ type metrics struct {
 	events   *prometheus.CounterVec
 	requests *prometheus.CounterVec
 	seconds  prometheus.Histogram
-	failing  prometheus.Gauge
 }
 
 func newMetrics(r prometheus.Registerer, d *Dispatcher) (*metrics, error) {
@@ -31,10 +30,13 @@ func newMetrics(r prometheus.Registerer, d *Dispatcher) (*metrics, error) {
 			Name: "muster_hooks_request_seconds", Help: "Duration of webhook requests.",
 			Buckets: []float64{.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10},
 		}),
-		failing: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "muster_hooks_failing", Help: "Shards whose webhook batch is being retried.",
-		}),
 	}
+	failing := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "muster_hooks_failing", Help: "Shards whose webhook batch is being retried.",
+	}, func() float64 {
+		shards, _ := d.Failures()
+		return float64(shards)
+	})
 	lag := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "muster_hooks_lag_seconds", Help: "Age of the oldest undelivered webhook event.",
 	}, d.Lag)
@@ -44,7 +46,7 @@ func newMetrics(r prometheus.Registerer, d *Dispatcher) (*metrics, error) {
 	if r == nil {
 		return m, nil
 	}
-	for _, c := range []prometheus.Collector{m.events, m.requests, m.seconds, m.failing, lag} {
+	for _, c := range []prometheus.Collector{m.events, m.requests, m.seconds, failing, lag} {
 		if err := r.Register(c); err != nil {
 			m.unregister()
 			return nil, err

@@ -2,12 +2,8 @@ package hooks
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"math/rand/v2"
-	"net/http"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -26,9 +22,17 @@ type worker struct {
 	rewinds   chan rewind
 	done      chan struct{}
 
-	cursor uint64
-	sent   time.Time    // when the last batch was sent
-	oldest atomic.Int64 // Unix ms of the oldest undelivered event, or 0
+	cursor  uint64
+	limit   int                    // of the events in the next request
+	sent    time.Time              // when the last batch was sent, unless events were left over
+	oldest  atomic.Int64           // Unix ms of the oldest undelivered event, or 0
+	failure atomic.Pointer[string] // why the current batch has failed; nil if it has not
+}
+
+// outcome is the result of delivering some events.
+type outcome struct {
+	finished int           // how many of the first events need no further delivery
+	dead     []*link.Event // those of them that become dead letters
 }
 
 // rewind is a request to move the cursor back.
@@ -94,18 +98,21 @@ func (w *worker) deliverNextBatch() error {
 			return err
 		}
 	}
-	dead, err := w.feed.deliver(w, events, missed)
-	w.sent = time.Now()
-	last := events[len(events)-1].Seq
-	switch {
-	case errors.Is(err, errSkipped) && last/maxSkipped == w.cursor/maxSkipped:
-		w.cursor = last
-		return nil
-	case err != nil && !errors.Is(err, errSkipped):
+	result, err := w.feed.deliver(w, events, missed)
+	if err != nil && !errors.Is(err, errSkipped) {
 		return err
 	}
-	err = w.feed.source.SetHookCursor(w.shard, last, dead)
-	if err == nil || len(dead) == 0 {
+	w.sent = time.Now()
+	if result.finished < len(events) {
+		w.sent = time.Time{}
+	}
+	last := events[result.finished-1].Seq
+	if errors.Is(err, errSkipped) && last/maxSkipped == w.cursor/maxSkipped {
+		w.cursor = last
+		return nil
+	}
+	err = w.feed.source.SetHookCursor(w.shard, last, result.dead)
+	if err == nil || len(result.dead) == 0 {
 		w.cursor = last // even if the write failed: only the next leader repeats delivered events
 	}
 	return err
@@ -162,118 +169,6 @@ func (w *worker) rewind(seq uint64) error {
 	}
 	w.cursor = seq
 	return nil
-}
-
-// Event is an event as the webhook receives it.
-type Event struct {
-	EventID string          `json:"event_id"` // shard, generation and seq; never changes
-	Type    string          `json:"type"`
-	App     string          `json:"app"`
-	User    string          `json:"user"`
-	At      int64           `json:"at"` // Unix ms
-	Seq     uint64          `json:"seq"`
-	Data    json.RawMessage `json:"data,omitempty"`
-}
-
-// batch is the body of a request.
-type batch struct {
-	Events []Event `json:"events"`
-	Shard  uint32  `json:"shard"`
-	Missed *gap    `json:"missed,omitempty"`
-}
-
-// encodeBatch returns the body of a request and its webhook ID, which is the same for each retry.
-func (w *worker) encodeBatch(events []*link.Event, missed *gap) (id string, body []byte, err error) {
-	b := batch{Shard: w.shard, Missed: missed, Events: make([]Event, len(events))}
-	for i, e := range events {
-		b.Events[i] = Event{
-			EventID: fmt.Sprintf("%d-%d-%d", w.shard, e.Generation, e.Seq), Type: e.Type, App: e.App, User: e.User, At: e.At, Seq: e.Seq,
-		}
-		if e.Json != "" {
-			b.Events[i].Data = json.RawMessage(e.Json)
-		}
-	}
-	body, err = json.Marshal(&b)
-	return fmt.Sprintf("%s_%d", b.Events[0].EventID, events[len(events)-1].Seq), body, err
-}
-
-// sendBatch retries a batch until the receiver accepts it. If it fails for too long, sendBatch returns it as dead
-// letters.
-func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (dead []*link.Event, err error) {
-	m, log := d.metrics, d.cfg.Log
-	id, body, err := w.encodeBatch(events, missed)
-	if err != nil {
-		log.Error("webhook: events with invalid JSON become dead letters", "shard", w.shard, "id", id, "error", err)
-		m.events.WithLabelValues("dead").Add(float64(len(events)))
-		return events, nil
-	}
-	newest := time.UnixMilli(events[len(events)-1].At)
-	var failingSince time.Time // when the first failed attempt began
-	defer func() {
-		if !failingSince.IsZero() {
-			m.failing.Dec()
-		}
-	}()
-	for try := 1; ; try++ {
-		began := time.Now()
-		retryAfter, err := d.sender.post(w.ctx, id, body, nil, 0)
-		m.observeRequest(err, time.Since(began))
-		if err == nil {
-			m.events.WithLabelValues("delivered").Add(float64(len(events)))
-			if !failingSince.IsZero() {
-				log.Info("webhook: delivery recovered", "shard", w.shard, "tries", try)
-			}
-			return nil, nil
-		}
-		if w.ctx.Err() != nil {
-			return nil, w.ctx.Err()
-		}
-		answer := (*statusError)(nil)
-		gone := errors.As(err, &answer) && answer.status == http.StatusGone
-		held := IsBackingOff(err)
-		if failingSince.IsZero() {
-			failingSince = began
-			m.failing.Inc()
-			if !held && !gone {
-				log.Warn("webhook: delivery failed; retrying", "shard", w.shard, "events", len(events), "error", err)
-			}
-		}
-		if gone && !held {
-			log.Error("webhook: the receiver returned 410 Gone; delivery is paused until a restart, SIGHUP or a replay", "error", err)
-		}
-		if !gone && d.sender.now().Sub(newest) >= giveUpAfter && time.Since(failingSince) >= minRetryTime {
-			log.Error("webhook: delivery abandoned; see /v1/events/dead", "shard", w.shard, "events", len(events), "tries", try, "error", err)
-			m.events.WithLabelValues("dead").Add(float64(len(events)))
-			return events, nil
-		}
-		switch {
-		case !held:
-			retryAfter = max(BackOff(try), min(retryAfter, giveUpAfter))
-		case try > 1: // this batch has itself failed, so let another one be the probe
-			retryAfter += firstPause
-			fallthrough
-		default:
-			try--
-		}
-		if err := w.wait(retryAfter, held); err != nil { // if it wakes early, the gate still blocks the request
-			return nil, err
-		}
-		w.reloadEvents(events)
-		if _, current, err := w.encodeBatch(events, missed); err == nil {
-			body = current
-		}
-	}
-}
-
-// reloadEvents replaces the events of a batch with their stored form, because an erasure or a deletion may have changed
-// that while the batch was being retried. An event that can no longer be read stays as it is.
-func (w *worker) reloadEvents(batch []*link.Event) {
-	stored, _, _ := w.feed.source.ReadEvents(w.shard, batch[0].Seq-1, len(batch))
-	for _, e := range stored {
-		if i := slices.IndexFunc(batch, func(old *link.Event) bool { return old.Seq == e.Seq }); i >= 0 {
-			batch[i] = e
-		}
-	}
 }
 
 // BackOff returns a random delay to wait after the nth failure, counted from 1. The upper bound starts at 100 ms and

@@ -36,7 +36,8 @@ type WebhookConfig struct {
 }
 
 // Webhook sends the backend the channel events of the shards that this node leads. Each channel's events arrive in
-// order. An event is delivered at least once, unless delivery still fails when the event is five minutes old.
+// order. An event is delivered at least once, unless it is too large for the receiver, or delivery still fails when the
+// event is five minutes old.
 type Webhook struct {
 	*hooks.Feed
 	cfg    WebhookConfig
@@ -74,26 +75,44 @@ func (w *Webhook) deliver(ctx context.Context, events []*link.Event) bool {
 			list, newest = append(list, e.Json), e.At
 		}
 	}
-	body := fmt.Sprintf(`{"time_ms":%d,"events":[%s]}`, newest, strings.Join(list, ","))
-	for try := 1; list != nil && ctx.Err() == nil; try++ {
-		switch err := w.post(ctx, body); {
+	relevant := list != nil
+	for len(list) > 0 && ctx.Err() == nil {
+		list = list[w.sendFirst(ctx, list, newest):]
+	}
+	return relevant
+}
+
+// sendFirst retries the first of some events, and returns how many it has delivered or dropped.
+func (w *Webhook) sendFirst(ctx context.Context, events []string, newest int64) int {
+	n := hooks.FitBatch(events)
+	for try := 1; ctx.Err() == nil; try++ {
+		body := fmt.Sprintf(`{"time_ms":%d,"events":[%s]}`, newest, strings.Join(events[:n], ","))
+		err := w.post(ctx, body)
+		switch {
 		case err == nil:
-			w.Events.WithLabelValues("delivered").Add(float64(len(list)))
-			return true
+			w.Events.WithLabelValues("delivered").Add(float64(n))
+			return n
 		case ctx.Err() != nil:
+		case n == 1 && hooks.IsTooLarge(err, len(body)):
+			return w.drop(1, err)
 		case w.cfg.Now().Sub(time.UnixMilli(newest)) >= giveUpAfter:
-			w.cfg.Log.Error("pusher-webhook: delivery abandoned", "events", len(list), "error", err)
-			w.Events.WithLabelValues("dropped").Add(float64(len(list)))
-			return true
+			return w.drop(len(events), err)
 		case try == 1:
-			w.cfg.Log.Warn("pusher-webhook: delivery failed; retrying", "events", len(list), "error", err)
+			w.cfg.Log.Warn("pusher-webhook: delivery failed; retrying", "events", n, "error", err)
 		}
+		n = hooks.ShrinkBatch(n, err)
 		select {
 		case <-time.After(hooks.BackOff(try)):
 		case <-ctx.Done():
 		}
 	}
-	return false
+	return 0
+}
+
+func (w *Webhook) drop(events int, cause error) int {
+	w.cfg.Log.Error("pusher-webhook: delivery abandoned", "events", events, "error", cause)
+	w.Events.WithLabelValues("dropped").Add(float64(events))
+	return events
 }
 
 func (w *Webhook) post(ctx context.Context, body string) error {
@@ -111,7 +130,7 @@ func (w *Webhook) post(ctx context.Context, body string) error {
 	defer answer.Body.Close()
 	io.CopyN(io.Discard, answer.Body, 64<<10) // so that the connection can be reused
 	if answer.StatusCode/100 != 2 {
-		return fmt.Errorf("the receiver returned HTTP %d", answer.StatusCode)
+		_, err = hooks.ParseFailure(answer, w.cfg.Now())
 	}
-	return nil
+	return err
 }

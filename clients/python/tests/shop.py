@@ -2,6 +2,7 @@
 
 import base64
 import queue
+import threading
 
 from django.conf import settings
 from django.core.wsgi import get_wsgi_application
@@ -13,6 +14,7 @@ from muster import SignatureError, Signer, Webhook
 SECRET = "whsec_" + base64.b64encode(b"s" * 32).decode()
 
 received = queue.Queue()
+busy = threading.Lock()  # events wait while a test holds it
 
 
 def signed(view):
@@ -36,9 +38,10 @@ def check(message):
 
 @signed
 def events(batch):
-    for event in batch["events"]:
-        if event["type"] == "room.message":
-            received.put(event)
+    with busy:
+        for event in batch["events"]:
+            if event["type"] == "room.message":
+                received.put(event)
     return {}
 
 

@@ -5,6 +5,7 @@ import time
 import httpx
 import pytest
 import shop
+from django.test import override_settings
 
 from muster import Webhook, new_client_id
 
@@ -22,6 +23,15 @@ def test_a_users_message_passes_the_hook_and_reaches_the_webhook(servers, settin
     assert "offset" in send("Привет")
     event = shop.received.get(timeout=60)
     assert (event["user"], event["data"]["body"]) == ("42", "Привет")
+
+
+def test_a_backlog_drains_through_a_small_body_limit(api):
+    api.create_room(room="shop:2", members=["42"])
+    with override_settings(DATA_UPLOAD_MAX_MEMORY_SIZE=20_000):  # Django rejects larger bodies with 400
+        with shop.busy:
+            for n in range(100):
+                api.send("shop:2", body=f"{n:01000}")
+        assert [int(shop.received.get(timeout=60)["data"]["body"]) for _ in range(100)] == list(range(100))
 
 
 @pytest.mark.parametrize(("key", "age", "status"), [(b"s", 0, 200), (b"x", 0, 401), (b"s", 600, 401)])
