@@ -37,6 +37,8 @@ type ClusterDoc struct {
 
 	Backup *BackupDoc `json:"backup,omitempty" doc:"The scheduled backups. Absent if the node has no backup location."`
 
+	Webhook *WebhookDoc `json:"webhook,omitempty" doc:"The webhook's failures. Absent while its receiver accepts all events."`
+
 	Copy bool `json:"copy,omitempty" doc:"True if the cluster is a restored copy, which changes nothing outside itself."`
 
 	Copies        int    `json:"copies,omitempty" doc:"The chosen number of copies of each shard: 3 or 5. Absent on a standalone node."`
@@ -108,6 +110,8 @@ type ShardDoc struct {
 
 // getCluster answers GET /v1/cluster.
 func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, err error) {
+	webhook := make(chan *WebhookDoc, 1) // fetched meanwhile, so that a dead node delays the response only once
+	go func() { webhook <- n.clusterWebhookFailure(ctx) }()
 	switch {
 	case n.durable == nil:
 		return doc, api.Fail(wire.CodeNotAvailable, 0,
@@ -126,6 +130,7 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 	}
 	doc.Copy = n.gate.Isolated()
 	doc.Backup = backupDoc(ctx, n.backups)
+	doc.Webhook = <-webhook
 	if in.given.Has("counters") {
 		n.addCounters(ctx, &doc)
 	}

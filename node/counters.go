@@ -32,6 +32,8 @@ type CountersDoc struct {
 	PushesSent   int64 `json:"pushes_sent,omitempty" doc:"The number of push notifications that providers have accepted."`
 	PushesFailed int64 `json:"pushes_failed,omitempty" doc:"The number of push notifications that were rejected or abandoned."`
 
+	Webhook *WebhookDoc `json:"webhook,omitempty" doc:"The webhook's failures in the shards that the node leads."`
+
 	Answers      []uint64  `json:"answers,omitempty" doc:"A histogram of the response times of requests to core nodes." nullable:"false"`
 	AnswerBounds []int64   `json:"answer_bounds_ms,omitempty" doc:"The upper bounds of the buckets of answers, in milliseconds. The last bucket has no bound." nullable:"false"`
 	SyncBounds   []float64 `json:"sync_bounds_ms,omitempty" doc:"The upper bounds of the buckets of syncs, in milliseconds. The last bucket has no bound." nullable:"false"`
@@ -64,6 +66,7 @@ func (n *Node) counters() CountersDoc {
 		doc.Members, _, _ = n.members.Connected()
 		doc.Traffic.Gossip, doc.Traffic.Actor, doc.Traffic.Raft = n.members.Traffic()
 	}
+	doc.Webhook = n.webhookFailure()
 	if n.push != nil {
 		doc.PushesSent, doc.PushesFailed = n.push.Totals()
 	}
@@ -85,21 +88,25 @@ func (n *Node) encodeCounters() []byte {
 	return text
 }
 
-// addCounters adds to doc the counters of each node that responds.
-func (n *Node) addCounters(ctx context.Context, doc *ClusterDoc) {
-	encoded := map[string][]byte{}
+// fetchCounters returns the counters of each node that responds, by its ID.
+func (n *Node) fetchCounters(ctx context.Context) map[string]*CountersDoc {
 	if n.members == nil {
-		encoded[nodeID(n.durable.Store.Identity().Node)] = n.encodeCounters()
-	} else {
-		for id, text := range n.members.Counters(ctx) {
-			encoded[nodeID(id)] = text
+		return map[string]*CountersDoc{nodeID(n.durable.Store.Identity().Node): new(n.counters())}
+	}
+	all := map[string]*CountersDoc{}
+	for id, text := range n.members.Counters(ctx) {
+		if c := new(CountersDoc); json.Unmarshal(text, c) == nil {
+			all[nodeID(id)] = c
 		}
 	}
+	return all
+}
+
+// addCounters adds to doc the counters of each node that responds.
+func (n *Node) addCounters(ctx context.Context, doc *ClusterDoc) {
+	all := n.fetchCounters(ctx)
 	for i := range doc.Nodes {
-		c := &CountersDoc{}
-		if text, ok := encoded[doc.Nodes[i].ID]; ok && json.Unmarshal(text, c) == nil {
-			doc.Nodes[i].Counters = c
-		}
+		doc.Nodes[i].Counters = all[doc.Nodes[i].ID]
 	}
 }
 

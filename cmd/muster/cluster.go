@@ -103,6 +103,10 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 		fmt.Fprintln(out, "settings differ:", d)
 	}
 	printShards(out, doc, shards)
+	if w := doc.Webhook; w != nil {
+		fmt.Fprintf(out, "the webhook is failing in %s, and is %v behind: %s\n", countOf(w.Shards, "shard"),
+			(time.Duration(w.LagMs) * time.Millisecond).Round(time.Second), w.Error)
+	}
 	if doc.Copy {
 		fmt.Fprintln(out, owner.ErrCopy)
 	} else if doc.Backup != nil {

@@ -165,3 +165,12 @@ func TestClusterWarnsWhenItSurvivesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestClusterShowsAFailingWebhook(t *testing.T) {
+	var out strings.Builder
+	printCluster(&out, node.ClusterDoc{Webhook: &node.WebhookDoc{Shards: 2, LagMs: 90_400, Error: "HTTP 500"}}, false,
+		time.Now())
+	if want := "the webhook is failing in 2 shards, and is 1m30s behind: HTTP 500"; !strings.Contains(out.String(), want) {
+		t.Errorf("the output lacks %q:\n%s", want, &out)
+	}
+}

@@ -1756,6 +1756,8 @@ type ClusterDoc struct {
 	Shards []ShardDoc `json:"shards"`
 	// The failures that the cluster survives right now. Absent before release 0.6.
 	Survives *SurvivalDoc `json:"survives,omitzero"`
+	// The webhook's failures. Absent while its receiver accepts all events.
+	Webhook *WebhookDoc `json:"webhook,omitzero"`
 }
 
 // ClusterRequest holds the parameters of Cluster.
@@ -2004,6 +2006,8 @@ type CountersDoc struct {
 	Traffic Traffic `json:"traffic"`
 	// The current number of watches. Each is one session watching one user.
 	Watches int64 `json:"watches"`
+	// The webhook's failures in the shards that the node leads.
+	Webhook *WebhookDoc `json:"webhook,omitzero"`
 	// The number of durable writes proposed.
 	Writes int64 `json:"writes"`
 }
@@ -5448,6 +5452,15 @@ type ValueDoc struct {
 	Nodes []string `json:"nodes"`
 	// The value, shortened. It is (hidden) for a secret or a URL, and (not set) if it is empty.
 	Value string `json:"value"`
+}
+
+type WebhookDoc struct {
+	// Why the last request failed.
+	Error string `json:"error"`
+	// The age of the oldest undelivered event.
+	LagMs int64 `json:"lag_ms"`
+	// The number of shards whose events are being retried.
+	Shards int64 `json:"shards"`
 }
 
 // WebpushKeyReply holds the server's Web Push key.

@@ -440,6 +440,10 @@ class ClusterDoc(TypedDict):
     """
     The failures that the cluster survives right now. Absent before release 0.6.
     """
+    webhook: NotRequired[WebhookDoc]
+    """
+    The webhook's failures. Absent while its receiver accepts all events.
+    """
 
 
 class ContactRow(TypedDict):
@@ -728,6 +732,10 @@ class CountersDoc(TypedDict):
     watches: int
     """
     The current number of watches. Each is one session watching one user.
+    """
+    webhook: NotRequired[WebhookDoc]
+    """
+    The webhook's failures in the shards that the node leads.
     """
     writes: int
     """
@@ -4719,6 +4727,21 @@ class ValueDoc(TypedDict):
     value: str
     """
     The value, shortened. It is (hidden) for a secret or a URL, and (not set) if it is empty.
+    """
+
+
+class WebhookDoc(TypedDict):
+    error: str
+    """
+    Why the last request failed.
+    """
+    lag_ms: int
+    """
+    The age of the oldest undelivered event.
+    """
+    shards: int
+    """
+    The number of shards whose events are being retried.
     """
 
 

@@ -1356,6 +1356,8 @@ export interface ClusterDoc {
   shards: ShardDoc[];
   /** The failures that the cluster survives right now. Absent before release 0.6. */
   survives?: SurvivalDoc;
+  /** The webhook's failures. Absent while its receiver accepts all events. */
+  webhook?: WebhookDoc;
 }
 
 /** ClusterRequest holds the parameters of Cluster. */
@@ -1642,6 +1644,8 @@ export interface CountersDoc {
   traffic: Traffic;
   /** The current number of watches. Each is one session watching one user. */
   watches: number;
+  /** The webhook's failures in the shards that the node leads. */
+  webhook?: WebhookDoc;
   /** The number of durable writes proposed. */
   writes: number;
 }
@@ -5698,6 +5702,15 @@ export interface ValueDoc {
   nodes: string[];
   /** The value, shortened. It is (hidden) for a secret or a URL, and (not set) if it is empty. */
   value: string;
+}
+
+export interface WebhookDoc {
+  /** Why the last request failed. */
+  error: string;
+  /** The age of the oldest undelivered event. */
+  lag_ms: number;
+  /** The number of shards whose events are being retried. */
+  shards: number;
 }
 
 /** WebpushKeyReply holds the server's Web Push key. */
