@@ -227,7 +227,7 @@ func repeatedHooks(flags *pflag.FlagSet) (warnings []string) {
 	flags.Visit(func(f *pflag.Flag) {
 		flag, ok := f.Value.(*settingFlag)
 		if ok && strings.HasSuffix(f.Name, "hook") && len(slices.Compact(slices.Clone(flag.texts))) > 1 {
-			warnings = append(warnings, fmt.Sprintf("--%s takes one URL, so only the last one receives requests", f.Name))
+			warnings = append(warnings, "--"+f.Name+" takes one URL, so only the last one receives requests")
 		}
 	})
 	return warnings

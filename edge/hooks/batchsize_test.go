@@ -105,7 +105,8 @@ func TestUndeliverableEventHoldsUpNoOthers(t *testing.T) {
 				s.events[1][2].Json = data
 				open(d, 1)
 				rest(5 * time.Second)
-				if got, dead := r.seqs(1), s.dead(); fmt.Sprint(got) != "[1 2 4 5]" || len(dead) != 1 || dead[0].Seq != 3 {
+				got, dead := r.seqs(1), s.dead()
+				if fmt.Sprint(got) != "[1 2 4 5]" || len(dead) != 1 || dead[0].Seq != 3 {
 					t.Errorf("delivered %v, with %d dead letters", got, len(dead))
 				}
 			})

@@ -38,7 +38,7 @@ namespace Muster.Internal {
 		const int QuickSpares = 3; // each later spare gets twice as long to open as the one before
 		const int BeatSlackMs = 500; // how late a beat may be
 		// The clients of a dead node all miss their beats at once, and would keep abandoning their slow handshakes.
-		// Their first spare gets this long to open, which soon gives up on a frozen proxy, and each later one double.
+		// The first spare gets this long to open, in case it has reached a frozen proxy. Each later one gets double.
 		const int CrowdOpenMs = 3000;
 
 		readonly Link link;
