@@ -32,7 +32,7 @@ func TestBeatsFillOnlyTheSilenceOfForegroundClientsThatAsk(t *testing.T) {
 			last := time.Now()
 			frame := ann.next()
 			gap := time.Since(last)
-			early := frame.GetPush().GetBeat() != nil && gap < 1750*time.Millisecond
+			early := frame.GetPush().GetBeat() != nil && gap < (conn.BeatInterval-250)*time.Millisecond
 			if early || gap > conn.BeatInterval*time.Millisecond {
 				t.Fatalf("%s came after %v", asJSON(frame), gap)
 			}
@@ -51,7 +51,7 @@ func TestBeatsFillOnlyTheSilenceOfForegroundClientsThatAsk(t *testing.T) {
 			t.Errorf("%d beats in the background", n)
 		}
 		ann.asks(toForeground)
-		if n := ann.countBeats(2 * time.Second); n != 1 {
+		if n := ann.countBeats(conn.BeatInterval * time.Millisecond); n != 1 {
 			t.Errorf("%d beats after the return to the foreground, want 1", n)
 		}
 	})

@@ -51,24 +51,35 @@ func BenchmarkBytesPerIdleSocket(b *testing.B) {
 	b.ReportMetric(most, "B/socket")
 }
 
-// BenchmarkBeat measures the CPU time of beats to idle loopback sockets. Nobody reads them, so it includes the kernel's
-// delivery but no client. Each iteration lasts for one interval; use -benchtime 5x.
+// BenchmarkBeat measures the CPU time of beats to idle loopback sockets, beyond that of the same sockets without them.
+// Nobody reads them, so it includes the kernel's delivery but no client. Each iteration lasts for one interval; use
+// -benchtime 5x.
 func BenchmarkBeat(b *testing.B) {
 	const sockets = 3000
 	const interval = conn.BeatInterval * time.Millisecond
 	r := newRig(b)
+	var clients []net.Conn
 	for i := range sockets {
-		c := bareConnect(b, r.srv.Listener.Addr().String(), fmt.Sprint("u", i))
-		defer c.Close()
+		clients = append(clients, bareConnect(b, r.srv.Listener.Addr().String(), fmt.Sprint("u", i)))
+		defer clients[i].Close()
+	}
+	perUserAndSecond := func(run func()) float64 {
+		time.Sleep(interval) // the set-up's work ends
+		start, began := cpu(), time.Now()
+		run()
+		return float64((cpu() - start).Microseconds()) / sockets / time.Since(began).Seconds()
+	}
+	baseline := perUserAndSecond(func() { time.Sleep(2 * interval) })
+	for _, c := range clients {
 		c.Write(rawsocket.TextFrame(`{"ping":{"beats":true}}`))
 	}
-	start := cpu()
-	for b.Loop() {
-		time.Sleep(interval)
-	}
-	perBeat := (cpu() - start).Seconds() * 1e6 / float64(b.N*sockets)
-	b.ReportMetric(perBeat, "cpu-µs/beat")
-	b.ReportMetric(perBeat/interval.Seconds(), "cpu-µs/user/s")
+	withBeats := perUserAndSecond(func() {
+		for b.Loop() {
+			time.Sleep(interval)
+		}
+	})
+	b.ReportMetric(baseline, "baseline-cpu-µs/user/s")
+	b.ReportMetric(withBeats-baseline, "cpu-µs/user/s")
 }
 
 // bareConnect is a client of nothing but a conn.

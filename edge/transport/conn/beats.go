@@ -6,8 +6,9 @@ import "muster/clients/wire"
 // bound the silence of a working socket. They need no answer, and the server concludes nothing from them.
 
 const (
-	// BeatInterval is the longest silence of a foreground socket that has asked for beats, in ms.
-	BeatInterval = 2000
+	// BeatInterval is the longest silence of a foreground socket that has asked for beats, in ms. A beat is one
+	// system call of about 25 µs, so this keeps their cost below 10 µs per user and second.
+	BeatInterval = 3000
 	// largeFrame is the size in bytes above which a frame can take a second on a thin line.
 	largeFrame = 4 << 10
 )
