@@ -150,7 +150,7 @@ func checkHoldings(before, after []holdings, o *Outcome) []verdict {
 			tickets.Examined++
 			waits := func(now *wire.Ticket) bool { return now.Id == t.Id && now.State == "waiting" && now.Paused == "" }
 			if !slices.ContainsFunc(is.mine.Tickets, waits) {
-				tickets.fail("the ticket of %v has ended or is still paused", t.Users)
+				tickets.fail("the ticket of %v has ended or is still paused: %s", t.Users, is.mine.AppendJSON(nil))
 			}
 		}
 		if cause := is.game.Game.GetCause(); cause != "" {
