@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -125,5 +126,32 @@ func TestFailoversDoNotProlongATicket(t *testing.T) {
 		want("waitingdisconnected")
 		pass(10 * time.Second)
 		want("none")
+	})
+}
+
+// The new leader pauses the ticket while it applies the handover, before it resumes its inherited transfers.
+func TestTicketPausedByAHandoverResumes(t *testing.T) {
+	inQueue(t, false, func(e *testEdge, c *cluster, d *disk, want func(string)) {
+		pass(5 * time.Second)
+		d.hold(true) // a slow disk, which never commits the old leader's pause
+		e.detach("ann", "ann", 1, link.Cause_NODE_LOST)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		var handover []*link.Up
+		_ = c.node.Leaving(ctx, shardOf("ann"), func(m *link.Up) error {
+			handover = append(handover, m)
+			return nil
+		})
+		c.node.Closed(shardOf("ann"), handover[0].GetHandover().Term)
+		for _, m := range handover {
+			c.node.Routed(m)
+		}
+		d.open(shardOf("ann"))
+		d.hold(false)
+		pass(2 * time.Second)
+		want("waitingdisconnected")
+		e.attach("ann", "ann", 2)
+		pass(2 * time.Second)
+		want("waiting")
 	})
 }

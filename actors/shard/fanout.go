@@ -22,10 +22,11 @@ const (
 	maxFanOut = MaxHold * 4 / 5
 )
 
-// resume sends the transfers that were open when the term began.
-func (ts *transfers) resume(now time.Time) {
-	for _, seq := range ts.order {
-		switch t := ts.open[seq]; {
+// resume sends the transfers that were open when the term began. Those that the shard has proposed while it opened are
+// not committed yet, and must wait for release.
+func (ts *transfers) resume(inherited []*Transfer, now time.Time) {
+	for _, t := range inherited {
+		switch {
 		case !ts.appendToLine(t):
 			ts.hurryLine(t, now)
 		case t.patient:

@@ -73,12 +73,12 @@ func (s *Shard) beginTerm(m *termStart) {
 	s.backlog, s.tidied, s.sweptHour = backlog{shard: s}, time.Time{}, 0
 	s.Storage.open(s)
 	s.events.committed, s.events.inherited = s.Storage.counters.Events, s.Storage.counters.Events
-	s.transfers.load(s)
+	inherited := s.transfers.load(s)
 	s.start(m.out, Start{NewTerm: true, LastWrite: time.UnixMilli(m.at)})
 	s.opened = s.Now()
 	s.outage = max(s.opened.Sub(time.UnixMilli(m.at)), 0)
 	s.applyHandover(s.opened)
-	s.transfers.resume(s.Now())
+	s.transfers.resume(inherited, s.Now())
 }
 
 // start builds the state of the features and opens the shard with an outlet.

@@ -111,8 +111,8 @@ func (s *Shard) LastTransfer() uint64 { return s.Storage.counters.Transfers }
 // TransfersDone reports whether all transfers up to a sequence number have their outcomes.
 func (s *Shard) TransfersDone(seq uint64) bool { return s.transfers.lowestOpen() > seq }
 
-// load reads the open transfers and the floors when a term begins.
-func (ts *transfers) load(s *Shard) {
+// load reads the open transfers and the floors when a term begins. It returns the transfers, in order.
+func (ts *transfers) load(s *Shard) (inherited []*Transfer) {
 	*ts = transfers{shard: s, open: map[uint64]*Transfer{}, lines: map[line][]*Transfer{},
 		floors: map[uint32]row.Floor{}, heard: map[uint32]row.Floor{}}
 	s.Storage.MustScan(row.Transfers(), func(key, v []byte) bool {
@@ -121,6 +121,7 @@ func (ts *transfers) load(s *Shard) {
 		s.Must(cmp.Or(err, bad))
 		for _, t := range ts.newGroup(seq, stored) {
 			ts.add(t)
+			inherited = append(inherited, t)
 		}
 		return true
 	})
@@ -131,6 +132,7 @@ func (ts *transfers) load(s *Shard) {
 		ts.floors[source] = floor
 		return true
 	})
+	return inherited
 }
 
 // abandon answers the held replies when the term ends. The next leader continues the transfers.
