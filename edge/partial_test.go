@@ -57,7 +57,7 @@ func TestPartialConversationList(t *testing.T) {
 			overHTTP("?partial=true", partial...)
 		})
 		ann.asks(`"conversations":{}`, "MOVING")
-		overHTTP("", "!"+up, `"retryable":true`, "!applied")
+		overHTTP("", "!"+up, `"retryable":true`)
 
 		c.open(shard, c.other(shard))
 		ann.heard(time.Second, down)

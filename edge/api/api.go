@@ -304,7 +304,7 @@ func (a *API) call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	defer cancel()
 	down, err := a.cfg.Caller.Call(ctx, up)
 	if err != nil {
-		return nil, callerOf(ctx).callError(err)
+		return nil, callError(err)
 	}
 	if down == nil {
 		return nil, unexpectedResponse()

@@ -155,14 +155,6 @@ func callError(err error) *Error {
 	return unknownOutcome()
 }
 
-// callError is like the function of that name, but mentions no change to a caller who only reads.
-func (from *caller) callError(err error) *Error {
-	if _, known := errors.AsType[*Error](err); !known && from.request != nil && from.request.Method == http.MethodGet {
-		return Fail(wire.CodeNotReady, time.Second, "the shard did not respond")
-	}
-	return callError(err)
-}
-
 func unknownOutcome() *Error {
 	return Fail(wire.CodeNotReady, time.Second, "the shard did not respond; the change may or may not have been applied")
 }
