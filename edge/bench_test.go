@@ -57,7 +57,7 @@ func BenchmarkBytesPerIdleSocket(b *testing.B) {
 func BenchmarkBeat(b *testing.B) {
 	const sockets = 3000
 	const interval = conn.BeatInterval * time.Millisecond
-	r := newRig(b)
+	r := newRig(b, func(c *Config) { c.PingInterval = time.Hour }) // pings would fall into only one of the two periods
 	var clients []net.Conn
 	for i := range sockets {
 		clients = append(clients, bareConnect(b, r.srv.Listener.Addr().String(), fmt.Sprint("u", i)))
