@@ -5032,7 +5032,9 @@ var Conn = class {
 	}
 	expectBeats(ms = 0) {
 		this.#beatMs = ms;
-		if (ms) this.send({ ping: { beats: true } });
+		if (!ms) return;
+		this.#ws.noteBeats?.();
+		this.send({ ping: { beats: true } });
 	}
 	#resetWatchdog() {
 		this.#receivedAt = Date.now();
@@ -7723,6 +7725,9 @@ var Stream = class {
 		this.#token = token;
 		this.#listen().then((reason) => this.#end(1006, reason), (error) => this.#end(1006, error?.cause?.message || error?.message));
 	}
+	noteBeats() {
+		this.#owesNotice = true;
+	}
 	send(line) {
 		this.#lines.push(line);
 		this.#posting ??= this.#postAll();
@@ -7765,12 +7770,7 @@ var Stream = class {
 		const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
 		if (this.readyState === 3) return;
 		if (name === "stream") {
-			const { key, close_notice } = JSON.parse(data);
-			[this.#key, this.#owesNotice, this.readyState] = [
-				key,
-				Boolean(close_notice),
-				1
-			];
+			[this.#key, this.readyState] = [JSON.parse(data).key, 1];
 			this.onopen?.();
 		} else if (name === "close") {
 			const { code, reason } = JSON.parse(data);

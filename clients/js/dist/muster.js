@@ -5559,7 +5559,9 @@ var Conn = class {
 	/** Asks for beats, if the server has announced their interval. A missing beat triggers a probe. */
 	expectBeats(ms = 0) {
 		this.#beatMs = ms;
-		if (ms) this.send({ ping: { beats: true } });
+		if (!ms) return;
+		this.#ws.noteBeats?.();
+		this.send({ ping: { beats: true } });
 	}
 	/**
 	* Restarts the watchdog. Browsers run a timer on time in a hidden tab if an incoming frame started it, but only once
@@ -8523,6 +8525,9 @@ var Stream = class {
 		this.#token = token;
 		this.#listen().then((reason) => this.#end(1006, reason), (error) => this.#end(1006, error?.cause?.message || error?.message));
 	}
+	noteBeats() {
+		this.#owesNotice = true;
+	}
 	send(line) {
 		this.#lines.push(line);
 		this.#posting ??= this.#postAll();
@@ -8567,12 +8572,7 @@ var Stream = class {
 		const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
 		if (this.readyState === 3) return;
 		if (name === "stream") {
-			const { key, close_notice } = JSON.parse(data);
-			[this.#key, this.#owesNotice, this.readyState] = [
-				key,
-				Boolean(close_notice),
-				1
-			];
+			[this.#key, this.readyState] = [JSON.parse(data).key, 1];
 			this.onopen?.();
 		} else if (name === "close") {
 			const { code, reason } = JSON.parse(data);

@@ -14,6 +14,8 @@ export interface Socket {
   onerror: ((event: never) => void) | null;
   send(data: string): void;
   close(code?: number, reason?: string): void;
+  /** @internal Called when the client asks for beats. */
+  noteBeats?(): void;
 }
 
 /** The name of a protocol command. */
@@ -188,7 +190,9 @@ export class Conn {
   /** Asks for beats, if the server has announced their interval. A missing beat triggers a probe. */
   expectBeats(ms = 0): void {
     this.#beatMs = ms;
-    if (ms) this.send({ ping: { beats: true } });
+    if (!ms) return;
+    this.#ws.noteBeats?.();
+    this.send({ ping: { beats: true } });
   }
   /**
    * Restarts the watchdog. Browsers run a timer on time in a hidden tab if an incoming frame started it, but only once

@@ -23,7 +23,7 @@ export class Stream implements Socket {
   #url: string;
   #token: () => string;
   #key = "";
-  #owesNotice = false; // the server wants to be told when the client closes the stream
+  #owesNotice = false; // a client that asks for beats must announce that it closes the stream
   #lines: string[] = []; // commands that wait for the next POST
   #frames = 0;
   #posting: Promise<void> | null = null;
@@ -38,6 +38,9 @@ export class Stream implements Socket {
     );
   }
 
+  noteBeats(): void {
+    this.#owesNotice = true;
+  }
   send(line: string): void {
     this.#lines.push(line);
     this.#posting ??= this.#postAll();
@@ -75,8 +78,7 @@ export class Stream implements Socket {
     const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
     if (this.readyState === 3) return;
     if (name === "stream") {
-      const { key, close_notice } = JSON.parse(data);
-      [this.#key, this.#owesNotice, this.readyState] = [key, Boolean(close_notice), 1];
+      [this.#key, this.readyState] = [JSON.parse(data).key, 1];
       this.onopen?.();
     } else if (name === "close") {
       const { code, reason } = JSON.parse(data);

@@ -5,7 +5,7 @@ import { Socket, client, pass, turn, welcome } from "./harness.js";
 
 /** A server of streams. posts has what it was sent; answer says what a POST is answered. */
 function server(t) {
-  const s = { streams: [], posts: [], notices: [], offers: "", down: false, answer: () => ({ status: 204 }) };
+  const s = { streams: [], posts: [], notices: [], down: false, answer: () => ({ status: 204 }) };
   t.mock.method(globalThis, "fetch", async (url, { method, headers, body, signal, keepalive }) => {
     if (body === "close") return (s.notices.push({ keepalive, key: headers["Muster-Stream"] }), { status: 204 });
     if (method === "POST") {
@@ -21,7 +21,7 @@ function server(t) {
       while (!stream.parts.length) await new Promise((more) => (stream.more = more));
       return { value: Uint8Array.from(stream.parts.splice(0, 7)) }; // lines and characters are cut
     };
-    void stream.write(`event: stream\ndata: {"key":"k${s.streams.length}"${s.offers}}\n\n`);
+    void stream.write(`event: stream\ndata: {"key":"k${s.streams.length}"}\n\n`);
     return { ok: true, body: { getReader: () => ({ read }) } };
   });
   s.say = (message) => s.streams.at(-1).write(`data: ${JSON.stringify(message)}\n\n`);
@@ -93,10 +93,10 @@ test("a goodbye is posted before the stream ends", async (t) => {
   assert.deepEqual([s.posts.at(-1).lines.at(-1), ended, s.streams[0].signal.aborted], [{ bye: {} }, false, true]);
 });
 
-test("closing a stream posts a notice at once, if the server wants one", async (t) => {
+test("closing a stream posts a notice at once, if the client has asked for beats", async (t) => {
   const s = server(t);
   (await streaming(s, "sse")).close();
-  s.offers = `,"close_notice":true`;
+  s.welcome = () => s.say({ id: 1, connect: { session_id: "s2", user: "änn", beat_ms: 9e8, done: true } });
   const m = await streaming(s, "sse");
   s.answer = () => new Promise(() => {});
   m.call("ping", {}).catch(() => {});

@@ -133,7 +133,7 @@ func streamPreamble(h http.Header, key string) []byte {
 	b := bytes.NewBufferString("HTTP/1.1 200 OK\r\nConnection: close\r\n")
 	h.Write(b)
 	io.WriteString(b, "\r\nevent: stream\ndata: ")
-	json.NewEncoder(b).Encode(map[string]any{"key": key, "close_notice": true})
+	json.NewEncoder(b).Encode(map[string]string{"key": key})
 	return append(b.Bytes(), '\n')
 }
 
