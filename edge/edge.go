@@ -13,6 +13,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/auth"
 	"muster/edge/feature/bots"
+	"muster/edge/feature/changes"
 	"muster/edge/feature/chat"
 	"muster/edge/feature/lobby"
 	"muster/edge/feature/members"
@@ -80,6 +81,7 @@ func New(cfg Config) (*Edge, error) {
 	allows := func(s *conn.Socket, command string) bool { return e.sessions.AllowsAny(s, command) }
 	f.Chat = chat.New(chat.Config{AllowedRooms: session.AllowedRooms, Allows: allows}, e.hubs, f.Rooms, f.Watch)
 	f.Profiles = profiles.New(e.hubs, session.AllowedRooms)
+	f.Changes = changes.New(e.hubs, f.Chat, f.Profiles)
 	call := func(up *link.Up) (*link.Down, error) { return e.Call(context.Background(), up) }
 	f.Lists = lobby.NewLists(call, e.hubs.CallNow, conns.Done())
 	e.rosters = members.New(call)
@@ -93,7 +95,7 @@ func New(cfg Config) (*Edge, error) {
 	e.bots = bots.New(e.hubs.CallNow)
 	for i, h := range e.hubs.Hubs { // announcements list the features in this order
 		h.Attach(e.sessions.Services[i].Feature(), f.Watch[i].Feature(), f.Rooms[i].Feature(), f.Chat[i].Feature(),
-			e.rosters.Feature(), f.Profiles[i].Feature(),
+			e.rosters.Feature(), f.Profiles[i].Feature(), f.Changes[i].Feature(),
 			hub.Feature{Receive: e.receiveRelay}, hub.Feature{Receive: e.bots.Receive})
 	}
 	conns.Start(e.sessions, e.hubs)

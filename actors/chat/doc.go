@@ -31,7 +31,7 @@
 //	dedupe.go                   client IDs
 //	create.go, end.go           creating and ending a room
 //	import*.go, archive/        import, update and export
-//	state.go, history/          returning state and history
+//	state.go, sync.go, history/ returning state, history and changes
 //	search.go, search/          the search index
 //	send.go, edit.go            sending, editing and deleting messages
 //	private.go                  messages and casts for only some users

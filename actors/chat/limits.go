@@ -28,6 +28,8 @@ type Limits struct {
 	HistoryPage    uint32 // entries, if the request has no limit
 	MaxHistoryPage uint32 // entries
 	HistoryBytes   int    // per reply, approximately
+	SyncBytes      int    // per room in a reply to sync, approximately
+	SyncGap        uint64 // entries that sync examines for changes; a copy that is further behind is replaced
 	HistoryScan    int    // in a direct room: other entries that are read one by one for a page of messages
 	MemberPage     uint32 // members, if the request has no limit
 	MemberScan     int    // rows that are read for one page of members
@@ -56,6 +58,8 @@ var limits = Limits{
 	HistoryPage:    50,
 	MaxHistoryPage: 100,
 	HistoryBytes:   256 << 10,
+	SyncBytes:      16 << 10,
+	SyncGap:        1000,
 	HistoryScan:    256,
 	MemberPage:     100,
 	MemberScan:     1000,

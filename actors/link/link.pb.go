@@ -8200,7 +8200,8 @@ type Follow struct {
 	App           string                 `protobuf:"bytes,2,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"` // empty to unsubscribe the edge node from these rooms
 	Rooms         []string               `protobuf:"bytes,4,rep,name=rooms,proto3" json:"rooms,omitempty"`
-	Once          bool                   `protobuf:"varint,5,opt,name=once,proto3" json:"once,omitempty"` // only return the rooms' current state, without subscribing
+	Once          bool                   `protobuf:"varint,5,opt,name=once,proto3" json:"once,omitempty"`       // only return the rooms' current state, without subscribing
+	Members       bool                   `protobuf:"varint,6,opt,name=members,proto3" json:"members,omitempty"` // also return their numbers of members
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8266,6 +8267,13 @@ func (x *Follow) GetRooms() []string {
 func (x *Follow) GetOnce() bool {
 	if x != nil {
 		return x.Once
+	}
+	return false
+}
+
+func (x *Follow) GetMembers() bool {
+	if x != nil {
+		return x.Members
 	}
 	return false
 }
@@ -13266,13 +13274,14 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x0efetch_required\x18\a \x01(\bR\rfetchRequired\x12\x14\n" +
 	"\x05users\x18\b \x03(\tR\x05users\x12+\n" +
 	"\bredacted\x18- \x01(\v2\x0f.muster.v1.PushR\bredacted\x12\x1a\n" +
-	"\binsiders\x18. \x03(\tR\binsiders\"l\n" +
+	"\binsiders\x18. \x03(\tR\binsiders\"\x86\x01\n" +
 	"\x06Follow\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12\x14\n" +
 	"\x05rooms\x18\x04 \x03(\tR\x05rooms\x12\x12\n" +
-	"\x04once\x18\x05 \x01(\bR\x04once\"\xab\x01\n" +
+	"\x04once\x18\x05 \x01(\bR\x04once\x12\x18\n" +
+	"\amembers\x18\x06 \x01(\bR\amembers\"\xab\x01\n" +
 	"\tFollowing\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +

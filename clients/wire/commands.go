@@ -10,7 +10,7 @@ import (
 )
 
 // Revision is the revision of the protocol that this package describes. See ConnectReply.Revision.
-const Revision = 3
+const Revision = 4
 
 // methods indexes the methods of Command by the names that clients send.
 type methods struct {

@@ -45,6 +45,10 @@ const (
 	MaxMembers = 100_000
 	// MaxHistories is the maximum number of rooms in one histories command.
 	MaxHistories = 50
+	// MaxSyncRooms is the maximum number of rooms whose messages one sync updates.
+	MaxSyncRooms = 50
+	// MaxSyncRefresh is the maximum number of conversations that one sync can ask for by ID.
+	MaxSyncRefresh = 200
 	// MaxReactionKey is the maximum length of a reaction's key, in bytes.
 	MaxReactionKey = MaxEmoji
 	// MaxGrown is the maximum length of a streamed message's text, in bytes.

@@ -128,6 +128,8 @@ func (x *Command) Name() string {
 		return "cast"
 	case *Command_Histories:
 		return "histories"
+	case *Command_Sync:
+		return "sync"
 	case *Command_Search:
 		return "search"
 	case *Command_React:
@@ -494,6 +496,8 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
 	case *Command_Histories:
 		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Command_Sync:
+		b = v.Sync.AppendJSON(putKey(b, start, `"sync":`))
 	case *Command_Search:
 		b = v.Search.AppendJSON(putKey(b, start, `"search":`))
 	case *Command_React:
@@ -888,6 +892,11 @@ func (x *Command) decodeJSON(d *decoder) error {
 				x.Method = &Command_Histories{v}
 				f.message("histories", v)
 			}
+		case "sync":
+			if v := new(Sync); f.alone(x.Method == nil, "sync") {
+				x.Method = &Command_Sync{v}
+				f.message("sync", v)
+			}
 		case "search":
 			if v := new(Search); f.alone(x.Method == nil, "search") {
 				x.Method = &Command_Search{v}
@@ -1192,6 +1201,8 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
 	case *Reply_Histories:
 		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Reply_Sync:
+		b = v.Sync.AppendJSON(putKey(b, start, `"sync":`))
 	case *Reply_Search:
 		b = v.Search.AppendJSON(putKey(b, start, `"search":`))
 	case *Reply_React:
@@ -1586,6 +1597,11 @@ func (x *Reply) decodeJSON(d *decoder) error {
 				x.Body = &Reply_Histories{v}
 				f.message("histories", v)
 			}
+		case "sync":
+			if v := new(SyncReply); f.alone(x.Body == nil, "sync") {
+				x.Body = &Reply_Sync{v}
+				f.message("sync", v)
+			}
 		case "search":
 			if v := new(SearchReply); f.alone(x.Body == nil, "search") {
 				x.Body = &Reply_Search{v}
@@ -1849,6 +1865,7 @@ func (x *Connect) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"websocket_pings":`, x.WebsocketPings)
 	b = putNumber(b, start, `"revision":`, x.Revision)
 	b = putBool(b, start, `"partial_conversations":`, x.PartialConversations)
+	b = putMessage(b, start, `"sync":`, x.Sync)
 	return append(b, '}')
 }
 
@@ -1903,6 +1920,11 @@ func (x *Connect) decodeJSON(d *decoder) error {
 			number(&f, 19, "revision", &x.Revision)
 		case "partial_conversations":
 			f.boolean(20, "partial_conversations", &x.PartialConversations)
+		case "sync":
+			if v := new(Sync); f.once(21, "sync") {
+				x.Sync = v
+				f.message("sync", v)
+			}
 		default:
 			f.unknown()
 		}
@@ -1963,6 +1985,7 @@ func (x *ConnectReply) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"limits":`, x.Limits)
 	b = putString(b, start, `"app":`, x.App)
 	b = putNumber(b, start, `"beat_ms":`, x.BeatMs)
+	b = putMessage(b, start, `"sync":`, x.Sync)
 	return append(b, '}')
 }
 
@@ -2020,6 +2043,11 @@ func (x *ConnectReply) decodeJSON(d *decoder) error {
 			f.str(17, "app", &x.App)
 		case "beat_ms":
 			number(&f, 18, "beat_ms", &x.BeatMs)
+		case "sync":
+			if v := new(SyncReply); f.once(19, "sync") {
+				x.Sync = v
+				f.message("sync", v)
+			}
 		default:
 			f.unknown()
 		}
@@ -8869,6 +8897,177 @@ func (x *ConversationsReply) decodeJSON(d *decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *Sync) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putBool(b, start, `"conversations":`, x.Conversations)
+	b = putString(b, start, `"token":`, x.Token)
+	b = putStrings(b, start, `"refresh":`, x.Refresh)
+	b = putMessages(b, start, `"rooms":`, x.Rooms)
+	return append(b, '}')
+}
+
+func (x *Sync) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "conversations":
+			f.boolean(0, "conversations", &x.Conversations)
+		case "token":
+			f.str(1, "token", &x.Token)
+		case "refresh":
+			f.strings(2, "refresh", &x.Refresh)
+		case "rooms":
+			messages(&f, 3, "rooms", &x.Rooms)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *SyncRoom) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"epoch":`, x.Epoch)
+	b = putNumber(b, start, `"from":`, x.From)
+	b = putNumber(b, start, `"after":`, x.After)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	return append(b, '}')
+}
+
+func (x *SyncRoom) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "epoch":
+			f.str(1, "epoch", &x.Epoch)
+		case "from":
+			number(&f, 2, "from", &x.From)
+		case "after":
+			number(&f, 3, "after", &x.After)
+		case "limit":
+			number(&f, 4, "limit", &x.Limit)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *SyncReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"token":`, x.Token)
+	b = putMessages(b, start, `"conversations":`, x.Conversations)
+	b = putBool(b, start, `"more":`, x.More)
+	b = putBool(b, start, `"reset_all":`, x.ResetAll)
+	b = putStrings(b, start, `"reset_segments":`, x.ResetSegments)
+	b = putBool(b, start, `"partial":`, x.Partial)
+	b = putMessages(b, start, `"profiles":`, x.Profiles)
+	b = putOptional(b, start, `"unread":`, x.Unread)
+	b = putMessages(b, start, `"rooms":`, x.Rooms)
+	return append(b, '}')
+}
+
+func (x *SyncReply) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "token":
+			f.str(0, "token", &x.Token)
+		case "conversations":
+			messages(&f, 1, "conversations", &x.Conversations)
+		case "more":
+			f.boolean(2, "more", &x.More)
+		case "reset_all":
+			f.boolean(3, "reset_all", &x.ResetAll)
+		case "reset_segments":
+			f.strings(4, "reset_segments", &x.ResetSegments)
+		case "partial":
+			f.boolean(5, "partial", &x.Partial)
+		case "profiles":
+			messages(&f, 6, "profiles", &x.Profiles)
+		case "unread":
+			optional(&f, 7, "unread", &x.Unread)
+		case "rooms":
+			messages(&f, 8, "rooms", &x.Rooms)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *SyncedRoom) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putMessage(b, start, `"error":`, x.Error)
+	b = putString(b, start, `"epoch":`, x.Epoch)
+	b = putNumber(b, start, `"head":`, x.Head)
+	b = putNumber(b, start, `"first":`, x.First)
+	b = putBool(b, start, `"discard":`, x.Discard)
+	b = putMessages(b, start, `"changed":`, x.Changed)
+	b = putMessages(b, start, `"messages":`, x.Messages)
+	b = putNumber(b, start, `"from":`, x.From)
+	b = putNumber(b, start, `"to":`, x.To)
+	return append(b, '}')
+}
+
+func (x *SyncedRoom) decodeJSON(d *decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "error":
+			if v := new(Error); f.once(1, "error") {
+				x.Error = v
+				f.message("error", v)
+			}
+		case "epoch":
+			f.str(2, "epoch", &x.Epoch)
+		case "head":
+			number(&f, 3, "head", &x.Head)
+		case "first":
+			number(&f, 4, "first", &x.First)
+		case "discard":
+			f.boolean(5, "discard", &x.Discard)
+		case "changed":
+			messages(&f, 6, "changed", &x.Changed)
+		case "messages":
+			messages(&f, 7, "messages", &x.Messages)
+		case "from":
+			number(&f, 8, "from", &x.From)
+		case "to":
+			number(&f, 9, "to", &x.To)
+		default:
+			f.unknown()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Conversation) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -8894,6 +9093,8 @@ func (x *Conversation) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"ticks":`, x.Ticks)
 	b = putNumber(b, start, `"acked":`, x.Acked)
 	b = putNumber(b, start, `"first":`, x.First)
+	b = putNumber(b, start, `"members":`, x.Members)
+	b = putString(b, start, `"segment":`, x.Segment)
 	return append(b, '}')
 }
 
@@ -8948,6 +9149,10 @@ func (x *Conversation) decodeJSON(d *decoder) error {
 			number(&f, 17, "acked", &x.Acked)
 		case "first":
 			number(&f, 18, "first", &x.First)
+		case "members":
+			number(&f, 19, "members", &x.Members)
+		case "segment":
+			f.str(20, "segment", &x.Segment)
 		default:
 			f.unknown()
 		}

@@ -1522,6 +1522,7 @@ type Command struct {
 	//	*Command_Delete
 	//	*Command_Cast
 	//	*Command_Histories
+	//	*Command_Sync
 	//	*Command_Search
 	//	*Command_React
 	//	*Command_Receipts
@@ -2196,6 +2197,15 @@ func (x *Command) GetHistories() *Histories {
 	return nil
 }
 
+func (x *Command) GetSync() *Sync {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Sync); ok {
+			return x.Sync
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetSearch() *Search {
 	if x != nil {
 		if x, ok := x.Method.(*Command_Search); ok {
@@ -2736,6 +2746,10 @@ type Command_Histories struct {
 	Histories *Histories `protobuf:"bytes,43,opt,name=histories,proto3,oneof"`
 }
 
+type Command_Sync struct {
+	Sync *Sync `protobuf:"bytes,440,opt,name=sync,proto3,oneof"`
+}
+
 type Command_Search struct {
 	Search *Search `protobuf:"bytes,200,opt,name=search,proto3,oneof"`
 }
@@ -2988,6 +3002,8 @@ func (*Command_Cast) isCommand_Method() {}
 
 func (*Command_Histories) isCommand_Method() {}
 
+func (*Command_Sync) isCommand_Method() {}
+
 func (*Command_Search) isCommand_Method() {}
 
 func (*Command_React) isCommand_Method() {}
@@ -3123,6 +3139,7 @@ type Reply struct {
 	//	*Reply_Delete
 	//	*Reply_Cast
 	//	*Reply_Histories
+	//	*Reply_Sync
 	//	*Reply_Search
 	//	*Reply_React
 	//	*Reply_Receipts
@@ -3780,6 +3797,15 @@ func (x *Reply) GetHistories() *HistoriesReply {
 	return nil
 }
 
+func (x *Reply) GetSync() *SyncReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Sync); ok {
+			return x.Sync
+		}
+	}
+	return nil
+}
+
 func (x *Reply) GetSearch() *SearchReply {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_Search); ok {
@@ -4328,6 +4354,10 @@ type Reply_Histories struct {
 	Histories *HistoriesReply `protobuf:"bytes,49,opt,name=histories,proto3,oneof"`
 }
 
+type Reply_Sync struct {
+	Sync *SyncReply `protobuf:"bytes,440,opt,name=sync,proto3,oneof"`
+}
+
 type Reply_Search struct {
 	Search *SearchReply `protobuf:"bytes,200,opt,name=search,proto3,oneof"`
 }
@@ -4583,6 +4613,8 @@ func (*Reply_Delete) isReply_Body() {}
 func (*Reply_Cast) isReply_Body() {}
 
 func (*Reply_Histories) isReply_Body() {}
+
+func (*Reply_Sync) isReply_Body() {}
 
 func (*Reply_Search) isReply_Body() {}
 
@@ -4871,13 +4903,16 @@ type Connect struct {
 	// If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the
 	// page's code is stopped. It cannot be used with server-sent events.
 	WebsocketPings bool `protobuf:"varint,421,opt,name=websocket_pings,json=websocketPings,proto3" json:"websocket_pings,omitempty"`
-	// The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like
+	// The revision of the protocol that the client implements, currently 4. Without it, Muster treats the client like
 	// those of releases before 0.6.
 	Revision uint32 `protobuf:"varint,142,opt,name=revision,proto3" json:"revision,omitempty"`
 	// If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command.
 	PartialConversations bool `protobuf:"varint,143,opt,name=partial_conversations,json=partialConversations,proto3" json:"partial_conversations,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// A `sync` command to run with the connect. A server with `revision` 4 then ignores `conversations`. An older server
+	// ignores this field instead, so you can set both.
+	Sync          *Sync `protobuf:"bytes,440,opt,name=sync,proto3" json:"sync,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Connect) Reset() {
@@ -5057,6 +5092,13 @@ func (x *Connect) GetPartialConversations() bool {
 	return false
 }
 
+func (x *Connect) GetSync() *Sync {
+	if x != nil {
+		return x.Sync
+	}
+	return nil
+}
+
 // OutboxPosition records how far a device has read the user's outbox.
 type OutboxPosition struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5153,7 +5195,7 @@ type ConnectReply struct {
 	MadeRooms bool `protobuf:"varint,15,opt,name=made_rooms,json=madeRooms,proto3" json:"made_rooms,omitempty"`
 	// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and
 	// `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason`
-	// to errors. Absent on earlier servers.
+	// to errors. Revision 4 adds `sync`. Absent on earlier servers.
 	Revision uint32 `protobuf:"varint,140,opt,name=revision,proto3" json:"revision,omitempty"`
 	// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
 	Limits *SessionLimits `protobuf:"bytes,141,opt,name=limits,proto3" json:"limits,omitempty"`
@@ -5162,7 +5204,10 @@ type ConnectReply struct {
 	App string `protobuf:"bytes,142,opt,name=app,proto3" json:"app,omitempty"`
 	// The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent
 	// on servers before 0.6, which send no beats.
-	BeatMs        uint32 `protobuf:"varint,143,opt,name=beat_ms,json=beatMs,proto3" json:"beat_ms,omitempty"`
+	BeatMs uint32 `protobuf:"varint,143,opt,name=beat_ms,json=beatMs,proto3" json:"beat_ms,omitempty"`
+	// The reply to `sync` in the `connect` command. If it is absent although `revision` is at least 4, the sync has
+	// failed, so send it as a command.
+	Sync          *SyncReply `protobuf:"bytes,440,opt,name=sync,proto3" json:"sync,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5328,6 +5373,13 @@ func (x *ConnectReply) GetBeatMs() uint32 {
 		return x.BeatMs
 	}
 	return 0
+}
+
+func (x *ConnectReply) GetSync() *SyncReply {
+	if x != nil {
+		return x.Sync
+	}
+	return nil
 }
 
 // SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can
@@ -20970,6 +21022,416 @@ func (x *ConversationsReply) GetPartial() bool {
 	return false
 }
 
+// Sync returns what has changed since the client's copy of the conversation list and of some rooms' messages. The token
+// must allow `conversations` for the list, and `history` for rooms.
+type Sync struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If true, return the conversations that have changed since `token`. It also subscribes to all conversations, and
+	// watches the profiles of their `user` and of `last.from`. Those do not count towards the limit of watched profiles.
+	Conversations bool `protobuf:"varint,1,opt,name=conversations,proto3" json:"conversations,omitempty"`
+	// The `token` of the last reply that the client has applied. Without a valid one, the reply has `reset_all`.
+	Token string `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
+	// The conversations to return even if they are unchanged. Name those that the client has added, removed or changed
+	// since `token`, unless a log entry was the cause. At most 200; if there are more, omit `token`.
+	Refresh []string `protobuf:"bytes,3,rep,name=refresh,proto3" json:"refresh,omitempty"`
+	// The rooms whose messages to update, most urgent first. At most 50.
+	Rooms         []*SyncRoom `protobuf:"bytes,4,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Sync) Reset() {
+	*x = Sync{}
+	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sync) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sync) ProtoMessage() {}
+
+func (x *Sync) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Sync.ProtoReflect.Descriptor instead.
+func (*Sync) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{194}
+}
+
+func (x *Sync) GetConversations() bool {
+	if x != nil {
+		return x.Conversations
+	}
+	return false
+}
+
+func (x *Sync) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+func (x *Sync) GetRefresh() []string {
+	if x != nil {
+		return x.Refresh
+	}
+	return nil
+}
+
+func (x *Sync) GetRooms() []*SyncRoom {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
+// SyncRoom describes the messages that a client holds of one room.
+type SyncRoom struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The epoch of those messages. Omit it if the client has none.
+	Epoch string `protobuf:"bytes,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// The lowest offset that the client holds. Changes to earlier entries are left out.
+	From uint64 `protobuf:"varint,3,opt,name=from,proto3" json:"from,omitempty"`
+	// The offset up to which the client's messages reflect the log.
+	After uint64 `protobuf:"varint,4,opt,name=after,proto3" json:"after,omitempty"`
+	// The number of new entries that the client wants, at most 100. If there are more, it gets the latest. With 0, it
+	// gets only the changes to what it holds.
+	Limit         uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SyncRoom) Reset() {
+	*x = SyncRoom{}
+	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncRoom) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncRoom) ProtoMessage() {}
+
+func (x *SyncRoom) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncRoom.ProtoReflect.Descriptor instead.
+func (*SyncRoom) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{195}
+}
+
+func (x *SyncRoom) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *SyncRoom) GetEpoch() string {
+	if x != nil {
+		return x.Epoch
+	}
+	return ""
+}
+
+func (x *SyncRoom) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *SyncRoom) GetAfter() uint64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
+func (x *SyncRoom) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// SyncReply is one page of changes. The first page of the list has about 12 KB, and later ones about 32 KB.
+type SyncReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The token for the next `sync`. Absent if it has not changed. Store it together with the changes, or after them.
+	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	// The conversations that are new or have changed, each complete with its settings. Pinned ones come first, then the
+	// most recently active, and hidden ones last. Some may be unchanged. One with `gone` is no longer in the list.
+	Conversations []*Conversation `protobuf:"bytes,2,rep,name=conversations,proto3" json:"conversations,omitempty"`
+	// True if more conversations have changed. Send `sync` again with the new token, on this or a later connection.
+	More bool `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
+	// True if the token was missing or invalid. Treat every conversation as if its segment were in `reset_segments`.
+	ResetAll bool `protobuf:"varint,4,opt,name=reset_all,json=resetAll,proto3" json:"reset_all,omitempty"`
+	// The segments from which a conversation may have gone. This and the following pages return all of their
+	// conversations. Remove the others once a page has neither `more` nor `partial`.
+	ResetSegments []string `protobuf:"bytes,5,rep,name=reset_segments,json=resetSegments,proto3" json:"reset_segments,omitempty"`
+	// True if changes may be missing because some shards are unavailable. Sync again later.
+	Partial bool `protobuf:"varint,6,opt,name=partial,proto3" json:"partial,omitempty"`
+	// The profiles of the users that the returned conversations and messages name. It has only `user` if that user has no
+	// profile. Absent if the token does not allow `profiles`.
+	Profiles []*Profile `protobuf:"bytes,7,rep,name=profiles,proto3" json:"profiles,omitempty"`
+	// The sum of `unread_visible` in all conversations that are neither muted nor hidden. Absent with `partial`.
+	Unread *uint64 `protobuf:"varint,8,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
+	// The updates for the first of the requested rooms, as many as fit. Ask again for the others.
+	Rooms         []*SyncedRoom `protobuf:"bytes,9,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SyncReply) Reset() {
+	*x = SyncReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncReply) ProtoMessage() {}
+
+func (x *SyncReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncReply.ProtoReflect.Descriptor instead.
+func (*SyncReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{196}
+}
+
+func (x *SyncReply) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+func (x *SyncReply) GetConversations() []*Conversation {
+	if x != nil {
+		return x.Conversations
+	}
+	return nil
+}
+
+func (x *SyncReply) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+func (x *SyncReply) GetResetAll() bool {
+	if x != nil {
+		return x.ResetAll
+	}
+	return false
+}
+
+func (x *SyncReply) GetResetSegments() []string {
+	if x != nil {
+		return x.ResetSegments
+	}
+	return nil
+}
+
+func (x *SyncReply) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
+}
+
+func (x *SyncReply) GetProfiles() []*Profile {
+	if x != nil {
+		return x.Profiles
+	}
+	return nil
+}
+
+func (x *SyncReply) GetUnread() uint64 {
+	if x != nil && x.Unread != nil {
+		return *x.Unread
+	}
+	return 0
+}
+
+func (x *SyncReply) GetRooms() []*SyncedRoom {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
+// SyncedRoom updates the messages that a client holds of one room. All entries are in their final form, so it has no
+// edit or reaction events.
+type SyncedRoom struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// Why the room could not be read. Unless it is retryable, discard the room's messages.
+	Error *Error `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
+	// The epoch of the room's log.
+	Epoch string `protobuf:"bytes,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// The offset of the latest entry in the room's log.
+	Head uint64 `protobuf:"varint,4,opt,name=head,proto3" json:"head,omitempty"`
+	// The offset of the oldest available entry. Remove earlier ones.
+	First uint64 `protobuf:"varint,5,opt,name=first,proto3" json:"first,omitempty"`
+	// True if the client must discard the messages that it holds, because too much has changed or the epoch is new.
+	Discard bool `protobuf:"varint,6,opt,name=discard,proto3" json:"discard,omitempty"`
+	// The entries from the request's `from` to its `after` that have changed. Replace yours with them. One that has only
+	// `room`, `offset`, `at` and `count` is no longer visible.
+	Changed []*RoomMessage `protobuf:"bytes,7,rep,name=changed,proto3" json:"changed,omitempty"`
+	// The new entries, oldest first.
+	Messages []*RoomMessage `protobuf:"bytes,8,rep,name=messages,proto3" json:"messages,omitempty"`
+	// The first offset that `messages` covers. If it is more than 1 above the request's `after`, entries were skipped.
+	From uint64 `protobuf:"varint,9,opt,name=from,proto3" json:"from,omitempty"`
+	// The last offset that `messages` covers, which is the `after` of the next request. If it is below `head`, there is
+	// another page.
+	To            uint64 `protobuf:"varint,10,opt,name=to,proto3" json:"to,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SyncedRoom) Reset() {
+	*x = SyncedRoom{}
+	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncedRoom) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncedRoom) ProtoMessage() {}
+
+func (x *SyncedRoom) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncedRoom.ProtoReflect.Descriptor instead.
+func (*SyncedRoom) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{197}
+}
+
+func (x *SyncedRoom) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *SyncedRoom) GetError() *Error {
+	if x != nil {
+		return x.Error
+	}
+	return nil
+}
+
+func (x *SyncedRoom) GetEpoch() string {
+	if x != nil {
+		return x.Epoch
+	}
+	return ""
+}
+
+func (x *SyncedRoom) GetHead() uint64 {
+	if x != nil {
+		return x.Head
+	}
+	return 0
+}
+
+func (x *SyncedRoom) GetFirst() uint64 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *SyncedRoom) GetDiscard() bool {
+	if x != nil {
+		return x.Discard
+	}
+	return false
+}
+
+func (x *SyncedRoom) GetChanged() []*RoomMessage {
+	if x != nil {
+		return x.Changed
+	}
+	return nil
+}
+
+func (x *SyncedRoom) GetMessages() []*RoomMessage {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *SyncedRoom) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *SyncedRoom) GetTo() uint64 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
 // Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only
 // the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both.
 type Conversation struct {
@@ -21016,14 +21478,20 @@ type Conversation struct {
 	// command.
 	Acked uint64 `protobuf:"varint,14,opt,name=acked,proto3" json:"acked,omitempty"`
 	// The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1.
-	First         uint64 `protobuf:"varint,140,opt,name=first,proto3" json:"first,omitempty"`
+	First uint64 `protobuf:"varint,140,opt,name=first,proto3" json:"first,omitempty"`
+	// The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the previous
+	// value if it is absent.
+	Members uint32 `protobuf:"varint,440,opt,name=members,proto3" json:"members,omitempty"`
+	// Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for
+	// `reset_segments`.
+	Segment       string `protobuf:"bytes,441,opt,name=segment,proto3" json:"segment,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	mi := &file_clients_wire_muster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21035,7 +21503,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[194]
+	mi := &file_clients_wire_muster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21048,7 +21516,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{194}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -21184,6 +21652,20 @@ func (x *Conversation) GetFirst() uint64 {
 	return 0
 }
 
+func (x *Conversation) GetMembers() uint32 {
+	if x != nil {
+		return x.Members
+	}
+	return 0
+}
+
+func (x *Conversation) GetSegment() string {
+	if x != nil {
+		return x.Segment
+	}
+	return ""
+}
+
 // ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's devices.
 type ConversationSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -21205,7 +21687,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	mi := &file_clients_wire_muster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21217,7 +21699,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[195]
+	mi := &file_clients_wire_muster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21230,7 +21712,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{195}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -21304,7 +21786,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	mi := &file_clients_wire_muster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21316,7 +21798,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[196]
+	mi := &file_clients_wire_muster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21329,7 +21811,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{196}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -21404,7 +21886,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	mi := &file_clients_wire_muster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21416,7 +21898,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[197]
+	mi := &file_clients_wire_muster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21429,7 +21911,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{197}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{201}
 }
 
 // NotificationsSet replaces the user's notification settings.
@@ -21449,7 +21931,7 @@ type NotificationsSet struct {
 
 func (x *NotificationsSet) Reset() {
 	*x = NotificationsSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[198]
+	mi := &file_clients_wire_muster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21461,7 +21943,7 @@ func (x *NotificationsSet) String() string {
 func (*NotificationsSet) ProtoMessage() {}
 
 func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[198]
+	mi := &file_clients_wire_muster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21474,7 +21956,7 @@ func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationsSet.ProtoReflect.Descriptor instead.
 func (*NotificationsSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{198}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *NotificationsSet) GetLevel() string {
@@ -21511,7 +21993,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[199]
+	mi := &file_clients_wire_muster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21523,7 +22005,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[199]
+	mi := &file_clients_wire_muster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21536,7 +22018,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{199}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *NotificationSettings) GetLevel() string {
@@ -21582,7 +22064,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_clients_wire_muster_proto_msgTypes[200]
+	mi := &file_clients_wire_muster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21594,7 +22076,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[200]
+	mi := &file_clients_wire_muster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21607,7 +22089,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{200}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *QuietHours) GetStart() string {
@@ -21694,7 +22176,7 @@ type QuietPeriod struct {
 
 func (x *QuietPeriod) Reset() {
 	*x = QuietPeriod{}
-	mi := &file_clients_wire_muster_proto_msgTypes[201]
+	mi := &file_clients_wire_muster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21706,7 +22188,7 @@ func (x *QuietPeriod) String() string {
 func (*QuietPeriod) ProtoMessage() {}
 
 func (x *QuietPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[201]
+	mi := &file_clients_wire_muster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21719,7 +22201,7 @@ func (x *QuietPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietPeriod.ProtoReflect.Descriptor instead.
 func (*QuietPeriod) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{201}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *QuietPeriod) GetStart() string {
@@ -21772,7 +22254,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[202]
+	mi := &file_clients_wire_muster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21784,7 +22266,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[202]
+	mi := &file_clients_wire_muster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21797,7 +22279,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{202}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -21992,7 +22474,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[203]
+	mi := &file_clients_wire_muster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22004,7 +22486,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[203]
+	mi := &file_clients_wire_muster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22017,7 +22499,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{203}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -22299,7 +22781,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[204]
+	mi := &file_clients_wire_muster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22311,7 +22793,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[204]
+	mi := &file_clients_wire_muster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22324,7 +22806,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{204}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -22354,7 +22836,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[205]
+	mi := &file_clients_wire_muster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22366,7 +22848,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[205]
+	mi := &file_clients_wire_muster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22379,7 +22861,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{205}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -22409,7 +22891,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[206]
+	mi := &file_clients_wire_muster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22421,7 +22903,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[206]
+	mi := &file_clients_wire_muster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22434,7 +22916,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{206}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -22477,7 +22959,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[207]
+	mi := &file_clients_wire_muster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22489,7 +22971,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[207]
+	mi := &file_clients_wire_muster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22502,7 +22984,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{207}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -22573,7 +23055,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[208]
+	mi := &file_clients_wire_muster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22585,7 +23067,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[208]
+	mi := &file_clients_wire_muster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22598,7 +23080,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{208}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *Contact) GetUser() string {
@@ -22633,7 +23115,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[209]
+	mi := &file_clients_wire_muster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22645,7 +23127,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[209]
+	mi := &file_clients_wire_muster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22658,7 +23140,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{209}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -22681,7 +23163,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[210]
+	mi := &file_clients_wire_muster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22693,7 +23175,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[210]
+	mi := &file_clients_wire_muster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22706,7 +23188,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{210}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -22736,7 +23218,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[211]
+	mi := &file_clients_wire_muster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22748,7 +23230,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[211]
+	mi := &file_clients_wire_muster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22761,7 +23243,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{211}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -22801,7 +23283,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[212]
+	mi := &file_clients_wire_muster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22813,7 +23295,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[212]
+	mi := &file_clients_wire_muster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22826,7 +23308,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{212}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -22888,7 +23370,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[213]
+	mi := &file_clients_wire_muster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22900,7 +23382,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[213]
+	mi := &file_clients_wire_muster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22913,7 +23395,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{213}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *Block) GetAdd() []string {
@@ -22966,7 +23448,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[214]
+	mi := &file_clients_wire_muster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22978,7 +23460,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[214]
+	mi := &file_clients_wire_muster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22991,7 +23473,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{214}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *Publish) GetUser() string {
@@ -23056,7 +23538,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[215]
+	mi := &file_clients_wire_muster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23068,7 +23550,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[215]
+	mi := &file_clients_wire_muster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23081,7 +23563,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{215}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -23119,7 +23601,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[216]
+	mi := &file_clients_wire_muster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23131,7 +23613,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[216]
+	mi := &file_clients_wire_muster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23144,7 +23626,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{216}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -23188,7 +23670,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[217]
+	mi := &file_clients_wire_muster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23200,7 +23682,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[217]
+	mi := &file_clients_wire_muster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23213,7 +23695,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{217}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -23253,7 +23735,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[218]
+	mi := &file_clients_wire_muster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23265,7 +23747,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[218]
+	mi := &file_clients_wire_muster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23278,7 +23760,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{218}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -23334,7 +23816,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[219]
+	mi := &file_clients_wire_muster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23346,7 +23828,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[219]
+	mi := &file_clients_wire_muster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23359,7 +23841,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{219}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *Device) GetProvider() string {
@@ -23400,7 +23882,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[220]
+	mi := &file_clients_wire_muster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23412,7 +23894,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[220]
+	mi := &file_clients_wire_muster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23425,7 +23907,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{220}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{224}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -23439,7 +23921,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[221]
+	mi := &file_clients_wire_muster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23451,7 +23933,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[221]
+	mi := &file_clients_wire_muster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23464,7 +23946,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{221}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -23495,7 +23977,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[222]
+	mi := &file_clients_wire_muster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23507,7 +23989,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[222]
+	mi := &file_clients_wire_muster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23520,7 +24002,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{222}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -23574,7 +24056,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[223]
+	mi := &file_clients_wire_muster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23586,7 +24068,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[223]
+	mi := &file_clients_wire_muster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23599,7 +24081,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{223}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -23653,7 +24135,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[224]
+	mi := &file_clients_wire_muster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23665,7 +24147,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[224]
+	mi := &file_clients_wire_muster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23678,7 +24160,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{224}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -23769,7 +24251,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[225]
+	mi := &file_clients_wire_muster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23781,7 +24263,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[225]
+	mi := &file_clients_wire_muster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23794,7 +24276,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{225}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *Occupant) GetUser() string {
@@ -23838,7 +24320,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[226]
+	mi := &file_clients_wire_muster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23850,7 +24332,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[226]
+	mi := &file_clients_wire_muster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23863,7 +24345,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{226}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -23920,7 +24402,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[227]
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23932,7 +24414,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[227]
+	mi := &file_clients_wire_muster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23945,7 +24427,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{227}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *Presence) GetUser() string {
@@ -24069,7 +24551,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[228]
+	mi := &file_clients_wire_muster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24081,7 +24563,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[228]
+	mi := &file_clients_wire_muster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24094,7 +24576,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{228}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -24165,7 +24647,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[229]
+	mi := &file_clients_wire_muster_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24177,7 +24659,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[229]
+	mi := &file_clients_wire_muster_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24190,7 +24672,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{229}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -24257,7 +24739,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[230]
+	mi := &file_clients_wire_muster_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24269,7 +24751,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[230]
+	mi := &file_clients_wire_muster_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24282,7 +24764,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{230}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -24354,7 +24836,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	mi := &file_clients_wire_muster_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24366,7 +24848,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[231]
+	mi := &file_clients_wire_muster_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24379,7 +24861,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{231}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -24412,7 +24894,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[232]
+	mi := &file_clients_wire_muster_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24424,7 +24906,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[232]
+	mi := &file_clients_wire_muster_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24437,7 +24919,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{232}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -24478,7 +24960,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[233]
+	mi := &file_clients_wire_muster_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24490,7 +24972,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[233]
+	mi := &file_clients_wire_muster_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24503,7 +24985,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{233}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -24545,7 +25027,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[234]
+	mi := &file_clients_wire_muster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24557,7 +25039,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[234]
+	mi := &file_clients_wire_muster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24570,7 +25052,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{234}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -24595,7 +25077,7 @@ type StaleQuery struct {
 
 func (x *StaleQuery) Reset() {
 	*x = StaleQuery{}
-	mi := &file_clients_wire_muster_proto_msgTypes[235]
+	mi := &file_clients_wire_muster_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24607,7 +25089,7 @@ func (x *StaleQuery) String() string {
 func (*StaleQuery) ProtoMessage() {}
 
 func (x *StaleQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[235]
+	mi := &file_clients_wire_muster_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24620,7 +25102,7 @@ func (x *StaleQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaleQuery.ProtoReflect.Descriptor instead.
 func (*StaleQuery) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{235}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *StaleQuery) GetCommand() string {
@@ -24702,7 +25184,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[236]
+	mi := &file_clients_wire_muster_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24714,7 +25196,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[236]
+	mi := &file_clients_wire_muster_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24727,7 +25209,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{236}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -24930,7 +25412,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[237]
+	mi := &file_clients_wire_muster_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24942,7 +25424,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[237]
+	mi := &file_clients_wire_muster_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24955,7 +25437,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{237}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *Beat) GetNextBytes() uint32 {
@@ -24979,7 +25461,7 @@ type LinePart struct {
 
 func (x *LinePart) Reset() {
 	*x = LinePart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[238]
+	mi := &file_clients_wire_muster_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24991,7 +25473,7 @@ func (x *LinePart) String() string {
 func (*LinePart) ProtoMessage() {}
 
 func (x *LinePart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[238]
+	mi := &file_clients_wire_muster_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25004,7 +25486,7 @@ func (x *LinePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinePart.ProtoReflect.Descriptor instead.
 func (*LinePart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{238}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *LinePart) GetText() string {
@@ -25036,7 +25518,7 @@ type QueueRules_Undo struct {
 
 func (x *QueueRules_Undo) Reset() {
 	*x = QueueRules_Undo{}
-	mi := &file_clients_wire_muster_proto_msgTypes[239]
+	mi := &file_clients_wire_muster_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -25048,7 +25530,7 @@ func (x *QueueRules_Undo) String() string {
 func (*QueueRules_Undo) ProtoMessage() {}
 
 func (x *QueueRules_Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[239]
+	mi := &file_clients_wire_muster_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -25381,7 +25863,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xe0\xb2\x01\n" +
+	"\x04NONE\x10\x02\"\x9a\xb3\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -25554,7 +26036,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.R\x10rooms moderationZ\x0edelete-messageb\x04roomj\x0foffset {offset}H\x00R\x06delete\x12\xd2\x01\n" +
 	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\xaa\x01\x9a\xb5\x18\r\b\x03\x10\x03\x18\x00@\x02`\x02\xa0\x01\x03\xa2\xb5\x18\x94\x01\n" +
 	"\x04cast\x12\x1bPOST /v1/rooms/{room}/casts\x1a)Send transient data to a room's occupants\"=A cast is not stored. Each occupant receives it at most once.R\x05roomsH\x00R\x04cast\x12B\n" +
-	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12\xd0\x03\n" +
+	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x128\n" +
+	"\x04sync\x18\xb8\x03 \x01(\v2\x0f.muster.v1.SyncB\x10\x9a\xb5\x18\b\b\x01\x10\x01\x18\x008\x01\xf0\xb6\x18\x06H\x00R\x04sync\x12\xd0\x03\n" +
 	"\x06search\x18\xc8\x01 \x01(\v2\x11.muster.v1.SearchB\xa1\x03\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\xcc\x01\n" +
 	"\vsearch-room\x12\x1bGET /v1/rooms/{room}/search\x1a\x18Search a room's messages\"\x7fReturns the messages that match the query and the filters, newest first. The server's setting search must list the room's kind.J\x05rooms\xa2\xb5\x18\xbd\x01\n" +
@@ -25639,7 +26122,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\xa6\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x95\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.J\x05roomsH\x00R\x04pinsB\b\n" +
 	"\x06methodB\t\n" +
-	"\a_age_ms\"\x89)\n" +
+	"\a_age_ms\"\xb6)\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -25716,7 +26199,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04edit\x18* \x01(\v2\x14.muster.v1.SendReplyH\x00R\x04edit\x12.\n" +
 	"\x06delete\x18+ \x01(\v2\x14.muster.v1.SendReplyH\x00R\x06delete\x12&\n" +
 	"\x04cast\x18, \x01(\v2\x10.muster.v1.EmptyH\x00R\x04cast\x129\n" +
-	"\thistories\x181 \x01(\v2\x19.muster.v1.HistoriesReplyH\x00R\thistories\x121\n" +
+	"\thistories\x181 \x01(\v2\x19.muster.v1.HistoriesReplyH\x00R\thistories\x12+\n" +
+	"\x04sync\x18\xb8\x03 \x01(\v2\x14.muster.v1.SyncReplyH\x00R\x04sync\x121\n" +
 	"\x06search\x18\xc8\x01 \x01(\v2\x16.muster.v1.SearchReplyH\x00R\x06search\x12*\n" +
 	"\x05react\x182 \x01(\v2\x12.muster.v1.ReactedH\x00R\x05react\x126\n" +
 	"\breceipts\x183 \x01(\v2\x18.muster.v1.ReceiptsReplyH\x00R\breceipts\x120\n" +
@@ -25771,7 +26255,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x16\n" +
 	"\x06reason\x18\b \x01(\tR\x06reason\x12\x14\n" +
 	"\x05until\x18\t \x01(\x04R\x05until\x120\n" +
-	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\x8e\x06\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xba\x06\n" +
 	"\aConnect\x12\x1a\n" +
 	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12!\n" +
 	"\tdevice_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bdeviceId\x12,\n" +
@@ -25795,7 +26279,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0fmax_frame_bytes\x18\xa4\x03 \x01(\rB\x04\xf0\xb6\x18\x05R\rmaxFrameBytes\x12.\n" +
 	"\x0fwebsocket_pings\x18\xa5\x03 \x01(\bB\x04\xf0\xb6\x18\x05R\x0ewebsocketPings\x12!\n" +
 	"\brevision\x18\x8e\x01 \x01(\rB\x04\xf0\xb6\x18\x03R\brevision\x12:\n" +
-	"\x15partial_conversations\x18\x8f\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x14partialConversationsB\n" +
+	"\x15partial_conversations\x18\x8f\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x14partialConversations\x12*\n" +
+	"\x04sync\x18\xb8\x03 \x01(\v2\x0f.muster.v1.SyncB\x04\xf0\xb6\x18\x05R\x04syncB\n" +
 	"\n" +
 	"\b_idle_msB\v\n" +
 	"\t_grace_msB\n" +
@@ -25803,7 +26288,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\b_resends\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x9b\x05\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xc6\x05\n" +
 	"\fConnectReply\x12#\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\tsessionId\x12\x18\n" +
@@ -25826,7 +26311,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\brevision\x18\x8c\x01 \x01(\rR\brevision\x121\n" +
 	"\x06limits\x18\x8d\x01 \x01(\v2\x18.muster.v1.SessionLimitsR\x06limits\x12\x11\n" +
 	"\x03app\x18\x8e\x01 \x01(\tR\x03app\x12\x18\n" +
-	"\abeat_ms\x18\x8f\x01 \x01(\rR\x06beatMs\"\x9e\x02\n" +
+	"\abeat_ms\x18\x8f\x01 \x01(\rR\x06beatMs\x12)\n" +
+	"\x04sync\x18\xb8\x03 \x01(\v2\x14.muster.v1.SyncReplyR\x04sync\"\x9e\x02\n" +
 	"\rSessionLimits\x126\n" +
 	"\bcommands\x18\x01 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\bcommands\x120\n" +
 	"\x05casts\x18\x02 \x01(\v2\x14.muster.v1.RateLimitB\x04\xa8\xb5\x18\x01R\x05casts\x12.\n" +
@@ -27123,7 +27609,42 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x120\n" +
 	"\x06pinned\x18\x9b\x01 \x03(\v2\x17.muster.v1.ConversationR\x06pinned\x12\x19\n" +
-	"\apartial\x18\x8f\x01 \x01(\bR\apartial\"\xbb\x04\n" +
+	"\apartial\x18\x8f\x01 \x01(\bR\apartial\"\x93\x01\n" +
+	"\x04Sync\x12$\n" +
+	"\rconversations\x18\x01 \x01(\bR\rconversations\x12\x1a\n" +
+	"\x05token\x18\x02 \x01(\tB\x04\xc0\xb7\x18\x01R\x05token\x12\x1e\n" +
+	"\arefresh\x18\x03 \x03(\tB\x04\xc0\xb7\x18\x01R\arefresh\x12)\n" +
+	"\x05rooms\x18\x04 \x03(\v2\x13.muster.v1.SyncRoomR\x05rooms\"\x80\x01\n" +
+	"\bSyncRoom\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05epoch\x18\x02 \x01(\tB\x04\xc0\xb7\x18\x01R\x05epoch\x12\x12\n" +
+	"\x04from\x18\x03 \x01(\x04R\x04from\x12\x14\n" +
+	"\x05after\x18\x04 \x01(\x04R\x05after\x12\x14\n" +
+	"\x05limit\x18\x05 \x01(\rR\x05limit\"\xd7\x02\n" +
+	"\tSyncReply\x12\x14\n" +
+	"\x05token\x18\x01 \x01(\tR\x05token\x12=\n" +
+	"\rconversations\x18\x02 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\x12\x1b\n" +
+	"\treset_all\x18\x04 \x01(\bR\bresetAll\x12%\n" +
+	"\x0ereset_segments\x18\x05 \x03(\tR\rresetSegments\x12\x18\n" +
+	"\apartial\x18\x06 \x01(\bR\apartial\x12.\n" +
+	"\bprofiles\x18\a \x03(\v2\x12.muster.v1.ProfileR\bprofiles\x12\x1b\n" +
+	"\x06unread\x18\b \x01(\x04H\x00R\x06unread\x88\x01\x01\x12+\n" +
+	"\x05rooms\x18\t \x03(\v2\x15.muster.v1.SyncedRoomR\x05roomsB\t\n" +
+	"\a_unread\"\xb2\x02\n" +
+	"\n" +
+	"SyncedRoom\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12&\n" +
+	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorR\x05error\x12\x14\n" +
+	"\x05epoch\x18\x03 \x01(\tR\x05epoch\x12\x12\n" +
+	"\x04head\x18\x04 \x01(\x04R\x04head\x12\x14\n" +
+	"\x05first\x18\x05 \x01(\x04R\x05first\x12\x18\n" +
+	"\adiscard\x18\x06 \x01(\bR\adiscard\x120\n" +
+	"\achanged\x18\a \x03(\v2\x16.muster.v1.RoomMessageR\achanged\x122\n" +
+	"\bmessages\x18\b \x03(\v2\x16.muster.v1.RoomMessageR\bmessages\x12\x12\n" +
+	"\x04from\x18\t \x01(\x04R\x04from\x12\x0e\n" +
+	"\x02to\x18\n" +
+	" \x01(\x04R\x02to\"\xf1\x04\n" +
 	"\fConversation\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -27144,7 +27665,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05large\x18\f \x01(\bR\x05large\x12&\n" +
 	"\x05ticks\x18\r \x01(\v2\x10.muster.v1.TicksR\x05ticks\x12\x14\n" +
 	"\x05acked\x18\x0e \x01(\x04R\x05acked\x12\x15\n" +
-	"\x05first\x18\x8c\x01 \x01(\x04R\x05first\"\xd5\x01\n" +
+	"\x05first\x18\x8c\x01 \x01(\x04R\x05first\x12\x19\n" +
+	"\amembers\x18\xb8\x03 \x01(\rR\amembers\x12\x19\n" +
+	"\asegment\x18\xb9\x03 \x01(\tR\asegment\"\xd5\x01\n" +
 	"\x14ConversationSettings\x12\x1f\n" +
 	"\vmuted_until\x18\x01 \x01(\x04R\n" +
 	"mutedUntil\x12\x16\n" +
@@ -27517,7 +28040,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 15)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 240)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 244)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -27728,53 +28251,57 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*Read)(nil),                      // 206: muster.v1.Read
 	(*Conversations)(nil),             // 207: muster.v1.Conversations
 	(*ConversationsReply)(nil),        // 208: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 209: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 210: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 211: muster.v1.ConversationSet
-	(*Notifications)(nil),             // 212: muster.v1.Notifications
-	(*NotificationsSet)(nil),          // 213: muster.v1.NotificationsSet
-	(*NotificationSettings)(nil),      // 214: muster.v1.NotificationSettings
-	(*QuietHours)(nil),                // 215: muster.v1.QuietHours
-	(*QuietPeriod)(nil),               // 216: muster.v1.QuietPeriod
-	(*HistoryReply)(nil),              // 217: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 218: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 219: muster.v1.Reload
-	(*Trimmed)(nil),                   // 220: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 221: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 222: muster.v1.MemberChange
-	(*Contact)(nil),                   // 223: muster.v1.Contact
-	(*ContactReply)(nil),              // 224: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 225: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 226: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 227: muster.v1.ContactRow
-	(*Block)(nil),                     // 228: muster.v1.Block
-	(*Publish)(nil),                   // 229: muster.v1.Publish
-	(*PublishReply)(nil),              // 230: muster.v1.PublishReply
-	(*Ack)(nil),                       // 231: muster.v1.Ack
-	(*RoomAck)(nil),                   // 232: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 233: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 234: muster.v1.Device
-	(*WebpushKey)(nil),                // 235: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 236: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 237: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 238: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 239: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 240: muster.v1.Occupant
-	(*DeviceState)(nil),               // 241: muster.v1.DeviceState
-	(*Presence)(nil),                  // 242: muster.v1.Presence
-	(*Self)(nil),                      // 243: muster.v1.Self
-	(*TypingPush)(nil),                // 244: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 245: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 246: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 247: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 248: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 249: muster.v1.SessionRevokedPush
-	(*StaleQuery)(nil),                // 250: muster.v1.StaleQuery
-	(*Push)(nil),                      // 251: muster.v1.Push
-	(*Beat)(nil),                      // 252: muster.v1.Beat
-	(*LinePart)(nil),                  // 253: muster.v1.LinePart
-	(*QueueRules_Undo)(nil),           // 254: muster.v1.QueueRules.Undo
-	(*descriptorpb.FieldOptions)(nil), // 255: google.protobuf.FieldOptions
+	(*Sync)(nil),                      // 209: muster.v1.Sync
+	(*SyncRoom)(nil),                  // 210: muster.v1.SyncRoom
+	(*SyncReply)(nil),                 // 211: muster.v1.SyncReply
+	(*SyncedRoom)(nil),                // 212: muster.v1.SyncedRoom
+	(*Conversation)(nil),              // 213: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 214: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 215: muster.v1.ConversationSet
+	(*Notifications)(nil),             // 216: muster.v1.Notifications
+	(*NotificationsSet)(nil),          // 217: muster.v1.NotificationsSet
+	(*NotificationSettings)(nil),      // 218: muster.v1.NotificationSettings
+	(*QuietHours)(nil),                // 219: muster.v1.QuietHours
+	(*QuietPeriod)(nil),               // 220: muster.v1.QuietPeriod
+	(*HistoryReply)(nil),              // 221: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 222: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 223: muster.v1.Reload
+	(*Trimmed)(nil),                   // 224: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 225: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 226: muster.v1.MemberChange
+	(*Contact)(nil),                   // 227: muster.v1.Contact
+	(*ContactReply)(nil),              // 228: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 229: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 230: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 231: muster.v1.ContactRow
+	(*Block)(nil),                     // 232: muster.v1.Block
+	(*Publish)(nil),                   // 233: muster.v1.Publish
+	(*PublishReply)(nil),              // 234: muster.v1.PublishReply
+	(*Ack)(nil),                       // 235: muster.v1.Ack
+	(*RoomAck)(nil),                   // 236: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 237: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 238: muster.v1.Device
+	(*WebpushKey)(nil),                // 239: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 240: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 241: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 242: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 243: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 244: muster.v1.Occupant
+	(*DeviceState)(nil),               // 245: muster.v1.DeviceState
+	(*Presence)(nil),                  // 246: muster.v1.Presence
+	(*Self)(nil),                      // 247: muster.v1.Self
+	(*TypingPush)(nil),                // 248: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 249: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 250: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 251: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 252: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 253: muster.v1.SessionRevokedPush
+	(*StaleQuery)(nil),                // 254: muster.v1.StaleQuery
+	(*Push)(nil),                      // 255: muster.v1.Push
+	(*Beat)(nil),                      // 256: muster.v1.Beat
+	(*LinePart)(nil),                  // 257: muster.v1.LinePart
+	(*QueueRules_Undo)(nil),           // 258: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 259: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	5,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -27787,7 +28314,7 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	10,  // 7: muster.v1.CommandSpec.reaches:type_name -> muster.v1.CommandSpec.Reach
 	11,  // 8: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
 	12,  // 9: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
-	254, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	258, // 10: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
 	14,  // 11: muster.v1.Route.body:type_name -> muster.v1.Route.Body
 	24,  // 12: muster.v1.Command.connect:type_name -> muster.v1.Connect
 	29,  // 13: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
@@ -27806,13 +28333,13 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	52,  // 26: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	54,  // 27: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	55,  // 28: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	223, // 29: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	225, // 30: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	228, // 31: muster.v1.Command.block:type_name -> muster.v1.Block
-	229, // 32: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	231, // 33: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	233, // 34: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	234, // 35: muster.v1.Command.device:type_name -> muster.v1.Device
+	227, // 29: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	229, // 30: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	232, // 31: muster.v1.Command.block:type_name -> muster.v1.Block
+	233, // 32: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	235, // 33: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	237, // 34: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	238, // 35: muster.v1.Command.device:type_name -> muster.v1.Device
 	57,  // 36: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	60,  // 37: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
 	139, // 38: muster.v1.Command.send:type_name -> muster.v1.Send
@@ -27831,11 +28358,11 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	136, // 51: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
 	206, // 52: muster.v1.Command.read:type_name -> muster.v1.Read
 	207, // 53: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	211, // 54: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	215, // 54: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	39,  // 55: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
 	40,  // 56: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
-	212, // 57: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
-	213, // 58: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
+	216, // 57: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
+	217, // 58: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
 	58,  // 59: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
 	59,  // 60: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
 	167, // 61: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
@@ -27851,361 +28378,372 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	151, // 71: muster.v1.Command.delete:type_name -> muster.v1.Delete
 	198, // 72: muster.v1.Command.cast:type_name -> muster.v1.Cast
 	201, // 73: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	203, // 74: muster.v1.Command.search:type_name -> muster.v1.Search
-	164, // 75: muster.v1.Command.react:type_name -> muster.v1.React
-	181, // 76: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	186, // 77: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
-	189, // 78: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
-	191, // 79: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
-	193, // 80: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
-	184, // 81: muster.v1.Command.append:type_name -> muster.v1.Append
-	195, // 82: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	131, // 83: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	107, // 84: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	108, // 85: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	109, // 86: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	110, // 87: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	114, // 88: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
-	126, // 89: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
-	129, // 90: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	69,  // 91: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	71,  // 92: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	72,  // 93: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	235, // 94: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	99,  // 95: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	78,  // 96: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	82,  // 97: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	83,  // 98: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	90,  // 99: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	92,  // 100: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	95,  // 101: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	87,  // 102: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	177, // 103: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	178, // 104: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	179, // 105: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	23,  // 106: muster.v1.Reply.error:type_name -> muster.v1.Error
-	26,  // 107: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	30,  // 108: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	22,  // 109: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	33,  // 110: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	35,  // 111: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	37,  // 112: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	22,  // 113: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	22,  // 114: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	22,  // 115: muster.v1.Reply.status_update:type_name -> muster.v1.Empty
-	22,  // 116: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	22,  // 117: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	22,  // 118: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	22,  // 119: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	22,  // 120: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	53,  // 121: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	22,  // 122: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	56,  // 123: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	224, // 124: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	226, // 125: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	22,  // 126: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	230, // 127: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	22,  // 128: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	22,  // 129: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	22,  // 130: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	251, // 131: muster.v1.Reply.push:type_name -> muster.v1.Push
-	61,  // 132: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	61,  // 133: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	142, // 134: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	217, // 135: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	61,  // 136: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	22,  // 137: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	61,  // 138: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	61,  // 139: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	137, // 140: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	134, // 141: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	153, // 142: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	155, // 143: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	157, // 144: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	161, // 145: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	148, // 146: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
-	22,  // 147: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	209, // 148: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	208, // 149: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	22,  // 150: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	38,  // 151: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
-	41,  // 152: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
-	214, // 153: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
-	214, // 154: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
-	61,  // 155: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
-	209, // 156: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
-	168, // 157: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
-	171, // 158: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
-	176, // 159: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
-	176, // 160: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
-	175, // 161: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
-	61,  // 162: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	22,  // 163: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	145, // 164: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	148, // 165: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	142, // 166: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	142, // 167: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	22,  // 168: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	202, // 169: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	204, // 170: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
-	165, // 171: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	182, // 172: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	185, // 173: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	187, // 174: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
-	190, // 175: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
-	22,  // 176: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
-	22,  // 177: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
-	196, // 178: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	22,  // 179: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	61,  // 180: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	61,  // 181: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	61,  // 182: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	61,  // 183: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	122, // 184: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
-	127, // 185: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
-	130, // 186: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	22,  // 187: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	61,  // 188: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	22,  // 189: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	236, // 190: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	101, // 191: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	79,  // 192: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	84,  // 193: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	22,  // 194: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	91,  // 195: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	94,  // 196: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	22,  // 197: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	88,  // 198: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	22,  // 199: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	22,  // 200: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	180, // 201: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	102, // 202: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 203: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	52,  // 204: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	25,  // 205: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	242, // 206: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	53,  // 207: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	243, // 208: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	237, // 209: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	208, // 210: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	27,  // 211: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
-	28,  // 212: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
-	28,  // 213: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
-	28,  // 214: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
-	242, // 215: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	242, // 216: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	38,  // 217: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
-	48,  // 218: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	48,  // 219: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	48,  // 220: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	48,  // 221: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	48,  // 222: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	48,  // 223: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	48,  // 224: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	50,  // 225: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	48,  // 226: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	48,  // 227: muster.v1.Audience.profile:type_name -> muster.v1.Rule
-	240, // 228: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	23,  // 229: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	240, // 230: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	64,  // 231: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	62,  // 232: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	67,  // 233: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	64,  // 234: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	62,  // 235: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	73,  // 236: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	123, // 237: muster.v1.RoomState.game:type_name -> muster.v1.Game
-	76,  // 238: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	64,  // 239: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	62,  // 240: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	65,  // 241: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	66,  // 242: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	111, // 243: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
-	112, // 244: muster.v1.LobbySettings.zones:type_name -> muster.v1.SharedZone
-	113, // 245: muster.v1.LobbySettings.transfers:type_name -> muster.v1.TransferRule
-	68,  // 246: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
-	70,  // 247: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	67,  // 248: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	74,  // 249: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	75,  // 250: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	77,  // 251: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	81,  // 252: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	84,  // 253: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	84,  // 254: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	80,  // 255: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
-	85,  // 256: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
-	86,  // 257: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
-	85,  // 258: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	103, // 259: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	85,  // 260: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	86,  // 261: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
-	84,  // 262: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	89,  // 263: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	93,  // 264: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	86,  // 265: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
-	67,  // 266: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	97,  // 267: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	99,  // 268: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	100, // 269: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	98,  // 270: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	64,  // 271: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	62,  // 272: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	100, // 273: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	102, // 274: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	103, // 275: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	119, // 276: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
-	120, // 277: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
-	121, // 278: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
-	115, // 279: muster.v1.LobbyMove.transfer:type_name -> muster.v1.ItemTransfer
-	120, // 280: muster.v1.ItemTransfer.items:type_name -> muster.v1.GameItem
-	120, // 281: muster.v1.GameZone.items:type_name -> muster.v1.GameItem
-	121, // 282: muster.v1.GameClaim.result:type_name -> muster.v1.GameResult
-	120, // 283: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
-	117, // 284: muster.v1.LobbyMoveReply.seen:type_name -> muster.v1.SeenItem
-	124, // 285: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
-	121, // 286: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
-	121, // 287: muster.v1.Game.result:type_name -> muster.v1.GameResult
-	120, // 288: muster.v1.Game.hand:type_name -> muster.v1.GameItem
-	125, // 289: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
-	116, // 290: muster.v1.Game.zones:type_name -> muster.v1.GameZone
-	117, // 291: muster.v1.Game.seen:type_name -> muster.v1.SeenItem
-	118, // 292: muster.v1.Game.claims:type_name -> muster.v1.GameClaim
-	120, // 293: muster.v1.GamePlayer.revealed:type_name -> muster.v1.GameItem
-	119, // 294: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
-	120, // 295: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
-	120, // 296: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
-	121, // 297: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
-	115, // 298: muster.v1.GameMove.transfer:type_name -> muster.v1.ItemTransfer
-	128, // 299: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
-	121, // 300: muster.v1.OwnGame.result:type_name -> muster.v1.GameResult
-	135, // 301: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	64,  // 302: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	138, // 303: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	140, // 304: muster.v1.Send.only:type_name -> muster.v1.Recipients
-	141, // 305: muster.v1.Send.forward:type_name -> muster.v1.Forward
-	192, // 306: muster.v1.Send.done:type_name -> muster.v1.BotResult
-	143, // 307: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	146, // 308: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	149, // 309: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	143, // 310: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	161, // 311: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	218, // 312: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	163, // 313: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
-	162, // 314: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
-	218, // 315: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
-	163, // 316: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
-	38,  // 317: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
-	62,  // 318: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
-	166, // 319: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	169, // 320: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
-	176, // 321: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
-	176, // 322: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
-	218, // 323: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
-	218, // 324: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
-	218, // 325: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	192, // 326: muster.v1.Append.done:type_name -> muster.v1.BotResult
-	188, // 327: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
-	218, // 328: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
-	218, // 329: muster.v1.BotLease.context:type_name -> muster.v1.RoomMessage
-	197, // 330: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	139, // 331: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	140, // 332: muster.v1.Cast.only:type_name -> muster.v1.Recipients
-	140, // 333: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
-	205, // 334: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	217, // 335: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	218, // 336: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
-	209, // 337: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	209, // 338: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
-	218, // 339: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	210, // 340: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	183, // 341: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	215, // 342: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
-	215, // 343: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
-	216, // 344: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
-	216, // 345: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
-	216, // 346: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
-	216, // 347: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
-	216, // 348: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
-	216, // 349: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
-	216, // 350: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
-	218, // 351: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	23,  // 352: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	183, // 353: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	176, // 354: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
-	222, // 355: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	140, // 356: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
-	143, // 357: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	221, // 358: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	166, // 359: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	165, // 360: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	73,  // 361: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	125, // 362: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
-	123, // 363: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
-	219, // 364: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	64,  // 365: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	62,  // 366: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	74,  // 367: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	227, // 368: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	227, // 369: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	232, // 370: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	239, // 371: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	238, // 372: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 373: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 374: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 375: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 376: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 377: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	241, // 378: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 379: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	242, // 380: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	44,  // 381: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	49,  // 382: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	240, // 383: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	240, // 384: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	246, // 385: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 386: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	242, // 387: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	243, // 388: muster.v1.Push.self:type_name -> muster.v1.Self
-	244, // 389: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	245, // 390: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	247, // 391: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	248, // 392: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	249, // 393: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	237, // 394: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	227, // 395: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	218, // 396: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	209, // 397: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	199, // 398: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	38,  // 399: muster.v1.Push.profiles:type_name -> muster.v1.Profile
-	214, // 400: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
-	176, // 401: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
-	183, // 402: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	165, // 403: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	194, // 404: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	101, // 405: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	84,  // 406: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	220, // 407: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	250, // 408: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
-	253, // 409: muster.v1.Push.part:type_name -> muster.v1.LinePart
-	252, // 410: muster.v1.Push.beat:type_name -> muster.v1.Beat
-	13,  // 411: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
-	255, // 412: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	255, // 413: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	255, // 414: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	255, // 415: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	255, // 416: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	255, // 417: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	255, // 418: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	255, // 419: muster.v1.shown:extendee -> google.protobuf.FieldOptions
-	255, // 420: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
-	16,  // 421: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	19,  // 422: muster.v1.http:type_name -> muster.v1.Route
-	4,   // 423: muster.v1.shown:type_name -> muster.v1.Content.Kind
-	424, // [424:424] is the sub-list for method output_type
-	424, // [424:424] is the sub-list for method input_type
-	421, // [421:424] is the sub-list for extension type_name
-	412, // [412:421] is the sub-list for extension extendee
-	0,   // [0:412] is the sub-list for field type_name
+	209, // 74: muster.v1.Command.sync:type_name -> muster.v1.Sync
+	203, // 75: muster.v1.Command.search:type_name -> muster.v1.Search
+	164, // 76: muster.v1.Command.react:type_name -> muster.v1.React
+	181, // 77: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	186, // 78: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
+	189, // 79: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
+	191, // 80: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
+	193, // 81: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
+	184, // 82: muster.v1.Command.append:type_name -> muster.v1.Append
+	195, // 83: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	131, // 84: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	107, // 85: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	108, // 86: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	109, // 87: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	110, // 88: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	114, // 89: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
+	126, // 90: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
+	129, // 91: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	69,  // 92: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	71,  // 93: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	72,  // 94: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	239, // 95: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	99,  // 96: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	78,  // 97: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	82,  // 98: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	83,  // 99: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	90,  // 100: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	92,  // 101: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	95,  // 102: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	87,  // 103: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	177, // 104: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	178, // 105: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	179, // 106: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	23,  // 107: muster.v1.Reply.error:type_name -> muster.v1.Error
+	26,  // 108: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	30,  // 109: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	22,  // 110: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	33,  // 111: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	35,  // 112: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	37,  // 113: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	22,  // 114: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	22,  // 115: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	22,  // 116: muster.v1.Reply.status_update:type_name -> muster.v1.Empty
+	22,  // 117: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	22,  // 118: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	22,  // 119: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	22,  // 120: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	22,  // 121: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	53,  // 122: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	22,  // 123: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	56,  // 124: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	228, // 125: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	230, // 126: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	22,  // 127: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	234, // 128: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	22,  // 129: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	22,  // 130: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	22,  // 131: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	255, // 132: muster.v1.Reply.push:type_name -> muster.v1.Push
+	61,  // 133: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	61,  // 134: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	142, // 135: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	221, // 136: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	61,  // 137: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	22,  // 138: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	61,  // 139: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	61,  // 140: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	137, // 141: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	134, // 142: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	153, // 143: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	155, // 144: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	157, // 145: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	161, // 146: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	148, // 147: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
+	22,  // 148: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	213, // 149: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	208, // 150: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	22,  // 151: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	38,  // 152: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
+	41,  // 153: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
+	218, // 154: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
+	218, // 155: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
+	61,  // 156: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
+	213, // 157: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
+	168, // 158: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
+	171, // 159: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
+	176, // 160: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
+	176, // 161: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
+	175, // 162: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
+	61,  // 163: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	22,  // 164: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	145, // 165: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	148, // 166: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	142, // 167: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	142, // 168: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	22,  // 169: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	202, // 170: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	211, // 171: muster.v1.Reply.sync:type_name -> muster.v1.SyncReply
+	204, // 172: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	165, // 173: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	182, // 174: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	185, // 175: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	187, // 176: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
+	190, // 177: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
+	22,  // 178: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
+	22,  // 179: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
+	196, // 180: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	22,  // 181: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	61,  // 182: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	61,  // 183: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	61,  // 184: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	61,  // 185: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	122, // 186: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
+	127, // 187: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
+	130, // 188: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	22,  // 189: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	61,  // 190: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	22,  // 191: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	240, // 192: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	101, // 193: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	79,  // 194: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	84,  // 195: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	22,  // 196: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	91,  // 197: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	94,  // 198: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	22,  // 199: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	88,  // 200: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	22,  // 201: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	22,  // 202: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	180, // 203: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	102, // 204: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 205: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	52,  // 206: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	25,  // 207: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	209, // 208: muster.v1.Connect.sync:type_name -> muster.v1.Sync
+	246, // 209: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	53,  // 210: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	247, // 211: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	241, // 212: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	208, // 213: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	27,  // 214: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
+	211, // 215: muster.v1.ConnectReply.sync:type_name -> muster.v1.SyncReply
+	28,  // 216: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
+	28,  // 217: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
+	28,  // 218: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
+	246, // 219: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	246, // 220: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	38,  // 221: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
+	48,  // 222: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	48,  // 223: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	48,  // 224: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	48,  // 225: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	48,  // 226: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	48,  // 227: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	48,  // 228: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	50,  // 229: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	48,  // 230: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	48,  // 231: muster.v1.Audience.profile:type_name -> muster.v1.Rule
+	244, // 232: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	23,  // 233: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	244, // 234: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	64,  // 235: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	62,  // 236: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	67,  // 237: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	64,  // 238: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	62,  // 239: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	73,  // 240: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	123, // 241: muster.v1.RoomState.game:type_name -> muster.v1.Game
+	76,  // 242: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	64,  // 243: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	62,  // 244: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	65,  // 245: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	66,  // 246: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	111, // 247: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
+	112, // 248: muster.v1.LobbySettings.zones:type_name -> muster.v1.SharedZone
+	113, // 249: muster.v1.LobbySettings.transfers:type_name -> muster.v1.TransferRule
+	68,  // 250: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
+	70,  // 251: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	67,  // 252: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	74,  // 253: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	75,  // 254: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	77,  // 255: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	81,  // 256: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	84,  // 257: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	84,  // 258: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	80,  // 259: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
+	85,  // 260: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
+	86,  // 261: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
+	85,  // 262: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	103, // 263: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	85,  // 264: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	86,  // 265: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
+	84,  // 266: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	89,  // 267: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	93,  // 268: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	86,  // 269: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
+	67,  // 270: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	97,  // 271: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	99,  // 272: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	100, // 273: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	98,  // 274: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	64,  // 275: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	62,  // 276: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	100, // 277: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	102, // 278: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	103, // 279: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	119, // 280: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
+	120, // 281: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
+	121, // 282: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
+	115, // 283: muster.v1.LobbyMove.transfer:type_name -> muster.v1.ItemTransfer
+	120, // 284: muster.v1.ItemTransfer.items:type_name -> muster.v1.GameItem
+	120, // 285: muster.v1.GameZone.items:type_name -> muster.v1.GameItem
+	121, // 286: muster.v1.GameClaim.result:type_name -> muster.v1.GameResult
+	120, // 287: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
+	117, // 288: muster.v1.LobbyMoveReply.seen:type_name -> muster.v1.SeenItem
+	124, // 289: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
+	121, // 290: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
+	121, // 291: muster.v1.Game.result:type_name -> muster.v1.GameResult
+	120, // 292: muster.v1.Game.hand:type_name -> muster.v1.GameItem
+	125, // 293: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
+	116, // 294: muster.v1.Game.zones:type_name -> muster.v1.GameZone
+	117, // 295: muster.v1.Game.seen:type_name -> muster.v1.SeenItem
+	118, // 296: muster.v1.Game.claims:type_name -> muster.v1.GameClaim
+	120, // 297: muster.v1.GamePlayer.revealed:type_name -> muster.v1.GameItem
+	119, // 298: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
+	120, // 299: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
+	120, // 300: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
+	121, // 301: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
+	115, // 302: muster.v1.GameMove.transfer:type_name -> muster.v1.ItemTransfer
+	128, // 303: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
+	121, // 304: muster.v1.OwnGame.result:type_name -> muster.v1.GameResult
+	135, // 305: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	64,  // 306: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	138, // 307: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	140, // 308: muster.v1.Send.only:type_name -> muster.v1.Recipients
+	141, // 309: muster.v1.Send.forward:type_name -> muster.v1.Forward
+	192, // 310: muster.v1.Send.done:type_name -> muster.v1.BotResult
+	143, // 311: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	146, // 312: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	149, // 313: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	143, // 314: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	161, // 315: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	222, // 316: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	163, // 317: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
+	162, // 318: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
+	222, // 319: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
+	163, // 320: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
+	38,  // 321: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
+	62,  // 322: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
+	166, // 323: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	169, // 324: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
+	176, // 325: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
+	176, // 326: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
+	222, // 327: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
+	222, // 328: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
+	222, // 329: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	192, // 330: muster.v1.Append.done:type_name -> muster.v1.BotResult
+	188, // 331: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
+	222, // 332: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
+	222, // 333: muster.v1.BotLease.context:type_name -> muster.v1.RoomMessage
+	197, // 334: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	139, // 335: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	140, // 336: muster.v1.Cast.only:type_name -> muster.v1.Recipients
+	140, // 337: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
+	205, // 338: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	221, // 339: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	222, // 340: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	213, // 341: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	213, // 342: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
+	210, // 343: muster.v1.Sync.rooms:type_name -> muster.v1.SyncRoom
+	213, // 344: muster.v1.SyncReply.conversations:type_name -> muster.v1.Conversation
+	38,  // 345: muster.v1.SyncReply.profiles:type_name -> muster.v1.Profile
+	212, // 346: muster.v1.SyncReply.rooms:type_name -> muster.v1.SyncedRoom
+	23,  // 347: muster.v1.SyncedRoom.error:type_name -> muster.v1.Error
+	222, // 348: muster.v1.SyncedRoom.changed:type_name -> muster.v1.RoomMessage
+	222, // 349: muster.v1.SyncedRoom.messages:type_name -> muster.v1.RoomMessage
+	222, // 350: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	214, // 351: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	183, // 352: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	219, // 353: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
+	219, // 354: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
+	220, // 355: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
+	220, // 356: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
+	220, // 357: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
+	220, // 358: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
+	220, // 359: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
+	220, // 360: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
+	220, // 361: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
+	222, // 362: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	23,  // 363: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	183, // 364: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	176, // 365: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
+	226, // 366: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	140, // 367: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
+	143, // 368: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	225, // 369: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	166, // 370: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	165, // 371: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	73,  // 372: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	125, // 373: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
+	123, // 374: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
+	223, // 375: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	64,  // 376: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	62,  // 377: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	74,  // 378: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	231, // 379: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	231, // 380: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	236, // 381: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	243, // 382: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	242, // 383: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 384: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 385: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 386: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 387: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 388: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	245, // 389: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 390: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	246, // 391: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	44,  // 392: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	49,  // 393: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	244, // 394: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	244, // 395: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	250, // 396: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 397: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	246, // 398: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	247, // 399: muster.v1.Push.self:type_name -> muster.v1.Self
+	248, // 400: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	249, // 401: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	251, // 402: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	252, // 403: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	253, // 404: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	241, // 405: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	231, // 406: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	222, // 407: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	213, // 408: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	199, // 409: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	38,  // 410: muster.v1.Push.profiles:type_name -> muster.v1.Profile
+	218, // 411: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
+	176, // 412: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
+	183, // 413: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	165, // 414: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	194, // 415: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	101, // 416: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	84,  // 417: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	224, // 418: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	254, // 419: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
+	257, // 420: muster.v1.Push.part:type_name -> muster.v1.LinePart
+	256, // 421: muster.v1.Push.beat:type_name -> muster.v1.Beat
+	13,  // 422: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	259, // 423: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	259, // 424: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	259, // 425: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	259, // 426: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	259, // 427: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	259, // 428: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	259, // 429: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	259, // 430: muster.v1.shown:extendee -> google.protobuf.FieldOptions
+	259, // 431: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
+	16,  // 432: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	19,  // 433: muster.v1.http:type_name -> muster.v1.Route
+	4,   // 434: muster.v1.shown:type_name -> muster.v1.Content.Kind
+	435, // [435:435] is the sub-list for method output_type
+	435, // [435:435] is the sub-list for method input_type
+	432, // [432:435] is the sub-list for extension type_name
+	423, // [423:432] is the sub-list for extension extendee
+	0,   // [0:423] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -28277,6 +28815,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Delete)(nil),
 		(*Command_Cast)(nil),
 		(*Command_Histories)(nil),
+		(*Command_Sync)(nil),
 		(*Command_Search)(nil),
 		(*Command_React)(nil),
 		(*Command_Receipts)(nil),
@@ -28375,6 +28914,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Delete)(nil),
 		(*Reply_Cast)(nil),
 		(*Reply_Histories)(nil),
+		(*Reply_Sync)(nil),
 		(*Reply_Search)(nil),
 		(*Reply_React)(nil),
 		(*Reply_Receipts)(nil),
@@ -28422,13 +28962,14 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[185].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[192].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[196].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[200].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      15,
-			NumMessages:   240,
+			NumMessages:   244,
 			NumExtensions: 9,
 			NumServices:   0,
 		},

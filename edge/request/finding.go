@@ -87,6 +87,12 @@ func Implied(c *wire.Command) (names []string) {
 	if len(c.GetWatch().GetProfiles()) > 0 {
 		names = append(names, "profiles")
 	}
+	if c.GetSync().GetConversations() {
+		names = append(names, "conversations")
+	}
+	if len(c.GetSync().GetRooms()) > 0 {
+		names = append(names, "history")
+	}
 	return names
 }
 

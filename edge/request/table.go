@@ -70,6 +70,7 @@ var Table = []*Command{
 	declare("delete", (*wire.Command).GetDelete, nil),
 	declare("cast", (*wire.Command).GetCast, checkCast),
 	declare("histories", (*wire.Command).GetHistories, checkHistories),
+	declare("sync", (*wire.Command).GetSync, checkSync),
 	declare("search", (*wire.Command).GetSearch, checkSearch),
 	declare("react", (*wire.Command).GetReact, checkReact),
 	declare("receipts", (*wire.Command).GetReceipts, nil),

@@ -28,6 +28,8 @@ func Work(c *wire.Command) int {
 		return link.WorkPerRoom * len(m.Ack.Rooms)
 	case *wire.Command_Histories:
 		return link.WorkPerRoom * len(m.Histories.Rooms)
+	case *wire.Command_Sync:
+		return link.WorkPerLookup * (len(m.Sync.Rooms) + len(m.Sync.Refresh))
 	case *wire.Command_Audience:
 		return link.WorkPerTransfer * usersInRules(m.Audience)
 	case *wire.Command_Block:

@@ -81,6 +81,7 @@ func (sv *Service) commandTable() map[string]pipeline.Handler {
 		"room.window":    onSocket(sv.rooms.WindowCommand),
 		"typing":         onSocket(sv.chat.TypingCommand),
 		"conversations":  onSocket(sv.chat.ConversationsCommand),
+		"sync":           sv.syncCommand,
 		"search":         sv.searchCommand,
 		"threads.unread": func(x *socketCommand) { x.ListUnreadThreads(x.From.Caller, x.From.Only, x.s.ChargeWork) },
 		"profiles":       onSocket(sv.profiles.Command),

@@ -45,6 +45,7 @@ type opener struct {
 	snapshot      watch.Snapshot // its Gather also waits for the rooms and the conversations
 	outbox        *wire.OutboxPush
 	conversations *chat.Conversations
+	synced        *wire.SyncReply
 	mu            sync.Mutex // guards rooms
 	rooms         []*wire.RoomEnterReply
 }
@@ -109,7 +110,13 @@ func (d *Dispatcher) checkConnect(c *wire.Command, unknown []wire.UnknownField, 
 	from := request.Caller{
 		App: claims.App, User: claims.User, Level: d.cfg.Level, Unknown: unknown, Ignored: d.cfg.Ignored,
 	}
+	if d.revision() < syncRevision {
+		m.Sync = nil
+	}
 	if bad := cmp.Or(request.Of(c).Check(from, c), request.Only(claims.Only).Check(from, c)); bad != nil {
+		return bad
+	}
+	if bad := request.CheckSync("connect.sync", m.Sync); bad != nil {
 		return bad
 	}
 	for _, user := range append([]string{claims.User}, claims.Watch...) {
@@ -128,8 +135,10 @@ func (d *Dispatcher) checkConnect(c *wire.Command, unknown []wire.UnknownField, 
 		return request.Over("connect.rooms: at most 100 rooms are allowed")
 	case slices.ContainsFunc(m.Rooms, (*wire.RoomEnter).GetInfoOnly):
 		return request.Bad("connect.rooms: info_only is not allowed")
-	case m.Conversations && !claims.Allows("conversations", false):
+	case (m.Conversations || m.Sync.GetConversations()) && !claims.Allows("conversations", false):
 		return request.Denied("the token does not allow conversations")
+	case len(m.Sync.GetRooms()) > 0 && !claims.Allows("history", false):
+		return request.Denied("the token does not allow history")
 	case claims.Device != "" && !wire.OfDevice(m.DeviceId, claims.Device):
 		return request.WrongDevice()
 	case (len(m.Watch) > 0 || m.Contacts) && !claims.Allows("watch", false),
@@ -241,7 +250,7 @@ func (sv *Service) startSession(o *opener) {
 		userOf(s.User).selfSum = 0 // the other devices have not seen this view
 	}
 	o.outbox = sv.acceptOutbox(s, a.Outbox)
-	snap.Socket, snap.Then = s, func() { sv.finishConnect(o) }
+	snap.Socket, snap.Then = s, func() { sv.syncAndFinish(o) }
 	snap.Add()
 	if len(m.Rooms) > 0 {
 		sv.enterRooms(o, m.Rooms)
@@ -249,7 +258,7 @@ func (sv *Service) startSession(o *opener) {
 	if m.Contacts {
 		sv.watch.WatchContacts(snap, true)
 	}
-	if m.Conversations {
+	if m.Conversations && m.Sync == nil {
 		o.conversations = sv.chat.FollowConversations(&snap.Gather, m.PartialConversations)
 	}
 	sv.watch.WatchUsers(snap, m.Watch)
@@ -301,7 +310,8 @@ func (sv *Service) finishConnect(o *opener) {
 			r.SessionId, r.Resumed, r.ExpAt = s.Session.ID, a.Resumed, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
 			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), true
-			r.Revision, r.Limits, r.BeatMs = wire.Revision, sv.all.limits, conn.BeatInterval
+			r.Revision, r.Limits, r.BeatMs = sv.all.revision(), sv.all.limits, conn.BeatInterval
+			r.Sync = o.synced
 			if a.Self != nil {
 				r.Self = selfOf(o.attached.Term, a.Self)
 			}

@@ -12,6 +12,7 @@ import (
 	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/edge/feature/changes"
 	"muster/edge/feature/chat"
 	"muster/edge/feature/lobby"
 	"muster/edge/feature/profiles"
@@ -58,6 +59,7 @@ type Features struct {
 	Rooms    hub.PerHub[*rooms.Service]
 	Chat     hub.PerHub[*chat.Service]
 	Profiles hub.PerHub[*profiles.Service]
+	Changes  hub.PerHub[*changes.Service]
 	Lists    *lobby.Lists
 }
 
@@ -93,6 +95,7 @@ type Service struct {
 	rooms    *rooms.Service
 	chat     *chat.Service
 	profiles *profiles.Service
+	changes  *changes.Service
 	joins    lobby.Gate // for the rooms of this hub's shards
 
 	pipeline pipeline.Pipeline
@@ -115,7 +118,7 @@ func New(cfg Config, g *hub.Group, f Features) *Dispatcher {
 			all: d, cfg: &d.cfg, hub: h, watch: f.Watch[h.Index], rooms: f.Rooms[h.Index], chat: f.Chat[h.Index],
 			joins:    lobby.Gate{Clock: h.Now, MaxWait: maxJoinWait, Later: h.Send},
 			openers:  map[uint64]*opener{},
-			profiles: f.Profiles[h.Index],
+			profiles: f.Profiles[h.Index], changes: f.Changes[h.Index],
 		}
 		sv.pipeline = pipeline.Pipeline{Now: func() int64 { return int64(d.serverTime()) }, Handlers: sv.commandTable()}
 		sv.watch.OnSettled(sv.retryWatch)

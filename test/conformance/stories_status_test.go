@@ -50,21 +50,20 @@ func partialListIsCompletedLater(r *run) {
 	r.await("the team to leave the list", func() string {
 		return when(find(r.conversations("ann"), "room", team) != nil, "it has not")
 	})
+	isTeam := func(row any) bool { return asObject(row).str("room") == team }
 	ann.link.play(script{rewrite: func(output object) bool {
-		for _, list := range []object{output.obj("connect.conversations"), output.obj("conversations")} {
-			if list != nil {
-				list["partial"] = true
+		for _, page := range []object{output.obj("connect.sync"), output.obj("sync")} {
+			if page != nil {
+				page["partial"] = true
+				page["conversations"] = slices.DeleteFunc(page.array("conversations"), isTeam)
 			}
 		}
 		return true
 	}})
 	ann.goOnline()
 	r.await("the client to ask again", func() string {
-		return when(!ann.lastSent("conversations").flag("conversations.partial"), "it has not allowed a partial list")
+		return when(!ann.lastSent("sync").flag("sync.conversations"), "it has not")
 	})
-	if !ann.lastSent("connect").flag("connect.partial_conversations") {
-		r.fail("connect does not allow a partial list")
-	}
 	shown := ann.awaitStatus("stale").list("conversations")
 	if find(shown, "room", team) == nil || find(shown, "room", club) == nil {
 		r.fail("the client shows %s", encode(shown))

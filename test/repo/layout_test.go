@@ -278,11 +278,12 @@ var rules = map[string]rule{
 	"edge/feature/catalog":  edgeFeature(),
 	"edge/feature/archive":  edgeFeature("actors/chat/archive"),
 	"edge/feature/profiles": edgeFeature("edge/feature/rooms"),
+	"edge/feature/changes":  edgeFeature("edge/feature/chat", "edge/feature/profiles"),
 	"edge/pipeline":         edgeFeature("edge/feature/catalog", "edge/feature/lobby"),
 	"edge/session": edgeFeature(
 		"edge/feature/watch", "edge/feature/rooms", "edge/feature/chat", "edge/feature/lobby", "edge/auth",
 		"edge/pass", "actors/tracing",
-		"edge/pipeline", "edge/feature/profiles", "edge/admission",
+		"edge/pipeline", "edge/feature/profiles", "edge/feature/changes", "edge/admission",
 	),
 	"edge": {
 		module: []string{

@@ -4,6 +4,7 @@
 //
 //	reader.go    what a caller may see of an entry
 //	page.go      pages of the log and of threads
+//	changes.go   what has changed since a client's copy
 //	reactors.go  who reacted to a message
 //	event.go     entries as events for the backend
 package history

@@ -37,6 +37,9 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 			}
 			room := h.rooms.Peek(k)
 			c := room.Conversation(f.User, h.rooms.Rows(k))
+			if f.Members && !c.Gone && c.User == "" {
+				c.Members = room.Head().Members
+			}
 			states = append(states, c)
 			if c.Unread+c.UnreadVisible > 0 && room.LacksIndexes() || threads.AwaitsRecount(room.Head()) {
 				defer h.buildIndexes(k)

@@ -126,6 +126,7 @@ namespace Muster {
 		public Delete Delete;
 		public Cast Cast;
 		public Histories Histories;
+		public Sync Sync;
 		public Search Search;
 		public React React;
 		public Receipts Receipts;
@@ -228,6 +229,7 @@ namespace Muster {
 			Delete = Muster.Delete.FromJson(json["delete"]),
 			Cast = Muster.Cast.FromJson(json["cast"]),
 			Histories = Muster.Histories.FromJson(json["histories"]),
+			Sync = Muster.Sync.FromJson(json["sync"]),
 			Search = Muster.Search.FromJson(json["search"]),
 			React = Muster.React.FromJson(json["react"]),
 			Receipts = Muster.Receipts.FromJson(json["receipts"]),
@@ -331,6 +333,7 @@ namespace Muster {
 			Codec.Put(json, "delete", Delete);
 			Codec.Put(json, "cast", Cast);
 			Codec.Put(json, "histories", Histories);
+			Codec.Put(json, "sync", Sync);
 			Codec.Put(json, "search", Search);
 			Codec.Put(json, "react", React);
 			Codec.Put(json, "receipts", Receipts);
@@ -435,6 +438,7 @@ namespace Muster {
 		public SendReply Delete;
 		public Empty Cast;
 		public HistoriesReply Histories;
+		public SyncReply Sync;
 		public SearchReply Search;
 		public Reacted React;
 		public ReceiptsReply Receipts;
@@ -534,6 +538,7 @@ namespace Muster {
 			Delete = Muster.SendReply.FromJson(json["delete"]),
 			Cast = Muster.Empty.FromJson(json["cast"]),
 			Histories = Muster.HistoriesReply.FromJson(json["histories"]),
+			Sync = Muster.SyncReply.FromJson(json["sync"]),
 			Search = Muster.SearchReply.FromJson(json["search"]),
 			React = Muster.Reacted.FromJson(json["react"]),
 			Receipts = Muster.ReceiptsReply.FromJson(json["receipts"]),
@@ -634,6 +639,7 @@ namespace Muster {
 			Codec.Put(json, "delete", Delete);
 			Codec.Put(json, "cast", Cast);
 			Codec.Put(json, "histories", Histories);
+			Codec.Put(json, "sync", Sync);
 			Codec.Put(json, "search", Search);
 			Codec.Put(json, "react", React);
 			Codec.Put(json, "receipts", Receipts);
@@ -772,10 +778,12 @@ namespace Muster {
 		public uint MaxFrameBytes;
 		/// <summary>If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events.</summary>
 		public bool WebsocketPings;
-		/// <summary>The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6.</summary>
+		/// <summary>The revision of the protocol that the client implements, currently 4. Without it, Muster treats the client like those of releases before 0.6.</summary>
 		public uint Revision;
 		/// <summary>If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command.</summary>
 		public bool PartialConversations;
+		/// <summary>A `sync` command to run with the connect. A server with `revision` 4 then ignores `conversations`. An older server ignores this field instead, so you can set both.</summary>
+		public Sync Sync;
 
 		internal override string Method => "connect";
 		internal override Repeat Repeat => Repeat.Never;
@@ -802,6 +810,7 @@ namespace Muster {
 			WebsocketPings = Codec.Bool(json["websocket_pings"]),
 			Revision = Codec.Uint32(json["revision"]),
 			PartialConversations = Codec.Bool(json["partial_conversations"]),
+			Sync = Muster.Sync.FromJson(json["sync"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -826,6 +835,7 @@ namespace Muster {
 			Codec.Put(json, "websocket_pings", WebsocketPings);
 			Codec.Put(json, "revision", Revision);
 			Codec.Put(json, "partial_conversations", PartialConversations);
+			Codec.Put(json, "sync", Sync);
 			return json;
 		}
 	}
@@ -881,7 +891,7 @@ namespace Muster {
 		public ConversationsReply Conversations;
 		/// <summary>True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`.</summary>
 		public bool MadeRooms;
-		/// <summary>The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Absent on earlier servers.</summary>
+		/// <summary>The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Revision 4 adds `sync`. Absent on earlier servers.</summary>
 		public uint Revision;
 		/// <summary>The limits of this connection. Absent on servers before 0.4, which count casts as commands.</summary>
 		public SessionLimits Limits;
@@ -889,6 +899,8 @@ namespace Muster {
 		public string App = "";
 		/// <summary>The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent on servers before 0.6, which send no beats.</summary>
 		public uint BeatMs;
+		/// <summary>The reply to `sync` in the `connect` command. If it is absent although `revision` is at least 4, the sync has failed, so send it as a command.</summary>
+		public SyncReply Sync;
 
 		public static ConnectReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConnectReply {
 			SessionId = Codec.String(json["session_id"]),
@@ -910,6 +922,7 @@ namespace Muster {
 			Limits = Muster.SessionLimits.FromJson(json["limits"]),
 			App = Codec.String(json["app"]),
 			BeatMs = Codec.Uint32(json["beat_ms"]),
+			Sync = Muster.SyncReply.FromJson(json["sync"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -932,6 +945,7 @@ namespace Muster {
 			Codec.Put(json, "limits", Limits);
 			Codec.Put(json, "app", App);
 			Codec.Put(json, "beat_ms", BeatMs);
+			Codec.Put(json, "sync", Sync);
 			return json;
 		}
 	}
@@ -6988,6 +7002,165 @@ namespace Muster {
 		}
 	}
 
+	/// <summary>Sync returns what has changed since the client's copy of the conversation list and of some rooms' messages. The token must allow `conversations` for the list, and `history` for rooms.</summary>
+	public sealed class Sync : Request<SyncReply> {
+		/// <summary>If true, return the conversations that have changed since `token`. It also subscribes to all conversations, and watches the profiles of their `user` and of `last.from`. Those do not count towards the limit of watched profiles.</summary>
+		public bool Conversations;
+		/// <summary>The `token` of the last reply that the client has applied. Without a valid one, the reply has `reset_all`.</summary>
+		public string Token = "";
+		/// <summary>The conversations to return even if they are unchanged. Name those that the client has added, removed or changed since `token`, unless a log entry was the cause. At most 200; if there are more, omit `token`.</summary>
+		public List<string> Refresh = new List<string>();
+		/// <summary>The rooms whose messages to update, most urgent first. At most 50.</summary>
+		public List<SyncRoom> Rooms = new List<SyncRoom>();
+
+		internal override string Method => "sync";
+		internal override Repeat Repeat => Repeat.Never;
+		internal override SyncReply AnswerIn(Reply reply) => reply.Sync;
+		public static Sync FromJson(JsonValue json) => !Codec.Has(json) ? null : new Sync {
+			Conversations = Codec.Bool(json["conversations"]),
+			Token = Codec.String(json["token"]),
+			Refresh = Codec.List(json["refresh"], v => Codec.String(v)),
+			Rooms = Codec.List(json["rooms"], v => Muster.SyncRoom.FromJson(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "conversations", Conversations);
+			Codec.Put(json, "token", Token);
+			Codec.Put(json, "refresh", Refresh);
+			Codec.Put(json, "rooms", Rooms);
+			return json;
+		}
+	}
+
+	/// <summary>SyncRoom describes the messages that a client holds of one room.</summary>
+	public sealed class SyncRoom : Message {
+		/// <summary>The room ID.</summary>
+		public string Room = "";
+		/// <summary>The epoch of those messages. Omit it if the client has none.</summary>
+		public string Epoch = "";
+		/// <summary>The lowest offset that the client holds. Changes to earlier entries are left out.</summary>
+		public ulong From;
+		/// <summary>The offset up to which the client's messages reflect the log.</summary>
+		public ulong After;
+		/// <summary>The number of new entries that the client wants, at most 100. If there are more, it gets the latest. With 0, it gets only the changes to what it holds.</summary>
+		public uint Limit;
+
+		public static SyncRoom FromJson(JsonValue json) => !Codec.Has(json) ? null : new SyncRoom {
+			Room = Codec.String(json["room"]),
+			Epoch = Codec.String(json["epoch"]),
+			From = Codec.Uint64(json["from"]),
+			After = Codec.Uint64(json["after"]),
+			Limit = Codec.Uint32(json["limit"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "epoch", Epoch);
+			Codec.Put(json, "from", From);
+			Codec.Put(json, "after", After);
+			Codec.Put(json, "limit", Limit);
+			return json;
+		}
+	}
+
+	/// <summary>SyncReply is one page of changes. The first page of the list has about 12 KB, and later ones about 32 KB.</summary>
+	public sealed class SyncReply : Message {
+		/// <summary>The token for the next `sync`. Absent if it has not changed. Store it together with the changes, or after them.</summary>
+		public string Token = "";
+		/// <summary>The conversations that are new or have changed, each complete with its settings. Pinned ones come first, then the most recently active, and hidden ones last. Some may be unchanged. One with `gone` is no longer in the list.</summary>
+		public List<Conversation> Conversations = new List<Conversation>();
+		/// <summary>True if more conversations have changed. Send `sync` again with the new token, on this or a later connection.</summary>
+		public bool More;
+		/// <summary>True if the token was missing or invalid. Treat every conversation as if its segment were in `reset_segments`.</summary>
+		public bool ResetAll;
+		/// <summary>The segments from which a conversation may have gone. This and the following pages return all of their conversations. Remove the others once a page has neither `more` nor `partial`.</summary>
+		public List<string> ResetSegments = new List<string>();
+		/// <summary>True if changes may be missing because some shards are unavailable. Sync again later.</summary>
+		public bool Partial;
+		/// <summary>The profiles of the users that the returned conversations and messages name. It has only `user` if that user has no profile. Absent if the token does not allow `profiles`.</summary>
+		public List<Profile> Profiles = new List<Profile>();
+		/// <summary>The sum of `unread_visible` in all conversations that are neither muted nor hidden. Absent with `partial`.</summary>
+		public ulong? Unread;
+		/// <summary>The updates for the first of the requested rooms, as many as fit. Ask again for the others.</summary>
+		public List<SyncedRoom> Rooms = new List<SyncedRoom>();
+
+		public static SyncReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new SyncReply {
+			Token = Codec.String(json["token"]),
+			Conversations = Codec.List(json["conversations"], v => Muster.Conversation.FromJson(v)),
+			More = Codec.Bool(json["more"]),
+			ResetAll = Codec.Bool(json["reset_all"]),
+			ResetSegments = Codec.List(json["reset_segments"], v => Codec.String(v)),
+			Partial = Codec.Bool(json["partial"]),
+			Profiles = Codec.List(json["profiles"], v => Muster.Profile.FromJson(v)),
+			Unread = json["unread"].IsNull ? (ulong?)null : Codec.Uint64(json["unread"]),
+			Rooms = Codec.List(json["rooms"], v => Muster.SyncedRoom.FromJson(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "token", Token);
+			Codec.Put(json, "conversations", Conversations);
+			Codec.Put(json, "more", More);
+			Codec.Put(json, "reset_all", ResetAll);
+			Codec.Put(json, "reset_segments", ResetSegments);
+			Codec.Put(json, "partial", Partial);
+			Codec.Put(json, "profiles", Profiles);
+			Codec.Put(json, "unread", Unread);
+			Codec.Put(json, "rooms", Rooms);
+			return json;
+		}
+	}
+
+	/// <summary>SyncedRoom updates the messages that a client holds of one room. All entries are in their final form, so it has no edit or reaction events.</summary>
+	public sealed class SyncedRoom : Message {
+		/// <summary>The room ID.</summary>
+		public string Room = "";
+		/// <summary>Why the room could not be read. Unless it is retryable, discard the room's messages.</summary>
+		public ErrorReply Error;
+		/// <summary>The epoch of the room's log.</summary>
+		public string Epoch = "";
+		/// <summary>The offset of the latest entry in the room's log.</summary>
+		public ulong Head;
+		/// <summary>The offset of the oldest available entry. Remove earlier ones.</summary>
+		public ulong First;
+		/// <summary>True if the client must discard the messages that it holds, because too much has changed or the epoch is new.</summary>
+		public bool Discard;
+		/// <summary>The entries from the request's `from` to its `after` that have changed. Replace yours with them. One that has only `room`, `offset`, `at` and `count` is no longer visible.</summary>
+		public List<RoomMessage> Changed = new List<RoomMessage>();
+		/// <summary>The new entries, oldest first.</summary>
+		public List<RoomMessage> Messages = new List<RoomMessage>();
+		/// <summary>The first offset that `messages` covers. If it is more than 1 above the request's `after`, entries were skipped.</summary>
+		public ulong From;
+		/// <summary>The last offset that `messages` covers, which is the `after` of the next request. If it is below `head`, there is another page.</summary>
+		public ulong To;
+
+		public static SyncedRoom FromJson(JsonValue json) => !Codec.Has(json) ? null : new SyncedRoom {
+			Room = Codec.String(json["room"]),
+			Error = Muster.ErrorReply.FromJson(json["error"]),
+			Epoch = Codec.String(json["epoch"]),
+			Head = Codec.Uint64(json["head"]),
+			First = Codec.Uint64(json["first"]),
+			Discard = Codec.Bool(json["discard"]),
+			Changed = Codec.List(json["changed"], v => Muster.RoomMessage.FromJson(v)),
+			Messages = Codec.List(json["messages"], v => Muster.RoomMessage.FromJson(v)),
+			From = Codec.Uint64(json["from"]),
+			To = Codec.Uint64(json["to"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "error", Error);
+			Codec.Put(json, "epoch", Epoch);
+			Codec.Put(json, "head", Head);
+			Codec.Put(json, "first", First);
+			Codec.Put(json, "discard", Discard);
+			Codec.Put(json, "changed", Changed);
+			Codec.Put(json, "messages", Messages);
+			Codec.Put(json, "from", From);
+			Codec.Put(json, "to", To);
+			return json;
+		}
+	}
+
 	/// <summary>Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both.</summary>
 	public sealed class Conversation : Message {
 		/// <summary>The room ID.</summary>
@@ -7028,6 +7201,10 @@ namespace Muster {
 		public ulong Acked;
 		/// <summary>The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1.</summary>
 		public ulong First;
+		/// <summary>The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the previous value if it is absent.</summary>
+		public uint Members;
+		/// <summary>Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for `reset_segments`.</summary>
+		public string Segment = "";
 
 		public static Conversation FromJson(JsonValue json) => !Codec.Has(json) ? null : new Conversation {
 			Room = Codec.String(json["room"]),
@@ -7049,6 +7226,8 @@ namespace Muster {
 			Ticks = Muster.Ticks.FromJson(json["ticks"]),
 			Acked = Codec.Uint64(json["acked"]),
 			First = Codec.Uint64(json["first"]),
+			Members = Codec.Uint32(json["members"]),
+			Segment = Codec.String(json["segment"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -7071,6 +7250,8 @@ namespace Muster {
 			Codec.Put(json, "ticks", Ticks);
 			Codec.Put(json, "acked", Acked);
 			Codec.Put(json, "first", First);
+			Codec.Put(json, "members", Members);
+			Codec.Put(json, "segment", Segment);
 			return json;
 		}
 	}

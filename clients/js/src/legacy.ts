@@ -7,7 +7,7 @@ import type * as wire from "./wire.js";
 const MINUTE_MS = 60_000;
 
 /** @internal The revision of the protocol that this client implements. */
-export const REVISION = 3;
+export const REVISION = 4;
 
 /** @internal An older server ignores the flag `cancel`, and applies the write. */
 export const canCancel = (revision = 0): boolean => revision >= 1;

@@ -15,6 +15,9 @@ import (
 // followsConversations marks a socket that follows all conversations of its user.
 var followsConversations = conn.NewFlag()
 
+// syncs marks a socket that has used the command sync. Its conversations have their numbers of members.
+var syncs = conn.NewFlag()
+
 // NoTickets marks a socket whose token does not allow it to see its user's matchmaking tickets.
 var NoTickets = conn.NewFlag()
 
@@ -26,19 +29,19 @@ type Conversations struct {
 
 	mu      sync.Mutex
 	byRoom  map[string]*wire.Conversation // an entry has an epoch once its room has answered
-	partial bool
+	missing uint64                        // one bit for each shard that has not answered
 	err     *wire.Error
 }
 
 // merge adds one shard's answer about some rooms, which is nil if there was none.
-func (c *Conversations) merge(ids []string, states []*wire.Conversation) {
+func (c *Conversations) merge(shard uint32, ids []string, states []*wire.Conversation) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case states != nil:
 		request.Stand(c.byRoom, states)
 	case c.allowPartial:
-		c.partial = true
+		c.missing |= 1 << shard
 		for _, id := range ids {
 			delete(c.byRoom, id)
 		}
@@ -53,7 +56,7 @@ func (c *Conversations) Page(m *wire.Conversations) *wire.ConversationsReply {
 		return nil
 	}
 	page := request.Page(m, c.byRoom)
-	page.Partial = c.partial
+	page.Partial = c.missing != 0
 	return page
 }
 
@@ -90,6 +93,22 @@ func (sv *Service) FollowConversations(g *hub.Gather, allowPartial bool) *Conver
 		g.Done(sv.hub)
 	})
 	return list
+}
+
+// List is the state of a user's conversations. The caller may modify its rows, but not what they point to.
+type List struct {
+	ByRoom  map[string]*wire.Conversation
+	Missing uint64 // one bit for each shard that has not answered; its conversations are left out
+}
+
+// FollowForSync is FollowConversations for the command sync. It calls then in the socket's home hub.
+func (sv *Service) FollowForSync(s *conn.Socket, then func(List, *wire.Error)) {
+	s.Set(syncs, true)
+	g := &hub.Gather{Socket: s}
+	g.Add()
+	list := sv.FollowConversations(g, true)
+	g.Then = func() { then(List{list.byRoom, list.missing}, list.err) }
+	g.Done(sv.hub)
 }
 
 // UnfollowConversations makes g's socket stop following its user's conversations. g waits until that has taken effect.

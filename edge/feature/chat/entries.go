@@ -137,6 +137,8 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomEntries) 
 				sv.notifyMentioned(f, e)
 			} else if e.Deleted {
 				sv.refreshSoon(f)
+			} else if len(e.Members) > 0 {
+				sv.recountSoon(f)
 			}
 		}
 	}

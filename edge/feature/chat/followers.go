@@ -16,13 +16,14 @@ import (
 
 // followedRoom is a persistent room that sockets on this edge node follow.
 type followedRoom struct {
-	key       rooms.Key
-	shard     uint32
-	slot      uint8 // in a large room, the slot of the rotation that was notified last
-	slotsLeft uint8 // and how many more will be
-	outdated  bool  // see refreshSoon
-	followers []follower
-	index     map[*conn.Socket]int // positions in followers; nil while there are few
+	key        rooms.Key
+	shard      uint32
+	slot       uint8 // in a large room, the slot of the rotation that was notified last
+	slotsLeft  uint8 // and how many more will be
+	outdated   bool  // see refreshSoon
+	recounting bool  // see recountSoon
+	followers  []follower
+	index      map[*conn.Socket]int // positions in followers; nil while there are few
 }
 
 // follower is a socket that follows a room. It hears the room only once the leader has confirmed that its user is a
@@ -168,13 +169,13 @@ func (sv *Service) requestFollow(shard uint32, s *conn.Socket, ids []string, lis
 			call = sv.hub.CallNow
 		}
 	}
-	m := &link.Follow{App: s.User.Key.App, User: s.User.Key.ID, Rooms: ids}
+	m := &link.Follow{App: s.User.Key.App, User: s.User.Key.ID, Rooms: ids, Members: s.Is(syncs)}
 	call(shard, &link.Up{Body: &link.Up_Follow{Follow: m}}, nil, func(d *link.Down) {
 		states := d.GetFollowing().GetPush().GetConversations()
 		sv.admitFollower(shard, s, states)
 		switch {
 		case list != nil:
-			list.merge(ids, states)
+			list.merge(shard, ids, states)
 			list.gather.Done(sv.hub)
 		case !s.Is(followsConversations):
 		case states != nil:
@@ -218,6 +219,7 @@ func (sv *Service) announceFollowers(a *hub.Announcement) {
 				m = &link.Follow{App: key.App, User: user.ID}
 				byUser[user] = m
 			}
+			m.Members = m.Members || f.followers[i].socket.Is(syncs)
 			if n := len(m.Rooms); n == 0 || m.Rooms[n-1] != key.ID { // the user may have several sockets
 				m.Rooms = append(m.Rooms, key.ID)
 			}
@@ -252,7 +254,7 @@ func roomsOf(states []*wire.Conversation) []string {
 	return ids
 }
 
-// refreshDelay limits how often deletions make a room's followers fetch the conversation.
+// refreshDelay limits how often deletions and changes of members make a room's followers fetch the conversation.
 const refreshDelay = time.Second
 
 // refreshSoon sends the state of a conversation to its followers after a deletion. They cannot tell whether the message
@@ -265,6 +267,23 @@ func (sv *Service) refreshSoon(f *followedRoom) {
 			sv.refreshFollowers(f.shard, f.key)
 		})
 	}
+}
+
+// recountSoon sends the state of a conversation to the followers that have its number of members.
+func (sv *Service) recountSoon(f *followedRoom) {
+	if f.recounting {
+		return
+	}
+	f.recounting = true
+	sv.hub.After(refreshDelay, func() {
+		f.recounting = false
+		sv.flushBatch(f.key)
+		for _, who := range slices.Clone(f.followers) {
+			if who.socket.Is(syncs) {
+				sv.markMissed(f.key, who.socket)
+			}
+		}
+	})
 }
 
 // dismissFollowers removes the followers who lose the conversation through an entry. They still receive that entry.

@@ -1,9 +1,11 @@
 package profiles
 
 import (
+	"cmp"
 	"slices"
 
 	"muster/actors/link"
+	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/edge/hub"
 	"muster/edge/request"
@@ -39,6 +41,15 @@ type watcher struct {
 	unsure  map[string]bool // the profiles that it must fetch again; nil unless that is scheduled
 	owed    map[string]bool // the users whose first profile must be pushed, because fetching it has failed
 	pushing bool            // a push is scheduled or being prepared
+
+	// listed holds the users whom the socket's conversations name; see WatchListed. The value is true unless a command
+	// watches them too, and free counts those.
+	listed map[string]bool
+	free   int
+}
+
+func newWatcher(users int) *watcher {
+	return &watcher{users: make(map[string]*watched, users), changed: map[string]bool{}, owed: map[string]bool{}}
 }
 
 // New returns a service for each hub. allowedRooms returns the rooms that a socket's token is restricted to.
@@ -102,15 +113,13 @@ func (sv *Service) changeWatches(s *conn.Socket, m *wire.Profiles, users []strin
 
 // CheckLimit returns a fault if a socket would watch too many profiles after adding users and removing unwatch.
 func (sv *Service) CheckLimit(s *conn.Socket, users, unwatch []string) *request.Fault {
-	var current map[string]*watched
-	if w := sv.watchers[s]; w != nil {
-		current = w.users
-	}
-	count := len(current)
+	w := cmp.Or(sv.watchers[s], &watcher{})
+	count := len(w.users) - w.free
 	for _, user := range distinct(slices.Concat(unwatch, users)) {
-		if added := slices.Contains(users, user); added && current[user] == nil {
+		counted := w.users[user] != nil && !w.listed[user]
+		if added := slices.Contains(users, user); added && !counted {
 			count++
-		} else if !added && current[user] != nil {
+		} else if !added && counted {
 			count--
 		}
 	}
@@ -137,7 +146,30 @@ func distinct(ids []string) []string { return slices.Compact(slices.Sorted(slice
 
 func (sv *Service) find(user conn.UserKey) *watched { return sv.watched[user.Shard()][user] }
 
+// watch starts a watch that a command has asked for.
 func (sv *Service) watch(s *conn.Socket, user string) {
+	sv.startWatch(s, user)
+	if w := sv.watchers[s]; w.listed[user] {
+		w.listed[user] = false
+		w.free--
+	}
+}
+
+// unwatch ends the watch of a command. It stays if one of the socket's conversations names the user.
+func (sv *Service) unwatch(s *conn.Socket, user string) {
+	w := sv.watchers[s]
+	if w == nil {
+		return
+	}
+	if free, listed := w.listed[user]; !listed {
+		sv.endWatch(s, user)
+	} else if !free {
+		w.listed[user] = true
+		w.free++
+	}
+}
+
+func (sv *Service) startWatch(s *conn.Socket, user string) {
 	key := conn.UserKey{App: s.User.Key.App, ID: user}
 	shard, target := key.Shard(), sv.find(key)
 	if target == nil {
@@ -148,7 +180,7 @@ func (sv *Service) watch(s *conn.Socket, user string) {
 		sv.watched[shard][key] = target
 	}
 	if sv.watchers[s] == nil {
-		sv.watchers[s] = &watcher{users: map[string]*watched{}, changed: map[string]bool{}, owed: map[string]bool{}}
+		sv.watchers[s] = newWatcher(0)
 	}
 	if w := sv.watchers[s]; w.users[user] == nil {
 		w.users[user] = target
@@ -156,7 +188,7 @@ func (sv *Service) watch(s *conn.Socket, user string) {
 	}
 }
 
-func (sv *Service) unwatch(s *conn.Socket, user string) {
+func (sv *Service) endWatch(s *conn.Socket, user string) {
 	w := sv.watchers[s]
 	if w == nil || w.users[user] == nil {
 		return
@@ -175,7 +207,7 @@ func (sv *Service) unwatch(s *conn.Socket, user string) {
 func (sv *Service) EndWatches(s *conn.Socket) {
 	if w := sv.watchers[s]; w != nil {
 		for user := range w.users {
-			sv.unwatch(s, user)
+			sv.endWatch(s, user)
 		}
 		delete(sv.watchers, s)
 	}
@@ -195,6 +227,13 @@ func (sv *Service) fetch(s *conn.Socket, users []string, then func([]*wire.Profi
 // call sends requests to their shards. In turns of this hub, it passes each successful response to each, in order with
 // the other messages of its shard. Finally it calls then, with an error if any request has failed.
 func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), then func(*wire.Error)) {
+	sv.callWith((*hub.Hub).Call, requests, each, then)
+}
+
+// caller is hub.Hub.Call or one of its variants.
+type caller func(h *hub.Hub, shard uint32, up *link.Up, parent *tracing.Span, answer hub.Answer)
+
+func (sv *Service) callWith(send caller, requests []*link.Up, each func(*link.Up, *link.Down), then func(*wire.Error)) {
 	left := len(requests)
 	if left == 0 {
 		then(nil)
@@ -215,7 +254,7 @@ func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), th
 			}
 		}
 		sv.hub.Pass(up.Shard, func() {
-			owner.Call(up.Shard, up, nil, func(d *link.Down) {
+			send(owner, up.Shard, up, nil, func(d *link.Down) {
 				owner.Pass(uint32(sv.hub.Index), func() { receive(d) })
 			})
 		})

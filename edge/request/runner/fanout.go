@@ -21,6 +21,10 @@ func (r *Run) AckRooms(from request.Caller, send func(*link.Up)) {
 	})
 }
 
+// historiesShare is how many replies to histories have the size of one page of history. A client that catches up has
+// several in flight, and on a slow line they must all arrive before its timeout.
+const historiesShare = 8
+
 // ReadHistories runs the command histories: it reads one page from each room. A room's error goes into its page.
 func (r *Run) ReadHistories(from request.Caller) {
 	m := r.Command.GetHistories()
@@ -29,7 +33,7 @@ func (r *Run) ReadHistories(from request.Caller) {
 		page := &wire.History{Room: at.Room, After: &at.After, Limit: m.Limit}
 		c := &wire.Command{Method: &wire.Command_History{History: page}}
 		queries[i] = request.Of(c).Messages(from, c)[0]
-		queries[i].GetAct().Pages = uint32(len(queries))
+		queries[i].GetAct().Pages = uint32(historiesShare * len(queries))
 	}
 	r.Transport.Gather(queries, func(responses []*link.Down) {
 		all := &wire.HistoriesReply{}

@@ -7,7 +7,7 @@ namespace Muster.Internal {
 	/// states any new fact in a field, or implies it with its revision.
 	/// </summary>
 	static class Legacy {
-		const uint Revision = 3; // of this client
+		const uint Revision = 4; // of this client
 
 		// The first revisions with a feature.
 		public const uint CancelRevision = 1; // an older server ignores the flag cancel, and applies the write

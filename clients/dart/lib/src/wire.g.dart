@@ -153,6 +153,7 @@ Request<Message> requestFromJson(String method, Json json) => switch (method) {
   'delete' => Delete.fromJson(json),
   'cast' => Cast.fromJson(json),
   'histories' => Histories.fromJson(json),
+  'sync' => Sync.fromJson(json),
   'search' => Search.fromJson(json),
   'react' => React.fromJson(json),
   'receipts' => Receipts.fromJson(json),
@@ -346,6 +347,7 @@ final class Connect extends Request<ConnectReply> {
     this.websocketPings = false,
     this.revision = 0,
     this.partialConversations = false,
+    this.sync,
   });
 
   factory Connect.fromJson(Json json) => Connect(
@@ -370,6 +372,7 @@ final class Connect extends Request<ConnectReply> {
     websocketPings: readBool(json['websocket_pings']),
     revision: readInt(json['revision']),
     partialConversations: readBool(json['partial_conversations']),
+    sync: json['sync'] == null ? null : Sync.fromJson(readObject(json['sync'])),
   );
 
   /// A JWT signed by your backend. Its `sub` claim is the user ID and its `app` claim is the app (tenant).
@@ -429,11 +432,14 @@ final class Connect extends Request<ConnectReply> {
   /// If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events.
   final bool websocketPings;
 
-  /// The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6.
+  /// The revision of the protocol that the client implements, currently 4. Without it, Muster treats the client like those of releases before 0.6.
   final int revision;
 
   /// If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command.
   final bool partialConversations;
+
+  /// A `sync` command to run with the connect. A server with `revision` 4 then ignores `conversations`. An older server ignores this field instead, so you can set both.
+  final Sync? sync;
 
   @override
   RequestSpec<ConnectReply> get spec => const RequestSpec('connect', ConnectReply.fromJson, Retry.never, callable: false, skipsBackoff: true);
@@ -461,6 +467,7 @@ final class Connect extends Request<ConnectReply> {
     bool? websocketPings,
     int? revision,
     bool? partialConversations,
+    Sync? sync,
   }) => Connect(
     token: token ?? this.token,
     deviceId: deviceId ?? this.deviceId,
@@ -483,6 +490,7 @@ final class Connect extends Request<ConnectReply> {
     websocketPings: websocketPings ?? this.websocketPings,
     revision: revision ?? this.revision,
     partialConversations: partialConversations ?? this.partialConversations,
+    sync: sync ?? this.sync,
   );
 
   @override
@@ -508,6 +516,7 @@ final class Connect extends Request<ConnectReply> {
     if (websocketPings != false) 'websocket_pings': websocketPings,
     if (revision != 0) 'revision': revision,
     if (partialConversations != false) 'partial_conversations': partialConversations,
+    'sync': ?sync?.toJson(),
   };
 }
 
@@ -567,6 +576,7 @@ final class ConnectReply extends Message {
     this.limits,
     this.app = '',
     this.beatMs = 0,
+    this.sync,
   });
 
   factory ConnectReply.fromJson(Json json) => ConnectReply(
@@ -589,6 +599,7 @@ final class ConnectReply extends Message {
     limits: json['limits'] == null ? null : SessionLimits.fromJson(readObject(json['limits'])),
     app: readString(json['app']),
     beatMs: readInt(json['beat_ms']),
+    sync: json['sync'] == null ? null : SyncReply.fromJson(readObject(json['sync'])),
   );
 
   /// The session ID. Store it and send it in the next `connect` to resume the session.
@@ -636,7 +647,7 @@ final class ConnectReply extends Message {
   /// True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`.
   final bool madeRooms;
 
-  /// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Absent on earlier servers.
+  /// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Revision 4 adds `sync`. Absent on earlier servers.
   final int revision;
 
   /// The limits of this connection. Absent on servers before 0.4, which count casts as commands.
@@ -647,6 +658,9 @@ final class ConnectReply extends Message {
 
   /// The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent on servers before 0.6, which send no beats.
   final int beatMs;
+
+  /// The reply to `sync` in the `connect` command. If it is absent although `revision` is at least 4, the sync has failed, so send it as a command.
+  final SyncReply? sync;
 
   /// Returns a copy in which the given fields are replaced.
   ConnectReply copyWith({
@@ -669,6 +683,7 @@ final class ConnectReply extends Message {
     SessionLimits? limits,
     String? app,
     int? beatMs,
+    SyncReply? sync,
   }) => ConnectReply(
     sessionId: sessionId ?? this.sessionId,
     resumed: resumed ?? this.resumed,
@@ -689,6 +704,7 @@ final class ConnectReply extends Message {
     limits: limits ?? this.limits,
     app: app ?? this.app,
     beatMs: beatMs ?? this.beatMs,
+    sync: sync ?? this.sync,
   );
 
   @override
@@ -712,6 +728,7 @@ final class ConnectReply extends Message {
     'limits': ?limits?.toJson(),
     if (app != '') 'app': app,
     if (beatMs != 0) 'beat_ms': beatMs,
+    'sync': ?sync?.toJson(),
   };
 }
 
@@ -11829,6 +11846,305 @@ final class ConversationsReply extends Message {
   };
 }
 
+/// Returns what has changed since the client's copy of the conversation list and of some rooms' messages. The token must allow `conversations` for the list, and `history` for rooms.
+final class Sync extends Request<SyncReply> {
+  const Sync({
+    this.conversations = false,
+    this.token = '',
+    this.refresh = const [],
+    this.rooms = const [],
+  });
+
+  factory Sync.fromJson(Json json) => Sync(
+    conversations: readBool(json['conversations']),
+    token: readString(json['token']),
+    refresh: readList(json['refresh'], (v) => readString(v)),
+    rooms: readList(json['rooms'], (v) => SyncRoom.fromJson(readObject(v))),
+  );
+
+  /// If true, return the conversations that have changed since `token`. It also subscribes to all conversations, and watches the profiles of their `user` and of `last.from`. Those do not count towards the limit of watched profiles.
+  final bool conversations;
+
+  /// The `token` of the last reply that the client has applied. Without a valid one, the reply has `reset_all`.
+  final String token;
+
+  /// The conversations to return even if they are unchanged. Name those that the client has added, removed or changed since `token`, unless a log entry was the cause. At most 200; if there are more, omit `token`.
+  final List<String> refresh;
+
+  /// The rooms whose messages to update, most urgent first. At most 50.
+  final List<SyncRoom> rooms;
+
+  @override
+  RequestSpec<SyncReply> get spec => const RequestSpec('sync', SyncReply.fromJson, Retry.never, callable: false);
+
+  /// Returns a copy in which the given fields are replaced.
+  Sync copyWith({
+    bool? conversations,
+    String? token,
+    List<String>? refresh,
+    List<SyncRoom>? rooms,
+  }) => Sync(
+    conversations: conversations ?? this.conversations,
+    token: token ?? this.token,
+    refresh: refresh ?? this.refresh,
+    rooms: rooms ?? this.rooms,
+  );
+
+  @override
+  Json toJson() => {
+    if (conversations != false) 'conversations': conversations,
+    if (token != '') 'token': token,
+    if (refresh.isNotEmpty) 'refresh': [for (final v in refresh) v],
+    if (rooms.isNotEmpty) 'rooms': [for (final v in rooms) v.toJson()],
+  };
+}
+
+/// Describes the messages that a client holds of one room.
+final class SyncRoom extends Message {
+  const SyncRoom({
+    this.room = '',
+    this.epoch = '',
+    this.from = 0,
+    this.after = 0,
+    this.limit = 0,
+  });
+
+  factory SyncRoom.fromJson(Json json) => SyncRoom(
+    room: readString(json['room']),
+    epoch: readString(json['epoch']),
+    from: readInt(json['from']),
+    after: readInt(json['after']),
+    limit: readInt(json['limit']),
+  );
+
+  /// The room ID.
+  final String room;
+
+  /// The epoch of those messages. Omit it if the client has none.
+  final String epoch;
+
+  /// The lowest offset that the client holds. Changes to earlier entries are left out.
+  final int from;
+
+  /// The offset up to which the client's messages reflect the log.
+  final int after;
+
+  /// The number of new entries that the client wants, at most 100. If there are more, it gets the latest. With 0, it gets only the changes to what it holds.
+  final int limit;
+
+  /// Returns a copy in which the given fields are replaced.
+  SyncRoom copyWith({
+    String? room,
+    String? epoch,
+    int? from,
+    int? after,
+    int? limit,
+  }) => SyncRoom(
+    room: room ?? this.room,
+    epoch: epoch ?? this.epoch,
+    from: from ?? this.from,
+    after: after ?? this.after,
+    limit: limit ?? this.limit,
+  );
+
+  @override
+  Json toJson() => {
+    if (room != '') 'room': room,
+    if (epoch != '') 'epoch': epoch,
+    if (from != 0) 'from': from,
+    if (after != 0) 'after': after,
+    if (limit != 0) 'limit': limit,
+  };
+}
+
+/// One page of changes. The first page of the list has about 12 KB, and later ones about 32 KB.
+final class SyncReply extends Message {
+  const SyncReply({
+    this.token = '',
+    this.conversations = const [],
+    this.more = false,
+    this.resetAll = false,
+    this.resetSegments = const [],
+    this.partial = false,
+    this.profiles = const [],
+    this.unread,
+    this.rooms = const [],
+  });
+
+  factory SyncReply.fromJson(Json json) => SyncReply(
+    token: readString(json['token']),
+    conversations: readList(json['conversations'], (v) => Conversation.fromJson(readObject(v))),
+    more: readBool(json['more']),
+    resetAll: readBool(json['reset_all']),
+    resetSegments: readList(json['reset_segments'], (v) => readString(v)),
+    partial: readBool(json['partial']),
+    profiles: readList(json['profiles'], (v) => Profile.fromJson(readObject(v))),
+    unread: json['unread'] == null ? null : readInt(json['unread']),
+    rooms: readList(json['rooms'], (v) => SyncedRoom.fromJson(readObject(v))),
+  );
+
+  /// The token for the next `sync`. Absent if it has not changed. Store it together with the changes, or after them.
+  final String token;
+
+  /// The conversations that are new or have changed, each complete with its settings. Pinned ones come first, then the most recently active, and hidden ones last. Some may be unchanged. One with `gone` is no longer in the list.
+  final List<Conversation> conversations;
+
+  /// True if more conversations have changed. Send `sync` again with the new token, on this or a later connection.
+  final bool more;
+
+  /// True if the token was missing or invalid. Treat every conversation as if its segment were in `reset_segments`.
+  final bool resetAll;
+
+  /// The segments from which a conversation may have gone. This and the following pages return all of their conversations. Remove the others once a page has neither `more` nor `partial`.
+  final List<String> resetSegments;
+
+  /// True if changes may be missing because some shards are unavailable. Sync again later.
+  final bool partial;
+
+  /// The profiles of the users that the returned conversations and messages name. It has only `user` if that user has no profile. Absent if the token does not allow `profiles`.
+  final List<Profile> profiles;
+
+  /// The sum of `unread_visible` in all conversations that are neither muted nor hidden. Absent with `partial`.
+  final int? unread;
+
+  /// The updates for the first of the requested rooms, as many as fit. Ask again for the others.
+  final List<SyncedRoom> rooms;
+
+  /// Returns a copy in which the given fields are replaced.
+  SyncReply copyWith({
+    String? token,
+    List<Conversation>? conversations,
+    bool? more,
+    bool? resetAll,
+    List<String>? resetSegments,
+    bool? partial,
+    List<Profile>? profiles,
+    int? unread,
+    List<SyncedRoom>? rooms,
+  }) => SyncReply(
+    token: token ?? this.token,
+    conversations: conversations ?? this.conversations,
+    more: more ?? this.more,
+    resetAll: resetAll ?? this.resetAll,
+    resetSegments: resetSegments ?? this.resetSegments,
+    partial: partial ?? this.partial,
+    profiles: profiles ?? this.profiles,
+    unread: unread ?? this.unread,
+    rooms: rooms ?? this.rooms,
+  );
+
+  @override
+  Json toJson() => {
+    if (token != '') 'token': token,
+    if (conversations.isNotEmpty) 'conversations': [for (final v in conversations) v.toJson()],
+    if (more != false) 'more': more,
+    if (resetAll != false) 'reset_all': resetAll,
+    if (resetSegments.isNotEmpty) 'reset_segments': [for (final v in resetSegments) v],
+    if (partial != false) 'partial': partial,
+    if (profiles.isNotEmpty) 'profiles': [for (final v in profiles) v.toJson()],
+    'unread': ?unread,
+    if (rooms.isNotEmpty) 'rooms': [for (final v in rooms) v.toJson()],
+  };
+}
+
+/// Updates the messages that a client holds of one room. All entries are in their final form, so it has no edit or reaction events.
+final class SyncedRoom extends Message {
+  const SyncedRoom({
+    this.room = '',
+    this.error,
+    this.epoch = '',
+    this.head = 0,
+    this.first = 0,
+    this.discard = false,
+    this.changed = const [],
+    this.messages = const [],
+    this.from = 0,
+    this.to = 0,
+  });
+
+  factory SyncedRoom.fromJson(Json json) => SyncedRoom(
+    room: readString(json['room']),
+    error: json['error'] == null ? null : ErrorReply.fromJson(readObject(json['error'])),
+    epoch: readString(json['epoch']),
+    head: readInt(json['head']),
+    first: readInt(json['first']),
+    discard: readBool(json['discard']),
+    changed: readList(json['changed'], (v) => RoomMessage.fromJson(readObject(v))),
+    messages: readList(json['messages'], (v) => RoomMessage.fromJson(readObject(v))),
+    from: readInt(json['from']),
+    to: readInt(json['to']),
+  );
+
+  /// The room ID.
+  final String room;
+
+  /// Why the room could not be read. Unless it is retryable, discard the room's messages.
+  final ErrorReply? error;
+
+  /// The epoch of the room's log.
+  final String epoch;
+
+  /// The offset of the latest entry in the room's log.
+  final int head;
+
+  /// The offset of the oldest available entry. Remove earlier ones.
+  final int first;
+
+  /// True if the client must discard the messages that it holds, because too much has changed or the epoch is new.
+  final bool discard;
+
+  /// The entries from the request's `from` to its `after` that have changed. Replace yours with them. One that has only `room`, `offset`, `at` and `count` is no longer visible.
+  final List<RoomMessage> changed;
+
+  /// The new entries, oldest first.
+  final List<RoomMessage> messages;
+
+  /// The first offset that `messages` covers. If it is more than 1 above the request's `after`, entries were skipped.
+  final int from;
+
+  /// The last offset that `messages` covers, which is the `after` of the next request. If it is below `head`, there is another page.
+  final int to;
+
+  /// Returns a copy in which the given fields are replaced.
+  SyncedRoom copyWith({
+    String? room,
+    ErrorReply? error,
+    String? epoch,
+    int? head,
+    int? first,
+    bool? discard,
+    List<RoomMessage>? changed,
+    List<RoomMessage>? messages,
+    int? from,
+    int? to,
+  }) => SyncedRoom(
+    room: room ?? this.room,
+    error: error ?? this.error,
+    epoch: epoch ?? this.epoch,
+    head: head ?? this.head,
+    first: first ?? this.first,
+    discard: discard ?? this.discard,
+    changed: changed ?? this.changed,
+    messages: messages ?? this.messages,
+    from: from ?? this.from,
+    to: to ?? this.to,
+  );
+
+  @override
+  Json toJson() => {
+    if (room != '') 'room': room,
+    'error': ?error?.toJson(),
+    if (epoch != '') 'epoch': epoch,
+    if (head != 0) 'head': head,
+    if (first != 0) 'first': first,
+    if (discard != false) 'discard': discard,
+    if (changed.isNotEmpty) 'changed': [for (final v in changed) v.toJson()],
+    if (messages.isNotEmpty) 'messages': [for (final v in messages) v.toJson()],
+    if (from != 0) 'from': from,
+    if (to != 0) 'to': to,
+  };
+}
+
 /// One member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both.
 final class Conversation extends Message {
   const Conversation({
@@ -11851,6 +12167,8 @@ final class Conversation extends Message {
     this.ticks,
     this.acked = 0,
     this.first = 0,
+    this.members = 0,
+    this.segment = '',
   });
 
   factory Conversation.fromJson(Json json) => Conversation(
@@ -11873,6 +12191,8 @@ final class Conversation extends Message {
     ticks: json['ticks'] == null ? null : Ticks.fromJson(readObject(json['ticks'])),
     acked: readInt(json['acked']),
     first: readInt(json['first']),
+    members: readInt(json['members']),
+    segment: readString(json['segment']),
   );
 
   /// The room ID.
@@ -11932,6 +12252,12 @@ final class Conversation extends Message {
   /// The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1.
   final int first;
 
+  /// The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the previous value if it is absent.
+  final int members;
+
+  /// Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for `reset_segments`.
+  final String segment;
+
   /// Returns a copy in which the given fields are replaced.
   Conversation copyWith({
     String? room,
@@ -11953,6 +12279,8 @@ final class Conversation extends Message {
     Ticks? ticks,
     int? acked,
     int? first,
+    int? members,
+    String? segment,
   }) => Conversation(
     room: room ?? this.room,
     epoch: epoch ?? this.epoch,
@@ -11973,6 +12301,8 @@ final class Conversation extends Message {
     ticks: ticks ?? this.ticks,
     acked: acked ?? this.acked,
     first: first ?? this.first,
+    members: members ?? this.members,
+    segment: segment ?? this.segment,
   );
 
   @override
@@ -11996,6 +12326,8 @@ final class Conversation extends Message {
     'ticks': ?ticks?.toJson(),
     if (acked != 0) 'acked': acked,
     if (first != 0) 'first': first,
+    if (members != 0) 'members': members,
+    if (segment != '') 'segment': segment,
   };
 }
 

@@ -32,7 +32,7 @@ var areas = []area{
 			`download|push (messages|cast|threads|missed|reacted|append|trimmed)|Send|Room(Message|Thread|Offset)|` +
 			`Recipients|Forward|React.*|Attachment|UploadHeader|DownloadLink|HistoryReply|Trimmed`},
 	{"conversations", "Conversations", "the conversation list, receipts, scheduled messages and notification settings",
-		`conversations?|read|receipts|room\.clear|scheduled|notifications.*|` +
+		`conversations?|sync|Sync.*|read|receipts|room\.clear|scheduled|notifications.*|` +
 			`push (conversations|ticks|scheduled|notifications)|` +
 			`Conversation.*|Ticks|Scheduled.*|Notification.*|Quiet.*`},
 	{"moderation", "Reports", "[reports](../reports.md) of abuse", `report.*|Report.*|OpenReport`},

@@ -5,7 +5,7 @@ import 'dart:math';
 import '../wire.g.dart';
 
 /// The revision of the protocol that this client implements.
-const _revision = 3;
+const _revision = 4;
 
 /// An older server ignores the flag `cancel`, and applies the write.
 const cancelRevision = 1;

@@ -1,0 +1,27 @@
+package chat
+
+import (
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+func init() {
+	Register((*wire.Command).GetSync, Command[*wire.Sync]{Access: Readers, Handle: (*Step).handleSync})
+}
+
+// handleSync updates a client's copy of the room's messages. The edge node sends each room only its own part.
+func (s *Step) handleSync(me *schema.Member, m *wire.Sync) kernel.Reply {
+	if len(m.Rooms) != 1 {
+		return kernel.Reject(core.BadRequest, "sync.rooms: must have exactly this room")
+	}
+	reader, held := s.reader(me), m.Rooms[0]
+	update := &wire.SyncedRoom{
+		Room: s.room.id, Epoch: wire.EpochWord(s.room.Epoch()), Head: s.head.Offset, First: reader.Start(),
+	}
+	size := history.PageSize{Entries: int(min(held.Limit, limits.MaxHistoryPage)), Bytes: limits.SyncBytes}
+	reader.ReadChanges(update, held, size, limits.SyncGap)
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Sync{Sync: &wire.SyncReply{Rooms: []*wire.SyncedRoom{update}}}}}
+}

@@ -1,0 +1,53 @@
+package session
+
+import (
+	"muster/clients/wire"
+	"muster/edge/feature/changes"
+	"muster/edge/request"
+	"muster/edge/transport/conn"
+	"muster/internal/release"
+)
+
+// syncRevision is the revision of the protocol that adds the command sync.
+const syncRevision = 4
+
+// revision returns the revision to announce to clients. Rooms answer a sync only once all core nodes run 0.6.
+func (d *Dispatcher) revision() uint32 {
+	if d.cfg.Level != nil && d.cfg.Level() < release.V06 {
+		return syncRevision - 1
+	}
+	return wire.Revision
+}
+
+func (sv *Service) syncCommand(x *socketCommand) {
+	s, id := x.s, x.Command.Id
+	x.handOver(func() {
+		sv.changes.Sync(syncCaller(s), x.Command.GetSync(), func(page *wire.SyncReply, err *wire.Error) {
+			if err != nil {
+				s.Reject(id, err)
+				return
+			}
+			// It must not overtake an older profile that is waiting to be pushed.
+			sv.hub.Out.PostReply(s, &wire.Reply{Id: id, Body: &wire.Reply_Sync{Sync: page}})
+		})
+	})
+}
+
+// syncAndFinish runs the sync of a connect, if it has one, and then answers. The sync comes last, so that the rooms that
+// the connect enters push every entry that it lacks.
+func (sv *Service) syncAndFinish(o *opener) {
+	m := o.command.GetConnect().Sync
+	if m == nil || o.socket.Closing() {
+		sv.finishConnect(o)
+		return
+	}
+	sv.changes.Sync(syncCaller(o.socket), m, func(page *wire.SyncReply, _ *wire.Error) {
+		o.synced = page // the client repeats a failed sync as a command, which reports the error
+		sv.finishConnect(o)
+	})
+}
+
+func syncCaller(s *conn.Socket) changes.Caller {
+	from := request.Caller{App: s.User.Key.App, User: s.User.Key.ID, Session: s.Session.ID, Conn: s.ID}
+	return changes.Caller{Caller: from, Socket: s, Only: AllowedRooms(s), Invisible: userOf(s.User).invisible}
+}
