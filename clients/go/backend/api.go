@@ -1858,6 +1858,9 @@ type Conversation struct {
 	Large bool `json:"large,omitzero"`
 	// The last message, without its body.
 	Last *RoomMessage `json:"last,omitzero"`
+	// The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the
+	// previous value if it is absent.
+	Members int64 `json:"members,omitzero"`
 	// The number of unread messages that mention the user.
 	Mentions int64 `json:"mentions,omitzero"`
 	// The `public` part of the room's document. By convention, its `title` field names the room.
@@ -1868,6 +1871,9 @@ type Conversation struct {
 	ReplyMentions int64 `json:"reply_mentions,omitzero"`
 	// The room ID.
 	Room string `json:"room"`
+	// Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for
+	// `reset_segments`.
+	Segment string `json:"segment,omitzero"`
 	// The user's own settings for this conversation.
 	Settings *ConversationSettings `json:"settings,omitzero"`
 	// How far the other members have received and read the room. Present if the room has receipts.

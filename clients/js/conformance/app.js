@@ -24,7 +24,8 @@ const RECONNECT_MS = 50;
  * @property {UnreadThreadList} [unread_threads]
  *
  * @typedef {{ url: string, token: string, user?: string, stall_ms?: number } & Flags} Options
- * @typedef {{ listen?: boolean, cache?: boolean, threads?: boolean, strict?: boolean }} Flags
+ * @typedef {{ listen?: boolean, cache?: boolean, threads?: boolean, strict?: boolean } & Device} Flags
+ * @typedef {{ lifecycle?: boolean, outbox?: boolean }} Device
  * @typedef {{ room: string, offset: number, at: number | null, visible: boolean }} ThreadScreen
  *
  * @typedef {object} ShownRoom
@@ -68,6 +69,14 @@ export class App {
   /** @type {Map<string, wire.Ticket>} by pool */
   #tickets = new Map();
   #ticketsAsked = false;
+  /** @type {wire.OutboxEntry[]} */
+  #outbox = [];
+  #appState = {
+    currentState: "active",
+    changed() {},
+    /** @type {(type: string, listener: () => void) => { remove(): void }} */
+    addEventListener: (_, listener) => ((this.#appState.changed = listener), { remove() {} }),
+  };
 
   /**
    * @param {typeof Muster} Client
@@ -75,9 +84,9 @@ export class App {
    * @param {Options} options
    * @param {Map<string, string>} stored
    */
-  constructor(Client, newScreen, { url, token, listen, cache, user, stall_ms, threads, strict }, stored) {
+  constructor(Client, newScreen, options, stored) {
+    const { url, token, listen, cache, user, stall_ms, threads, strict, lifecycle, outbox } = options;
     this.#token = token;
-    let wake = () => {};
     const storage = {
       getItem: (/** @type {string} */ key) => stored.get(key) ?? null,
       setItem: (/** @type {string} */ key, /** @type {string} */ text) => void (this.#stopped || stored.set(key, text)),
@@ -93,9 +102,12 @@ export class App {
       cache: cache ? { store: storage, user } : undefined,
       uploadStallMs: stall_ms,
       strict,
-      // The client has no option for its backoff, but reconnects at once when its app returns to the foreground.
-      appState: { currentState: "active", addEventListener: (_, listener) => ((wake = listener), { remove() {} }) },
+      outbox: outbox ? { handle: ({ entry }) => entry && this.#outbox.push(entry) } : undefined,
+      appState: this.#appState,
     });
+    if (lifecycle) muster.followLifecycle();
+    // The client has no option for its backoff, but reconnects at once when its app returns to the foreground.
+    const wake = () => this.#appState.changed();
     muster.addEventListener("state", ({ detail: { state } }) => {
       if (state === "waiting") setTimeout(() => this.#stopped || muster.connected || wake(), RECONNECT_MS);
       if (state === "connected") this.#askForTickets();
@@ -214,6 +226,11 @@ export class App {
   setToken(token, error) {
     [this.#token, this.#tokenError] = [token, error];
   }
+  /** @param {boolean | undefined} on */
+  setBackground(on) {
+    this.#appState.currentState = on ? "background" : "active";
+    this.#appState.changed();
+  }
   /** @param {"bye" | "close"} how */
   end(how) {
     this.#muster[how]();
@@ -232,7 +249,7 @@ export class App {
     const fetched = this.#fetched;
     const withFetched = (/** @type {[string, ShownRoom]} */ [id, room]) => ({
       ...room,
-      messages: room.messages.map(({ text, error, ...message }) => message),
+      messages: room.messages.map(({ error, ...message }) => message),
       heard: this.#heard.get(id),
       pins: fetched.get("pins", id),
       members: fetched.get("members", id),
@@ -243,11 +260,14 @@ export class App {
       ...rest,
       closed: this.#muster.connection.state === "closed",
       errors: this.#errors,
+      unread: this.#muster.unreadTotal,
+      outbox: this.#outbox,
       thread: thread && { ...thread, thread: undefined },
       profiles: profiles.filter(Boolean),
       notifications: rest.notifications ?? fetched.get("notifications"),
       conversations: conversations.map(({ muted_until, hidden, marked, marked_from, pinned_at, level, ...c }) => ({
         ...c,
+        name: c.user && this.#muster.profile?.(c.user)?.name,
         settings: { muted_until, hidden, marked, marked_from, pinned_at, level: level === "default" ? "" : level },
       })),
       rooms: Object.fromEntries(Object.entries(rooms).map((entry) => [entry[0], withFetched(entry)])),

@@ -29,6 +29,9 @@ import { PlainScreen } from "./plain.js";
  * @property {boolean} [listen]
  * @property {boolean} [cache]
  * @property {boolean} [strict]
+ * @property {boolean} [lifecycle]
+ * @property {boolean} [outbox]
+ * @property {boolean} [on]
  * @property {string} [user]
  * @property {number} [stall_ms]
  * @property {string} room
@@ -84,6 +87,8 @@ function handle(request) {
     case "thread.newer":
     case "threads.more":
       return app.pageThreads(op);
+    case "background":
+      return app.setBackground(request.on);
     case "token":
       return app.setToken(request.token, request.error);
     case "bye":

@@ -14,7 +14,7 @@
  * without duplicates. See {@link Outbox}.
  */
 declare namespace wire_d_exports {
-  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Beat, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, Grant, Histories, HistoriesReply, History, HistoryReply, ItemTransfer, JoinToken, LeaveReason, LinePart, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, SeenItem, Self, Send, SendReply, SessionLimits, SessionRevokedPush, SharedZone, StaleQuery, State, Status, StatusUpdate, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, TransferRule, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
+  export { Ack, Activity, Append, AppendPush, AppendReply, Attachment, Audience, Beat, Block, BotClaim, BotClaimReply, BotDone, BotLease, BotRenew, BotRenewReply, BotResult, Bucket, Bye, Cast, CastPush, Claim, ClaimEnd, ClientState, Command, Connect, ConnectReply, Contact$1 as Contact, ContactReply, ContactRow, Contacts, ContactsReply, Conversation$1 as Conversation, ConversationSet, ConversationSettings, Conversations, ConversationsReply, Cooldown, Delete, DeleteAll, DeleteAllReply, Device, DeviceClass, DeviceState, DisconnectPush, Download, DownloadLink, DownloadReply, Draw, Edit, Empty, Error$1 as Error, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, Grant, Histories, HistoriesReply, History, HistoryReply, ItemTransfer, JoinToken, LeaveReason, LinePart, ListedLobby, Lobby$1 as Lobby, LobbyFilter, LobbyInvite, LobbyList, LobbyMatch, LobbyMine, LobbyMineReply, LobbyMove, LobbyMoveReply, LobbyOwner, LobbyPage, LobbyReady, LobbyReserve, LobbySeat, LobbyServer, LobbySettings, LobbyStart, LobbyToken, LobbyTurns, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, Move, NewLobby, NotificationSettings, Notifications, NotificationsSet, NotifyWhen, Occupant, OpenReport, OutboxEntry, OutboxGap, OutboxPosition, OutboxPush, OwnGame, OwnSeat, Pile, Pin, Ping, PingReply, Pins, PinsReply, PoolStatus, Presence$1 as Presence, Profile, ProfileSet, Profiles, ProfilesReply, Publish, PublishReply, Push$1 as Push, Query, QueryReply, QueueClaim, QueueClaimReply, QueueCommit, QueueCommitReply, QueueJoin, QueueLeave, QueueRelease, QueueStatus, QuickJoin, QuietHours, QuietPeriod, RateLimit, React, Reacted, Reaction, Reactions, ReactionsReply, Reactor, Read, Receipts, ReceiptsReply, Recipients, ReconnectPush, Refresh, RefreshReply, Reload, Replacement, Reply, Report, ReportAddition, ReportFiles, ReportGet, ReportList, ReportListReply, ReportReply, ReportResolve, ReportedContent, RoomAck, RoomAdd, RoomChange$1 as RoomChange, RoomClear, RoomCreate, RoomDocument, RoomEnd, RoomEnter, RoomEnterReply, RoomGet, RoomJoin, RoomLeave, RoomLeft, RoomList, RoomListReply, RoomMember, RoomMembers, RoomMembersReply, RoomMessage, RoomMute, RoomOffset, RoomOpen, RoomPush, RoomQuit, RoomRemove, RoomSet, RoomSettings, RoomState, RoomStop, RoomSummary, RoomThread, RoomWindow, RoomWindowReply, Rule, Scheduled, ScheduledMessage, ScheduledReply, Search, SearchReply, Seat, SeatAssignment, SeatType, SeenItem, Self, Send, SendReply, SessionLimits, SessionRevokedPush, SharedZone, StaleQuery, State, Status, StatusUpdate, Sync, SyncReply, SyncRoom, SyncedRoom, ThreadFollow, ThreadRead, Threads, ThreadsReply, Ticket, TicketMember, TicketPick, Ticks$1 as Ticks, TransferRule, Trimmed, Typing, TypingPush, Unpin, UnreadThreads, UnreadThreadsReply, Upload, UploadHeader, UploadReply, Vacancy, Watch, WatchReply, WebpushKey, WebpushKeyReply };
 }
 /** State is a user's presence state. Only the user sees their own `invisible` state. `unknown` means that the cluster cannot report on the user at the moment. */
 type State = "online" | "away" | "dnd" | "offline" | "invisible" | "unknown";
@@ -105,6 +105,7 @@ interface Command {
   delete?: Delete;
   cast?: Cast;
   histories?: Histories;
+  sync?: Sync;
   search?: Search;
   react?: React;
   receipts?: Receipts;
@@ -206,6 +207,7 @@ interface Reply {
   delete?: SendReply;
   cast?: Empty;
   histories?: HistoriesReply;
+  sync?: SyncReply;
   search?: SearchReply;
   react?: Reacted;
   receipts?: ReceiptsReply;
@@ -304,10 +306,12 @@ interface Connect {
   max_frame_bytes?: number;
   /** If true, the server sends WebSocket ping frames instead of `{}`. A browser answers those by itself, even while the page's code is stopped. It cannot be used with server-sent events. */
   websocket_pings?: boolean;
-  /** The revision of the protocol that the client implements, currently 3. Without it, Muster treats the client like those of releases before 0.6. */
+  /** The revision of the protocol that the client implements, currently 4. Without it, Muster treats the client like those of releases before 0.6. */
   revision?: number;
   /** If true, the conversation list in the reply may be partial, as with `partial` in the `conversations` command. */
   partial_conversations?: boolean;
+  /** A `sync` command to run with the connect. A server with `revision` 4 then ignores `conversations`. An older server ignores this field instead, so you can set both. */
+  sync?: Sync;
 }
 /** OutboxPosition records how far a device has read the user's outbox. */
 interface OutboxPosition {
@@ -348,7 +352,7 @@ interface ConnectReply {
   conversations?: ConversationsReply;
   /** True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`. */
   made_rooms?: boolean;
-  /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Absent on earlier servers. */
+  /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Revision 2 adds `profiles` to `watch`. Revision 3 adds `age_ms` to commands, and `reason` to errors. Revision 4 adds `sync`. Absent on earlier servers. */
   revision?: number;
   /** The limits of this connection. Absent on servers before 0.4, which count casts as commands. */
   limits?: SessionLimits;
@@ -356,6 +360,8 @@ interface ConnectReply {
   app?: string;
   /** The longest silence on this socket once you have asked for `beats` with the `ping` command, in milliseconds. Absent on servers before 0.6, which send no beats. */
   beat_ms?: number;
+  /** The reply to `sync` in the `connect` command. If it is absent although `revision` is at least 4, the sync has failed, so send it as a command. */
+  sync?: SyncReply;
 }
 /** SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can deliver commands closer together than they were sent. A client within these limits can still get `RATE_LIMITED`: it shares budgets with the user's other connections, and expensive commands and slow mode have limits of their own. */
 interface SessionLimits {
@@ -2803,6 +2809,74 @@ interface ConversationsReply {
   /** True if conversations may be missing because their shards are unavailable. Keep those that you already have, and fetch the list again later. Only a request that allows a partial list gets one. */
   partial?: boolean;
 }
+/** Sync returns what has changed since the client's copy of the conversation list and of some rooms' messages. The token must allow `conversations` for the list, and `history` for rooms. */
+interface Sync {
+  /** If true, return the conversations that have changed since `token`. It also subscribes to all conversations, and watches the profiles of their `user` and of `last.from`. Those do not count towards the limit of watched profiles. */
+  conversations?: boolean;
+  /** The `token` of the last reply that the client has applied. Without a valid one, the reply has `reset_all`. */
+  token?: string;
+  /** The conversations to return even if they are unchanged. Name those that the client has added, removed or changed since `token`, unless a log entry was the cause. At most 200; if there are more, omit `token`. */
+  refresh?: string[];
+  /** The rooms whose messages to update, most urgent first. At most 50. */
+  rooms?: SyncRoom[];
+}
+/** SyncRoom describes the messages that a client holds of one room. */
+interface SyncRoom {
+  /** The room ID. */
+  room: string;
+  /** The epoch of those messages. Omit it if the client has none. */
+  epoch?: string;
+  /** The lowest offset that the client holds. Changes to earlier entries are left out. */
+  from?: number;
+  /** The offset up to which the client's messages reflect the log. */
+  after?: number;
+  /** The number of new entries that the client wants, at most 100. If there are more, it gets the latest. With 0, it gets only the changes to what it holds. */
+  limit?: number;
+}
+/** SyncReply is one page of changes. The first page of the list has about 12 KB, and later ones about 32 KB. */
+interface SyncReply {
+  /** The token for the next `sync`. Absent if it has not changed. Store it together with the changes, or after them. */
+  token?: string;
+  /** The conversations that are new or have changed, each complete with its settings. Pinned ones come first, then the most recently active, and hidden ones last. Some may be unchanged. One with `gone` is no longer in the list. */
+  conversations?: Conversation$1[];
+  /** True if more conversations have changed. Send `sync` again with the new token, on this or a later connection. */
+  more?: boolean;
+  /** True if the token was missing or invalid. Treat every conversation as if its segment were in `reset_segments`. */
+  reset_all?: boolean;
+  /** The segments from which a conversation may have gone. This and the following pages return all of their conversations. Remove the others once a page has neither `more` nor `partial`. */
+  reset_segments?: string[];
+  /** True if changes may be missing because some shards are unavailable. Sync again later. */
+  partial?: boolean;
+  /** The profiles of the users that the returned conversations and messages name. It has only `user` if that user has no profile. Absent if the token does not allow `profiles`. */
+  profiles?: Profile[];
+  /** The sum of `unread_visible` in all conversations that are neither muted nor hidden. Absent with `partial`. */
+  unread?: number;
+  /** The updates for the first of the requested rooms, as many as fit. Ask again for the others. */
+  rooms?: SyncedRoom[];
+}
+/** SyncedRoom updates the messages that a client holds of one room. All entries are in their final form, so it has no edit or reaction events. */
+interface SyncedRoom {
+  /** The room ID. */
+  room: string;
+  /** Why the room could not be read. Unless it is retryable, discard the room's messages. */
+  error?: Error$1;
+  /** The epoch of the room's log. */
+  epoch?: string;
+  /** The offset of the latest entry in the room's log. */
+  head?: number;
+  /** The offset of the oldest available entry. Remove earlier ones. */
+  first?: number;
+  /** True if the client must discard the messages that it holds, because too much has changed or the epoch is new. */
+  discard?: boolean;
+  /** The entries from the request's `from` to its `after` that have changed. Replace yours with them. One that has only `room`, `offset`, `at` and `count` is no longer visible. */
+  changed?: RoomMessage[];
+  /** The new entries, oldest first. */
+  messages?: RoomMessage[];
+  /** The first offset that `messages` covers. If it is more than 1 above the request's `after`, entries were skipped. */
+  from?: number;
+  /** The last offset that `messages` covers, which is the `after` of the next request. If it is below `head`, there is another page. */
+  to?: number;
+}
 /** Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both. */
 interface Conversation$1 {
   /** The room ID. */
@@ -2843,6 +2917,10 @@ interface Conversation$1 {
   acked?: number;
   /** The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1. */
   first?: number;
+  /** The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the previous value if it is absent. */
+  members?: number;
+  /** Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for `reset_segments`. */
+  segment?: string;
 }
 /** ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's devices. */
 interface ConversationSettings {
@@ -3530,6 +3608,8 @@ interface Conversation extends Readonly<Required<Pick<Conversation$1, "room" | "
   readonly title?: string | undefined;
   /** The other user, if this is a direct room. */
   readonly user?: string | undefined;
+  /** The number of members, unless this is a direct room. Servers before 0.6 don't report it. */
+  readonly members?: number | undefined;
   /** The last message, without its body. Display its `preview`. */
   readonly last?: Readonly<RoomMessage> | undefined;
   /** True if `last` is absent because the user has blocked its author. It needs the option `hideBlocked`. */
@@ -4062,6 +4142,8 @@ interface MusterOptions {
   push?: PushOptions;
   /** React Native's `AppState`, which tells the client when the app is in the background. */
   appState?: AppState;
+  /** Shows the device as away as soon as the page is hidden, instead of after some minutes without input. */
+  awayWhenHidden?: boolean;
   /**
    * Where the client saves its device ID, its session, and each user's unsent messages and other queued changes.
    *
@@ -4072,7 +4154,7 @@ interface MusterOptions {
    * If the storage fails, the client falls back to memory and emits one `error` event.
    */
   storage?: Store;
-  /** Keeps conversations and recent messages on the device, so that the application opens at once and offline. */
+  /** Keeps conversations, names, recent messages and drafts on the device, so that the application opens offline. */
   cache?: CacheOptions;
   /** How long an upload may make no progress before the client tries again, in milliseconds. Default: 60,000. */
   uploadStallMs?: number;
@@ -4904,6 +4986,12 @@ export declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<
   viewState(view: ViewName, of?: string | {
     user: string;
   }): ViewState;
+  /**
+   * Ties the client to the life cycle of a mobile app. Pass React Native's `AppState`; by default it follows the page's
+   * visibility. In the background, the client shows the device as away, finishes its changes and disconnects, so that
+   * push notifications start. It connects again in the foreground, and briefly for a call in the background.
+   */
+  followLifecycle(appState?: AppState): void;
   /** Reports user input. You can call it for every input event, because the client throttles its reports. */
   activity(): void;
   /**
@@ -5051,6 +5139,11 @@ export declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<
    * option. Every change creates a new array, in which unchanged conversations keep their object identity.
    */
   get conversations(): readonly Conversation[];
+  /**
+   * The number of unread messages in the conversations that are neither muted nor hidden. It is complete with the first
+   * page of the list, and changes with the `conversations` event.
+   */
+  get unreadTotal(): number;
   /**
    * Marks a room as read on all devices, entirely or up to an offset, and clears a {@link Muster#mark}. The client
    * sends at most one frame per second for a room.

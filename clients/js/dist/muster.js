@@ -264,8 +264,10 @@ const canWatchProfiles = (revision) => revision >= 2;
 const acceptsAge = (revision) => revision >= 3;
 /** @internal An older server rejects a strict command with `partial`. */
 const hasPartialLists = (revision = 0) => revision >= 3;
+/** @internal Without `sync`, the client loads the whole list, and reads the logs of its saved windows. */
+const canSync = (revision = 0) => revision >= 4;
 /** @internal Returns the `revision` for `connect`. A 0.5 server rejects a strict `connect` that has the field. */
-const declaredRevision = (strict) => strict ? void 0 : 3;
+const declaredRevision = (strict) => strict ? void 0 : 4;
 /** @internal Returns the ID of a new write. */
 const inputId = (ms) => messageId(ms % MINUTE_MS$1 < 1 ? ms + 1 : ms);
 /** @internal Returns the ID of a write that has waited too long to count as input. */
@@ -1673,6 +1675,211 @@ var Lobby = class extends Target {
 		this.dispatchEvent(new CustomEvent(type, { detail }));
 	}
 };
+// src/cacheformat.ts
+const FORMAT = 2;
+const DRAFTS = "drafts";
+/** @internal Returns the users whose profiles are kept with a room. */
+function usersOf(conversation, window) {
+	const users = [
+		conversation?.user,
+		conversation?.last?.from,
+		...(window?.messages ?? []).map(({ from }) => from)
+	];
+	return [...new Set(users)].filter((user) => user !== void 0);
+}
+/** Removes what the client adds to a message, or can add again. */
+const compact = ({ room, key, state, ...entry }) => entry;
+/** @internal Returns the index, and the text of each part by name. */
+function split(cached) {
+	const { conversations, windows, unopened, drafts, sync, blocked, claims } = cached;
+	const profiles = new Map(cached.profiles.map((profile) => [profile.user, profile]));
+	const parts = new Map(conversations?.map((c) => [c.room, {
+		name: c.room,
+		conversation: c
+	}]));
+	for (const [name, window] of windows) parts.set(name, {
+		name,
+		...parts.get(name),
+		window: {
+			...window,
+			messages: window.messages.map(compact)
+		}
+	});
+	for (const part of parts.values()) part.profiles = usersOf(part.conversation, part.window).flatMap((user) => profiles.get(user) ?? []);
+	if (drafts) parts.set(DRAFTS, {
+		name: DRAFTS,
+		drafts
+	});
+	const opened = windows.map(([room]) => room).filter((room) => !unopened.includes(room));
+	return [{
+		format: FORMAT,
+		hasList: !!conversations,
+		opened,
+		sync,
+		blocked,
+		claims
+	}, new Map([...parts].map(([name, part]) => [name, JSON.stringify(part)]))];
+}
+/** @internal Returns the name of a stored part, or undefined if it is damaged. */
+function nameOfPart(text) {
+	try {
+		return JSON.parse(/^\{"name":("(?:[^"\\]|\\.)*")/.exec(text)?.[1] ?? "");
+	} catch {
+		return;
+	}
+}
+/**
+* @internal The reverse of {@link split}. It returns undefined for data that it can't read.
+* @param isWhole Whether the parts are exactly those that the index was written with.
+*/
+function join(indexText, partTexts, isWhole) {
+	try {
+		const index = JSON.parse(indexText);
+		if (index.format !== 1 && index.format !== FORMAT) return void 0;
+		const { blocked, claims = [], conversations, windows } = index;
+		const contents = index.format === 1 ? {
+			conversations,
+			windows,
+			unopened: [],
+			profiles: []
+		} : joinParts(index, partTexts.map((text) => JSON.parse(text)));
+		const sync = isWhole && index.sync ? {
+			token: index.sync.token,
+			refresh: [...index.sync.refresh]
+		} : void 0;
+		return isValid(contents) ? {
+			...contents,
+			sync,
+			blocked: blocked && [...blocked],
+			claims: [...claims]
+		} : void 0;
+	} catch {
+		return;
+	}
+}
+function joinParts({ hasList, opened }, parts) {
+	const windows = [];
+	for (const { name: room, window } of parts) if (window) windows.push([room, {
+		...window,
+		messages: window.messages.map((m) => ({
+			...m,
+			room
+		}))
+	}]);
+	return {
+		conversations: hasList ? parts.flatMap(({ conversation }) => conversation ?? []) : void 0,
+		windows: windows.sort(([a], [b]) => opened.indexOf(a) - opened.indexOf(b)),
+		unopened: windows.map(([room]) => room).filter((room) => !opened.includes(room)),
+		profiles: parts.flatMap(({ profiles = [] }) => profiles),
+		drafts: parts.find(({ name }) => name === DRAFTS)?.drafts
+	};
+}
+function isValid({ conversations = [], windows, profiles }) {
+	const isEntry = (m) => m.offset > 0 && typeof m.room === "string";
+	const isWindow = ([room, w]) => room && w.epoch && w.messages.every(isEntry);
+	return windows.every(isWindow) && conversations.every((c) => c.room && c.epoch) && profiles.every((p) => p.user);
+}
+// src/cacheparts.ts
+/** FNV-1a. */
+function slotOf(number, text) {
+	let hash = 0x811c9dc5 ^ number;
+	for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 16777619);
+	return {
+		number,
+		text,
+		hash
+	};
+}
+const checksumOf = (slots) => [...slots].reduce((sum, { hash }) => sum + hash >>> 0, 0);
+/**
+* @internal
+* Stores a cache under several keys, and writes only those that change. A store can't list its keys, so the parts are
+* in numbered slots, and the count of slots is written before a new one is used. A store has no transactions either, so
+* the index has a checksum of the parts. It reveals a crash between two writes, and another tab's writes.
+*/
+var CacheParts = class {
+	#item;
+	#index;
+	#slots = /* @__PURE__ */ new Map();
+	#strays = [];
+	#count = 0;
+	#unsure = false;
+	constructor(item) {
+		this.#item = item;
+	}
+	async load() {
+		const [index, count] = await Promise.all([this.#item.load(), this.#item.loadCount()]);
+		const texts = await Promise.all(Array.from({ length: count }, (_, number) => this.#item.loadPart(number)));
+		[this.#index, this.#count, this.#strays, this.#unsure] = [
+			index,
+			count,
+			[],
+			false
+		];
+		this.#slots.clear();
+		for (const [number, text] of texts.entries()) {
+			const name = text && nameOfPart(text);
+			if (text && name && !this.#slots.has(name)) this.#slots.set(name, slotOf(number, text));
+			else if (text) this.#strays.push(number);
+		}
+		const isWhole = !!index?.startsWith(`{"checksum":${checksumOf(this.#slots.values())},`);
+		return join(index ?? "", [...this.#slots.values()].map(({ text }) => text), isWhole);
+	}
+	/** Finds out what is stored now. A page that is unloading has no time for that, and must pass `skip`. */
+	async catchUp(skip) {
+		if (skip) this.#unsure = true;
+		else if (this.#unsure || (await this.#item.load() || "") !== (this.#index || "")) await this.load();
+	}
+	/** Whether nothing is stored. */
+	get isEmpty() {
+		return !this.#index && !this.#slots.size && !this.#strays.length;
+	}
+	/** Starts all writes at once, in an order after any part of which the cache can be read. */
+	async save(cached) {
+		const [index, parts] = split(cached);
+		const before = this.#slots;
+		const after = this.#assignSlots(parts);
+		const used = new Set([...after.values()].map(({ number }) => number));
+		const unused = [...this.#strays, ...[...before.values()].map(({ number }) => number)].filter((n) => !used.has(n));
+		const changed = [...after].filter(([name, slot]) => slot !== before.get(name));
+		const count = Math.max(this.#count, ...changed.map(([, { number }]) => number + 1));
+		const text = JSON.stringify({
+			checksum: checksumOf(after.values()),
+			...index
+		});
+		if (text === this.#index && !changed.length && !unused.length) return;
+		const writes = [
+			this.#item.claim(),
+			count > this.#count && this.#item.saveCount(count),
+			...changed.map(([, slot]) => this.#item.savePart(slot.number, slot.text)),
+			this.#item.save(text),
+			...unused.map((number) => this.#item.savePart(number, ""))
+		];
+		[this.#index, this.#slots, this.#strays, this.#count] = [
+			text,
+			after,
+			[],
+			count
+		];
+		await Promise.all(writes);
+	}
+	#assignSlots(parts) {
+		const taken = new Set([...parts.keys()].map((name) => this.#slots.get(name)?.number));
+		const slots = /* @__PURE__ */ new Map();
+		let free = 0;
+		for (const [name, text] of parts) {
+			const old = this.#slots.get(name);
+			while (!old && taken.has(free)) free++;
+			slots.set(name, old?.text === text ? old : slotOf(old?.number ?? free++, text));
+		}
+		return slots;
+	}
+	/** Removes the index and the parts that this client knows, without a read. */
+	remove() {
+		const parts = [...this.#slots.values()].map(({ number }) => this.#item.savePart(number, ""));
+		return Promise.all([this.#item.save(""), ...parts]);
+	}
+};
 // src/identity.ts
 /** @internal The app of a token without the `app` claim. */
 const DEFAULT_APP = "default";
@@ -1693,6 +1900,9 @@ function changeBetween(a, b) {
 // src/identitystore.ts
 const ownKey = (app, name) => `app:${app}:${name}`;
 const ownerKey = (name) => `owner:${name}`;
+const partKey = (key, number) => `part${number}:${key}`;
+const countKey = (key) => `parts:${key}`;
+const MAX_PARTS = 1e5;
 /** @internal Returns the name of a write queue. */
 const queueName = ({ user }) => `writes.${user}`;
 function mayClaim({ app }, { own, plain, owner }, isWrite) {
@@ -1768,21 +1978,31 @@ var IdentityCacheStore = class {
 		const key = await this.#locate(identity, name);
 		return {
 			load: () => key && this.#read(key),
-			remove: () => key && this.#write(key, ""),
-			save: async (value) => {
-				if (!key || !identity.app) return;
-				await Promise.all([key === name && this.#write(ownerKey(name), identity.app), this.#write(key, value)]);
-			}
+			loadCount: async () => key ? this.#countParts(key) : 0,
+			loadPart: (number) => key && this.#read(partKey(key, number)),
+			writable: !!key && !!identity.app,
+			claim: () => key === name && this.#write(ownerKey(name), identity.app),
+			save: (value) => key && this.#write(key, value),
+			saveCount: (count) => key && this.#write(countKey(key), String(count)),
+			savePart: (number, value) => key && this.#write(partKey(key, number), value)
 		};
+	}
+	async #countParts(key) {
+		const count = Number(await this.#read(countKey(key)));
+		return Number.isInteger(count) && count > 0 ? Math.min(count, MAX_PARTS) : 0;
 	}
 	/** Removes the value under the plain key without a read, whichever app owns it. */
 	removePlain(name) {
 		return this.#write(name, "");
 	}
-	/** Removes a value and its owner. */
+	/** Removes a value, its parts and its owner. */
 	async forget(identity, name) {
 		const key = await this.#locate(identity, name);
-		if (key) await this.#write(key, "");
+		if (!key) return;
+		await this.#write(key, "");
+		const length = await this.#countParts(key);
+		await Promise.all(Array.from({ length }, (_, number) => this.#write(partKey(key, number), "")));
+		await this.#write(countKey(key), "");
 		if (key === name) await this.#write(ownerKey(name), "");
 	}
 	/** Returns the apps in which a user is signed in on this device. */
@@ -1832,32 +2052,15 @@ function parseFileKey(key) {
 	};
 }
 // src/cache.ts
-const FORMAT = 1;
 const SAVE_MS = 500;
+const LOAD_MS = 1e3;
 const LAST_USER = "cache";
 const nameOf = ({ user }) => `cache.${user}`;
 const evaluate = (option) => (typeof option === "function" ? option() : option) ?? "";
-function parse$1(text) {
-	try {
-		const { format, conversations, blocked, claims = [], windows } = JSON.parse(text ?? "");
-		const isEntry = (m) => m.offset > 0 && typeof m.room === "string";
-		const isWindow = ([room, w]) => room && w.epoch && w.messages.every(isEntry);
-		const valid = windows.every(isWindow) && (conversations ?? []).every((c) => c.room && c.epoch);
-		if (format !== FORMAT || !valid) return void 0;
-		return {
-			conversations,
-			blocked: blocked && [...blocked],
-			claims: [...claims],
-			windows
-		};
-	} catch {
-		return;
-	}
-}
 /**
 * @internal
-* Keeps one identity's conversations and recent messages on the device. They are one value in the store, which is
-* replaced as a whole, so nothing that the client has discarded stays behind. Store operations run one at a time.
+* Keeps one identity's conversations, recent messages, names and drafts on the device. Each save makes the store equal
+* to what the client has, so nothing that it has discarded stays behind. Saves and loads run one at a time.
 */
 var DeviceCache = class {
 	#store;
@@ -1902,15 +2105,28 @@ var DeviceCache = class {
 		if (!identity.app && !identity.usesUnowned) return this.#enqueue(() => this.#guessApp(open));
 		this.#enqueue(async () => {
 			try {
-				open.item = await this.#own.open(identity, nameOf(identity));
-				open.text = await open.item.load();
-				const cached = parse$1(open.text);
+				const cached = await this.#load(open);
 				if (cached && open === this.#open && !this.#host.restore(identity, cached)) this.#open = void 0;
 				if (cached) await this.#own.setSignedIn(identity, true);
 			} finally {
 				open.loaded = true;
 				this.changed();
 			}
+		});
+	}
+	async #load(open) {
+		const item = await this.#own.open(open.identity, nameOf(open.identity));
+		const parts = new CacheParts(item);
+		const cached = await parts.load();
+		[open.parts, open.writable] = [parts, item.writable];
+		return cached;
+	}
+	/** While the cache is loading, returns a promise that resolves when it has, or has taken too long. */
+	get loading() {
+		if (!this.#open || this.#open.loaded) return void 0;
+		return new Promise((resolve) => {
+			const timer = setTimeout(resolve, LOAD_MS);
+			this.#tasks.then(() => resolve(clearTimeout(timer)));
 		});
 	}
 	async #guessApp(open) {
@@ -1928,33 +2144,31 @@ var DeviceCache = class {
 		});
 	}
 	changed() {
-		if (this.#open?.loaded) this.#timer ??= setTimeout(() => this.flush(), SAVE_MS);
+		if (this.#open?.loaded) this.#timer ??= setTimeout(() => this.flush(false), SAVE_MS);
 	}
 	/** Saves the pending changes now. */
-	flush() {
+	flush(mayUnload = !!globalThis.document) {
 		const open = this.#open;
 		if (!this.#timer || !open?.loaded) return;
 		this.#stopTimer();
 		this.#enqueue(async () => {
 			if (open !== this.#open) return;
-			const contents = this.#host.contents();
-			const text = JSON.stringify({
-				format: FORMAT,
-				...contents
-			});
-			const isEmpty = !open.text && !contents.conversations && !contents.windows.length;
-			if (text !== open.text && !isEmpty) await this.#write(open, text);
+			await this.#write(open, mayUnload);
 			await this.#own.setSignedIn(open.identity, true);
 		});
 	}
-	async #write(open, text) {
+	async #write(open, mayUnload) {
 		const { identity } = open;
 		try {
-			open.item ??= await this.#own.open(identity, nameOf(identity));
-			await open.item.save(text);
+			if (open.parts) await open.parts.catchUp(mayUnload);
+			else await this.#load(open);
+			if (open !== this.#open || !open.writable) return;
+			const contents = this.#host.contents();
+			if (open.parts?.isEmpty && !contents.conversations && !contents.windows.length && !contents.drafts) return;
+			await open.parts?.save(contents);
 			await this.#store.setItem(this.#prefix + LAST_USER, identity.user);
-			open.text = text;
 		} catch (error) {
+			open.parts = void 0;
 			await this.#own.forget(identity, nameOf(identity));
 			throw error;
 		}
@@ -1975,7 +2189,7 @@ var DeviceCache = class {
 		const open = this.#open;
 		this.close();
 		this.#enqueue(async () => {
-			if (open?.item && isSameIdentity(open.identity, known)) await open.item.remove();
+			if (open?.parts && isSameIdentity(open.identity, known)) await open.parts.remove();
 			else if (given && !known.app) await this.#own.removePlain(nameOf({
 				app: "",
 				user: given
@@ -2409,792 +2623,91 @@ var BlockList = class {
 		this.#blocked = this.#pushed = void 0;
 	}
 };
-// src/conversations.ts
-const UNKNOWN_TARGET$1 = 102;
-const REFETCH_MS = 1e3;
-const MAX_MENTIONS = 100;
-const ALL_READ = {
-	unread: 0,
-	unread_visible: 0,
-	mentions: 0
-};
-const LEGACY_KEY$1 = "read";
-function withDefaults(settings = {}) {
-	const { muted_until = 0, hidden = false, marked = false, marked_from = 0, pinned_at = 0 } = settings;
-	return {
-		muted_until,
-		hidden,
-		marked,
-		marked_from,
-		pinned_at,
-		level: settings.level ?? "default"
-	};
-}
-const replyCounts = ({ unread_replies = 0, reply_mentions = 0 }) => ({
-	unread_replies,
-	reply_mentions
-});
-function titleOf(document) {
-	const { title } = document ?? {};
-	return typeof title === "string" ? title : void 0;
-}
-const inListOrder = (a, b) => b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
+// src/listsync.ts
+const MAX_REFRESH = 200;
+/** @internal Returns the users whose names a conversation needs. */
+const namedBy = ({ user, last }) => [user, last?.from].filter((id) => id !== void 0);
 /**
 * @internal
-* The user's conversation list. It is loaded on each connection, and then updated from pushes. Where pushes and replies
-* don't fit together, the conversation is fetched again.
+* Tracks what the server believes that the conversation list holds: the token, each row's segment, and the rows that
+* have changed on this side since. See docs/reference/sync.md.
 */
-var Conversations = class {
-	#host;
-	#enabled;
-	#rows = /* @__PURE__ */ new Map();
-	#list = Object.freeze([]);
-	#withoutLast = /* @__PURE__ */ new WeakMap();
-	#notifying = false;
-	#clock = 0;
-	#loadAt = 0;
-	#moved = /* @__PURE__ */ new Set();
-	#early = /* @__PURE__ */ new Map();
-	#legacyReads = {};
-	#stale = /* @__PURE__ */ new Set();
-	#loaded = false;
-	#loadedOn;
-	#error;
-	#timer;
-	#reloadTimer;
-	/** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
-	constructor(enabled, host) {
-		this.#enabled = enabled;
-		this.#host = host;
-	}
-	/** The pinned ones first, and then the most recently active. Every change creates a new array. */
-	get list() {
-		this.#list ??= Object.freeze([...this.#rows.values()].flatMap((row) => row.shown ? this.#hideBlocked(row.shown) : []).sort(inListOrder));
-		return this.#list;
-	}
-	#hideBlocked(c) {
-		if (!this.#host.blocks.hides(c.room, c.last)) return c;
-		const blocked = this.#host.blocks.has(c.last?.from ?? "") ? { last_blocked: true } : {};
-		const copy = this.#withoutLast.get(c) ?? Object.freeze({
-			...c,
-			last: void 0,
-			...blocked
-		});
-		this.#withoutLast.set(c, copy);
-		return copy;
-	}
-	blocksChanged() {
-		this.#withoutLast = /* @__PURE__ */ new WeakMap();
-		this.#changed();
-	}
-	get(room) {
-		return this.#rows.get(room)?.shown;
-	}
-	/** Returns a room's last offset, if the server has confirmed it since the client started. */
-	headOf(room) {
-		const row = this.#rows.get(room);
-		return row?.cached ? void 0 : row?.shown?.head;
-	}
-	/** Returns the ID of the direct room with a user, or "" if none is known. */
-	roomOf(user) {
-		return this.list.find((c) => c.user === user)?.room ?? "";
-	}
-	#row(room) {
-		const row = this.#rows.get(room) ?? {
-			settingsAt: 0,
-			confirmedAt: 0
-		};
-		this.#rows.set(room, row);
-		return row;
-	}
-	#show(row, c) {
-		const last = c.last && c.last.offset < (row.first ?? 0) ? void 0 : c.last;
-		row.shown = Object.freeze({
-			...c,
-			...withDefaults(row.settings),
-			title: titleOf(c.public),
-			last
-		});
-		this.#changed();
-	}
-	#changed() {
-		this.#list = void 0;
-		if (this.#notifying || !this.#enabled) return;
-		this.#notifying = true;
-		queueMicrotask(() => {
-			this.#notifying = false;
-			this.#host.changed();
-		});
-	}
-	#remove(room) {
-		if (this.get(room)) this.#host.described({
-			room,
-			gone: true
-		});
-		this.#rows.delete(room);
-		this.#stale.delete(room);
-		this.#host.logs.unfollow(room);
-		this.#changed();
-	}
-	get progress() {
+var ListSync = class {
+	#token;
+	#segments = /* @__PURE__ */ new Map();
+	#edited = /* @__PURE__ */ new Map();
+	#edits = 0;
+	#declared = /* @__PURE__ */ new WeakMap();
+	get state() {
 		return {
-			loaded: this.#loaded || this.list.length > 0,
-			current: this.#loadedOn === this.#host.session.conn,
-			error: this.#error
+			token: this.#token,
+			refresh: [...this.#edited.keys()]
 		};
 	}
-	/** Returns the list to keep on the device, once it is loaded. */
-	save() {
-		return this.#loaded ? [...this.#rows.values()].flatMap((row) => row.shown ?? []) : void 0;
+	restore({ token, refresh }) {
+		this.#token = token;
+		for (const room of refresh) this.noteEdit(room);
 	}
-	/** Shows a saved list, unless the server has answered first. */
-	restore(list) {
-		if (!this.#enabled || !list || this.progress.loaded || this.#error) return;
-		this.#loaded = true;
-		for (const c of list) {
-			const settings = {
-				...c,
-				level: c.level === "default" ? void 0 : c.level
-			};
-			const complete = {
-				...c,
-				...replyCounts(c)
-			};
-			if (!this.#rows.has(c.room)) this.#show(Object.assign(this.#row(c.room), {
-				settings,
-				cached: true
-			}), complete);
-		}
-		this.#changed();
+	/** Makes the next sync return every row. */
+	reset() {
+		this.#token = void 0;
+		this.#segments.clear();
+		this.#edited.clear();
 	}
-	/** Discards the list, and ignores the pages in flight. With an error, the list has failed. */
-	clear(error) {
-		for (const room of [...this.#rows.keys()]) this.#remove(room);
-		[this.#loaded, this.#loadedOn, this.#error] = [
-			false,
-			void 0,
-			error
-		];
-		this.#loadAt = ++this.#clock;
-		this.#early = /* @__PURE__ */ new Map();
-		this.#legacyReads = {};
+	segmentOf(room) {
+		return this.#segments.get(room);
 	}
-	/** Stops the timers of a closed client. */
-	stop() {
-		clearTimeout(this.#reloadTimer);
-		clearTimeout(this.#timer);
-		this.#timer = void 0;
+	setSegment(room, segment) {
+		if (segment) this.#segments.set(room, segment);
+		else this.#segments.delete(room);
 	}
-	/**
-	* Loads the whole list. `page` is its first page, if the reply to `connect` had it. `tries` counts the earlier loads
-	* that were partial.
-	*/
-	async load(conn, page, tries = 0) {
-		clearTimeout(this.#reloadTimer);
-		let partial = page?.partial;
-		const began = this.#loadAt = ++this.#clock;
-		const current = () => began === this.#loadAt && conn === this.#host.session.conn;
-		const fetchPage = async (before) => {
-			const askedAt = this.#clock;
-			const reply = await conn.call("conversations", {
-				before,
-				partial: hasPartialLists(conn.revision) || void 0
-			});
-			partial ||= reply.partial;
-			return current() ? this.#applyPage(reply, askedAt) : 0;
-		};
-		const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
-		for (const row of this.#rows.values()) row.repliesPushed = false;
-		this.#moved.clear();
-		this.#stale.clear();
-		this.#takeLegacyReads();
-		if (!this.#enabled) return;
-		this.#error = void 0;
-		try {
-			let before = page ? this.#applyPage(page, began) : await fetchPage();
-			while (before) before = await fetchPage(before);
-			for (let last = ""; current() && unlisted() && unlisted() !== last;) {
-				last = unlisted();
-				do
-					before = await fetchPage(before || void 0);
-				while (before && unlisted());
-				before = 0;
-			}
-		} catch (error) {
-			if (current() && !asError(error).retryable) this.clear(asError(error));
-			this.#changed();
-			return this.#host.retry(conn, asError(error), () => void this.load(conn));
-		}
-		if (!current()) return;
-		if (partial) {
-			this.#loadedOn = void 0;
-			const reload = () => current() && this.load(conn, void 0, tries + 1);
-			this.#reloadTimer = setTimeout(reload, backoff(tries, REFETCH_MS));
-			return this.#changed();
-		}
-		for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
-		[this.#loaded, this.#loadedOn, this.#early] = [
-			true,
-			conn,
-			void 0
-		];
-		this.#legacyReads = {};
-		this.#changed();
-		this.#refetchStale();
+	/** Notes that a row was added, removed or changed, other than by a sync or a log entry. */
+	noteEdit(room) {
+		this.#edited.set(room, ++this.#edits);
 	}
-	/** Applies a page of the list, and returns the value of `before` for the next one, or 0 after the last. */
-	#applyPage({ conversations = [], pinned = [], more }, askedAt) {
-		for (const c of [...conversations, ...pinned]) {
-			const row = this.#row(c.room);
-			if (row.confirmedAt > askedAt && !row.shown) continue;
-			if (row.settingsAt <= askedAt) row.settings = c.settings;
-			this.#apply(row, c);
-		}
-		return more ? conversations.at(-1)?.at ?? 0 : 0;
-	}
-	/** Fetches a conversation again if it has not counted the entries up to an offset. */
-	catchUp(room, offset) {
-		if ((this.get(room)?.head ?? offset) < offset) this.#invalidate(room);
-	}
-	/** Fetches a conversation again, at most once per second. */
-	#invalidate(room) {
-		this.#stale.add(room);
-		this.#refetchStale();
-	}
-	#refetchStale() {
-		const { conn } = this.#host.session;
-		if (!conn || this.#timer || !this.#stale.size) return;
-		this.#timer = setTimeout(() => {
-			this.#timer = void 0;
-			this.#refetchStale();
-		}, REFETCH_MS);
-		for (const room of this.#stale) conn.call("read", {
-			room,
-			offset: 0
-		}, void 0, { background: true }).then((c) => conn === this.#host.session.conn && this.#update(c), (error) => error.retryable && this.get(room) && this.#invalidate(room));
-		this.#stale.clear();
-	}
-	push(c) {
-		if (!this.#enabled) return this.#host.described(c);
-		if (c.gone) this.#remove(c.room);
-		const row = this.#row(c.room);
-		if (c.gone) row.confirmedAt = ++this.#clock;
-		if (c.settings) [row.settings, row.settingsAt] = [c.settings, ++this.#clock];
-		if (c.epoch) this.#apply(row, c, true);
-		else if (row.shown) this.#show(row, row.shown);
-	}
-	/** Applies a reply about a conversation, unless the user has left it since. */
-	#update(c) {
-		if (c.epoch && this.get(c.room)) this.#apply(this.#row(c.room), c);
-	}
-	/** Applies the server's description of a conversation, which may be older than what is shown. */
-	#apply(row, c, pushed = false) {
-		const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
-		const { logs, writes, session } = this.#host;
-		const { unread_visible = hasUnreadVisible(session.conn?.revision) ? 0 : unread } = c;
-		const shown = row.shown?.epoch === epoch && !row.cached ? row.shown : void 0;
-		row.cached = false;
-		row.confirmedAt = ++this.#clock;
-		if (c.large) logs.unfollow(room);
-		else logs.follow(room, {
-			epoch,
-			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
-		});
-		this.#host.described(c);
-		if (head < Math.max(shown?.head ?? 0, row.uncounted ?? 0)) this.#invalidate(room);
-		row.uncounted = 0;
-		if (shown && head < shown.head) return this.#show(row, shown);
-		row.first = c.first;
-		const known = Math.min(head, row.readRejected ? 0 : Math.max(shown?.read ?? 0, this.#savedRead(room, epoch)));
-		row.readRejected = false;
-		if (read < known) writes.read(room, known, epoch);
-		const counts = read < known && known >= head ? ALL_READ : {
-			unread,
-			unread_visible,
-			mentions
-		};
-		const differs = JSON.stringify(replyCounts(c)) !== JSON.stringify(replyCounts(shown ?? c));
-		const unsure = !pushed && differs && row.repliesPushed;
-		if (pushed || unsure) row.repliesPushed = pushed;
-		if (unsure) this.#invalidate(room);
-		const described = {
-			room,
-			user,
-			epoch,
-			head,
-			at,
-			last,
-			public: c.public,
-			...replyCounts(unsure && shown || c)
-		};
-		this.#show(row, {
-			...described,
-			read: Math.max(read, known),
-			...counts,
-			...withDefaults()
-		});
-	}
-	/** Applies the new lowest readable offset of a room. */
-	trim({ room = "", first }) {
-		const row = this.#rows.get(room);
-		if (row) row.first = first;
-		if (row?.shown?.last && row.shown.last.offset < (first ?? 0)) this.#show(row, row.shown);
-		if (row?.shown?.unread_visible && row.shown.read + 1 < (first ?? 0)) this.#invalidate(room);
-	}
-	/** Counts a log entry: when it is pushed and again when the log delivers it, because pushes can have gaps. */
-	count(entry, delivered) {
-		if (!this.#enabled) return;
-		const { room, offset, from, from_erased, at, count, preview, deleted, edits, mentions = [] } = entry;
-		const row = this.#row(room);
-		const { shown } = row;
-		if (!shown || row.cached || row.confirmedAt < this.#loadAt) {
-			row.uncounted = Math.max(row.uncounted ?? 0, offset);
-			this.#moved.add(room);
-			if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
-			return;
-		}
-		if (offset <= shown.head) return;
-		if (offset > shown.head + 1) return delivered ? this.#invalidate(room) : void 0;
-		const next = {
-			...shown,
-			head: offset
-		};
-		const { user } = this.#host.writes;
-		if (edits && edits === shown.last?.offset) next.last = withFields(shown.last, {
-			preview,
-			deleted
-		});
-		const patch = entry.changed?.document?.public;
-		if (patch !== void 0) next.public = patched(shown.public, patch) ?? void 0;
-		if (isMessage(entry) && !entry.thread_only && !entry.only) {
-			next.at = at;
-			next.last = withFields({
-				room,
-				offset,
-				at
-			}, {
-				from,
-				from_erased,
-				count,
-				preview,
-				deleted
-			});
-			if (from !== user) next.unread++;
-			if (from !== user && !deleted) next.unread_visible++;
-			if (from !== user && (mentions.includes(user) || mentions.includes("room"))) next.mentions++;
-		}
-		this.#show(row, next);
-		if (outdatedBy(entry) && !entry.reload || next.mentions > Math.max(shown.mentions, MAX_MENTIONS)) this.#invalidate(room);
-	}
-	/** Marks a room as read up to an offset of an epoch, by default entirely. */
-	read(room, offset, epoch = this.get(room)?.epoch) {
-		const { writes } = this.#host;
-		const row = this.#rows.get(room);
-		const shown = row?.shown;
-		if (writes.list.filter(({ data }) => data.method === "conversation" && data.params.room === room).flatMap(({ data }) => data.params.marked ?? (data.params.marked_from ? true : [])).pop() ?? shown?.marked) writes.addDetached("conversation", {
-			room,
-			marked: false
-		});
-		const to = offset ?? shown?.head;
-		if (to === void 0) return;
-		if (row && shown) {
-			const { last } = shown;
-			const earlier = !!last && last.offset < shown.read && last.from !== writes.user && !row.reported;
-			if (Math.min(to, shown.head) <= shown.read && !earlier) return;
-			row.reported = true;
-			if (to >= shown.head) this.#show(row, {
-				...shown,
-				read: shown.head,
-				...ALL_READ
-			});
-		}
-		writes.read(room, Math.min(to, shown?.head ?? to), epoch);
-	}
-	/** Applies the result of a queued `read`. Returns whether its error needs no report. */
-	readSettled({ params: { room = "" } }, reply, error) {
-		const { conn } = this.#host.session;
-		if (reply) this.#update(reply);
-		if (error?.code === UNKNOWN_TARGET$1) return this.#enabled;
-		if (error && conn && this.get(room)) {
-			this.#row(room).readRejected = true;
-			this.load(conn);
-		}
-		return false;
-	}
-	/** Returns how far this or an earlier page has read a room, if the server may not know that yet. */
-	#savedRead(room, epoch) {
-		const all = [...this.#host.writes.list.filter(({ data }) => data.method === "read" && data.params.room === room && !data.cancelled).map(({ data }) => [data.epoch, data.params.offset]), this.#legacyReads[room] ?? []];
-		return Math.max(...all.map(([of, offset = 0]) => !of || of === epoch ? offset : 0));
-	}
-	#takeLegacyReads() {
-		const { store, writes } = this.#host;
-		try {
-			const { user, rooms = {} } = JSON.parse(store.getItem(LEGACY_KEY$1) ?? "{}");
-			if (user !== writes.user) return;
-			store.removeItem(LEGACY_KEY$1);
-			const positions = Object.entries(rooms).filter(([, position]) => Array.isArray(position));
-			if (this.#enabled) this.#legacyReads = Object.fromEntries(positions);
-			else for (const [room, [epoch, offset]] of positions) writes.read(room, offset, epoch || void 0);
-		} catch {
-			store.removeItem(LEGACY_KEY$1);
-		}
-	}
-};
-// src/put.ts
-const CHUNK$1 = 65536;
-const MIN_BYTES_PER_MS = 16.384;
-/** @internal Sends an HTTP PUT. A response ends it, even if the body has not been sent. */
-function put(request) {
-	const { signal, stallMs, data } = request;
-	return new Promise((resolve, reject) => {
-		if (signal.aborted) throw reasonOf(signal);
-		const attempt = new AbortController();
-		let timer;
-		const end = (status, stalled = false) => {
-			if (signal.aborted) reject(reasonOf(signal));
-			resolve({
-				status,
-				stalled
-			});
-			clearTimeout(timer);
-			signal.removeEventListener("abort", cancel);
-			attempt.abort();
-		};
-		const cancel = () => end(0);
-		const watch = (ms) => {
-			clearTimeout(timer);
-			timer = setTimeout(() => end(0, true), ms);
-		};
-		const progress = (sent) => {
-			if (attempt.signal.aborted) return;
-			watch(stallMs);
-			if (sent) request.progress(sent);
-		};
-		signal.addEventListener("abort", cancel);
-		watch(stallMs + data.size / MIN_BYTES_PER_MS);
-		(typeof XMLHttpRequest === "function" ? putWithXhr : putWithFetch)({
-			...request,
-			signal: attempt.signal,
-			progress
-		}).then(end, cancel);
-	});
-}
-/** In browsers, only XMLHttpRequest reports the progress of an upload. */
-function putWithXhr({ url, headers, data, signal, progress }) {
-	return new Promise((resolve) => {
-		const xhr = new XMLHttpRequest();
-		xhr.open("PUT", url);
-		for (const { name, value } of headers) xhr.setRequestHeader(name, value);
-		xhr.upload.onprogress = ({ loaded }) => progress(loaded);
-		xhr.onreadystatechange = () => xhr.status && resolve(xhr.status);
-		xhr.onloadend = () => resolve(xhr.status);
-		signal.addEventListener("abort", () => xhr.abort());
-		progress(0);
-		xhr.send(data);
-	});
-}
-async function putWithFetch({ url, headers, data, signal, progress }) {
-	const pairs = headers.map(({ name, value }) => [name, value]);
-	const body = observed(data, progress);
-	return (await fetch(url, {
-		method: "PUT",
-		headers: pairs,
-		body,
-		signal,
-		credentials: "omit"
-	})).status;
-}
-/**
-* Returns a copy of a Blob that reports how much Node's fetch has read of it. Unlike a stream, a Blob is sent with its
-* length, which stores require. Other platforms don't call `stream`, and report no progress.
-*/
-function observed(data, progress) {
-	const stream = () => {
-		let sent = 0;
-		progress(0);
-		const pull = async (controller) => {
-			progress(sent);
-			const chunk = new Uint8Array(await data.slice(sent, sent + CHUNK$1).arrayBuffer());
-			sent += chunk.length;
-			if (chunk.length) controller.enqueue(chunk);
-			else controller.close();
-		};
-		return new ReadableStream({ pull }, { highWaterMark: 0 });
-	};
-	return Object.assign(data.slice(0, data.size, data.type), { stream });
-}
-// src/uploadnotes.ts
-const KEY$2 = "uploads";
-/**
-* @internal
-* Keeps the IDs of recent uploads across a reload. The server counts each reservation toward the user's quota for
-* hours, so the next page should use it instead of making another.
-*/
-var UploadNotes = class {
-	#store;
-	#session;
-	constructor(store, session) {
-		this.#store = store;
-		this.#session = session;
-	}
-	get(key) {
-		return this.#read().find(([other]) => other === key)?.[1];
-	}
-	/** Saves an ID until a time on the server's clock. */
-	set(key, id, expiresAt) {
-		this.#replace(key, [[
-			key,
-			id,
-			expiresAt
-		]]);
-	}
-	delete(key) {
-		this.#replace(key, []);
-	}
-	clear() {
-		this.#store.removeItem(KEY$2);
-	}
-	#read() {
-		try {
-			return JSON.parse(this.#store.getItem(KEY$2) ?? "[]").filter(([, , expiresAt]) => expiresAt > this.#session.serverTime());
-		} catch {
-			return [];
-		}
-	}
-	#replace(key, added) {
-		const notes = [...this.#read().filter(([other]) => other !== key), ...added];
-		if (notes.length) this.#store.setItem(KEY$2, JSON.stringify(notes));
-		else this.clear();
-	}
-};
-// src/files.ts
-const MAX_ATTEMPTS = 8;
-const RENEW_MS = 6e4;
-const STALL_MS = 6e4;
-const ALREADY_STORED = 412;
-const MAY_HAVE_EXPIRED = [
-	400,
-	401,
-	403
-];
-const TEMPORARY = [
-	0,
-	408,
-	409,
-	429
-];
-/** @internal Uploads files, and caches their download URLs. */
-var Files = class {
-	notes;
-	#session;
-	#device;
-	#stallMs;
-	#uploads = /* @__PURE__ */ new Set();
-	#running = /* @__PURE__ */ new WeakMap();
-	#reservations = /* @__PURE__ */ new Map();
-	#cache = /* @__PURE__ */ new Map();
-	constructor({ session, ownStore, device }, stallMs = STALL_MS) {
-		this.notes = new UploadNotes(ownStore, session);
-		this.#session = session;
-		this.#device = device;
-		this.#stallMs = stallMs;
-	}
-	/** Makes a URL absolute, because a single node returns only a path. React Native's `URL` cannot do this. */
-	#resolve(url) {
-		const [origin = ""] = /^https?:\/\/[^/?#]*/.exec(this.#session.url.replace(/^ws/, "http")) ?? [];
-		return url.startsWith("/") ? origin + url : url;
-	}
-	/** See {@link Muster#upload}. It bypasses the write queue, because the bytes do not survive a reload. */
-	async upload(place, data, options) {
-		const { signal } = options;
-		if (signal?.aborted) throw reasonOf(signal);
-		if (typeof data?.size !== "number") throw new MusterError({
-			code: 107,
-			name: "BAD_REQUEST",
-			message: "upload: the data must be a Blob or a File"
-		});
-		const controller = new AbortController();
-		let reason;
-		const abort = (why) => {
-			reason = why;
-			controller.abort();
-		};
-		const cancel = () => signal && abort(reasonOf(signal));
-		signal?.addEventListener("abort", cancel);
-		this.#uploads.add(abort);
-		const listeners = /* @__PURE__ */ new Set([options.onProgress]);
-		const onProgress = (sent, total) => {
-			for (const listener of listeners) listener?.(sent, total);
-		};
-		const result = this.#upload(place, data, {
-			...options,
-			onProgress,
-			signal: controller.signal
-		}).catch((error) => {
-			throw controller.signal.aborted ? reason : error;
-		});
-		this.#running.set(data, {
-			place,
-			result,
-			listeners,
-			abort
-		});
-		try {
-			return await result;
-		} finally {
-			signal?.removeEventListener("abort", cancel);
-			this.#uploads.delete(abort);
-			this.#reservations.delete(controller.signal);
-			if (this.#running.get(data)?.result === result) this.#running.delete(data);
-		}
-	}
-	/** Uploads a message's file. If it is already on its way to the same place, the message takes that upload over. */
-	takeOver(place, data, options) {
-		const running = this.#running.get(data);
-		const { signal, onProgress } = options;
-		const isSame = running && running.place.room === place.room && running.place.user === place.user;
-		const result = isSame ? running.result : this.upload(place, data, options);
-		this.#running.delete(data);
-		if (isSame) {
-			running.listeners.add(onProgress);
-			signal.addEventListener("abort", () => running.abort(reasonOf(signal)));
-		}
-		return result;
-	}
-	/** Reserves a file. At first, it prefers what this tab has reserved for an upload that was interrupted. */
-	async #reserve(params, signal) {
-		const note = JSON.stringify([
-			this.#device.id,
-			params.user || params.room,
-			params.name,
-			params.type,
-			params.size
-		]);
-		const earlier = !this.#reservations.has(signal) && this.notes.get(note);
-		const resumed = !!earlier && ![...this.#reservations.values()].includes(earlier);
-		const client_id = resumed ? earlier : messageId(this.#session.serverTime());
-		this.#reservations.set(signal, client_id);
-		const reply = await request(this.#session, "upload", {
-			...params,
-			client_id
-		}, signal);
-		if (resumed && !reply.url) return this.#reserve(params, signal);
-		this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
+	request() {
+		const usable = this.#token && this.#edited.size <= MAX_REFRESH;
+		const refresh = usable && this.#edited.size ? [...this.#edited.keys()] : void 0;
 		return {
-			...reply,
-			note,
-			resumed
+			params: {
+				conversations: true,
+				token: usable ? this.#token : void 0,
+				refresh
+			},
+			token: this.#token,
+			edits: this.#edits
 		};
 	}
-	async #upload(place, data, options) {
-		const session = this.#session;
-		const { name = data.name || "file", type = data.type, onProgress, signal } = options;
-		const { size } = data;
-		let sent = 0;
-		const progress = (bytes) => {
-			sent = bytes;
-			onProgress?.(sent, size);
-		};
-		const params = {
-			...place,
-			name,
-			type: type || void 0,
-			size
-		};
-		let reserved;
-		for (let failures = 0, breaks = 0, renewed = false;;) {
-			await abortable(session.up(false), signal);
-			const now = session.serverTime();
-			if (!reserved || now > reserved.expires_at - RENEW_MS) reserved = await this.#reserve(params, signal);
-			const { file, url, headers = [] } = reserved;
-			progress(0);
-			const { conn } = session;
-			const stallMs = this.#stallMs;
-			const { status, stalled } = await put({
-				url: this.#resolve(url),
-				headers,
-				data,
-				signal,
-				stallMs,
-				progress
-			});
-			if (status === ALREADY_STORED && reserved.resumed) {
-				reserved = void 0;
-				continue;
-			}
-			if (status >= 200 && status < 300 || status === ALREADY_STORED) {
-				this.notes.delete(reserved.note);
-				if (sent < size) progress(size);
-				return file;
-			}
-			if (MAY_HAVE_EXPIRED.includes(status) && !renewed) {
-				[reserved, renewed] = [void 0, true];
-				continue;
-			}
-			breaks = !status && !stalled && sent > 0 && sent < size ? breaks + 1 : 0;
-			if (breaks === 2) [reserved, breaks] = [void 0, 0];
-			const retryable = status >= 500 || TEMPORARY.includes(status);
-			if (conn === session.conn) failures++;
-			if (!retryable || failures >= MAX_ATTEMPTS) throw uploadFailed(name, {
-				status,
-				stalled
-			}, retryable);
-			await abortable(new Promise((resolve) => setTimeout(resolve, backoff(failures))), signal);
-		}
+	/** Returns the command for a connection's `connect`. */
+	declare(conn) {
+		const request = this.request();
+		this.#declared.set(conn, request);
+		return request.params;
 	}
-	/** Fails all uploads, because the client has closed or another user has connected. */
-	abortUploads(cause = new MusterError({
-		name: "CLOSED",
-		message: "the client was closed"
-	})) {
-		for (const abort of this.#uploads) abort(cause);
+	/** Returns the request that a page in the reply to `connect` answers, unless the list has changed too much since. */
+	requestOf(conn, page) {
+		const request = this.#declared.get(conn);
+		return page.reset_all || request?.token === this.#token ? request : void 0;
 	}
-	/** See {@link Muster#fileUrls}. */
-	urls(room, offset) {
-		const key = `${offset} ${room}`;
-		const now = this.#session.serverTime();
-		const cached = this.#cache.get(key);
-		if (cached && now < cached.renewAt) return cached.urls;
-		this.#cache.delete(key);
-		for (const [old, { renewAt }] of this.#cache) {
-			if (now < renewAt) break;
-			this.#cache.delete(old);
-		}
-		const urls = request(this.#session, "download", {
-			room,
-			offset
-		}).then(({ files = [], expires_at }) => {
-			entry.renewAt = expires_at - RENEW_MS;
-			return Object.freeze(files.map(({ file, url }) => ({
-				file,
-				url: this.#resolve(url),
-				expires_at
-			})));
-		}, (error) => {
-			entry.renewAt = 0;
-			throw error;
-		});
-		const entry = {
-			room,
-			urls,
-			renewAt: 1e400
+	/** The command for the next page. */
+	get next() {
+		return {
+			conversations: true,
+			token: this.#token
 		};
-		this.#cache.set(key, entry);
-		return urls;
 	}
-	/** Discards the cached URLs of a message, of a room, or of all rooms. */
-	forgetUrls(room, offset) {
-		if (offset) this.#cache.delete(`${offset} ${room}`);
-		else for (const [key, entry] of this.#cache) if (room === void 0 || entry.room === room) this.#cache.delete(key);
+	/** Applies all of a page but its rows. */
+	apply({ token, reset_all, reset_segments = [], conversations = [] }) {
+		this.#token = token ?? this.#token;
+		if (reset_all) this.#segments.clear();
+		for (const [room, segment] of reset_segments.length ? this.#segments : []) if (reset_segments.includes(segment)) this.#segments.delete(room);
+		for (const { room, segment } of conversations) this.setSegment(room, segment);
+	}
+	/** A sync has returned all that a request asked for. */
+	complete({ edits }) {
+		for (const [room, edit] of this.#edited) if (edit <= edits) this.#edited.delete(room);
 	}
 };
-function uploadFailed(name, { status, stalled }, retryable) {
-	return new MusterError({
-		name: "UPLOAD_FAILED",
-		message: `cannot upload ${name}: the file store ${status ? `returned HTTP ${status}` : stalled ? "stalled" : "did not respond; check its address and its CORS rules"}`,
-		retryable
-	});
-}
 // src/filter.ts
 /** @internal Returns whether the pages of a window skip entries. */
 const isFiltered = ({ top_level, thread }) => !!(top_level || thread);
@@ -3650,6 +3163,1062 @@ var MessageWindow = class {
 		return true;
 	}
 };
+// src/windowsync.ts
+const ROOMS = 10;
+const LIMIT = 100;
+const MUTED_LIMIT = 20;
+/** @internal Returns whether a conversation is muted or archived. */
+const isSilenced = ({ hidden, muted_until }) => hidden || muted_until > Date.now();
+/** Returns a window after an update, or undefined if nothing is left to show. */
+function updated(saved, u, limit = 0) {
+	const { epoch = "", first: floor = 1, from = 1, to: last = 0, changed = [], messages: added = [] } = u;
+	const filter = saved?.filter ?? {};
+	const connects = !!saved && from <= saved.last + 1 && !saved.stopsAt;
+	const kept = !u.discard && (connects || !limit) ? saved : void 0;
+	const stopsAt = kept && !connects ? kept.stopsAt ?? kept.last : void 0;
+	const first = Math.max(kept?.first ?? from, floor);
+	const messages = [...new Map((kept ? [
+		...kept.messages,
+		...changed,
+		...added
+	] : added).map((m) => [m.offset, m])).values()].filter((m) => m.offset >= first && m.offset <= (stopsAt ?? last) && lists(filter, m)).sort((a, b) => a.offset - b.offset);
+	if (!messages.length && !kept) return void 0;
+	return newestOf({
+		epoch,
+		first,
+		last,
+		stopsAt,
+		more: first > Math.max(floor, 1),
+		messages,
+		filter
+	});
+}
+/**
+* @internal
+* Updates saved windows with the command `sync`, and fetches the unread messages of rooms that have none. One request
+* is in flight at a time, so that it leaves a slow line to what is on screen.
+*/
+var WindowSync = class {
+	#host;
+	#saved;
+	#due = /* @__PURE__ */ new Set();
+	#busyOn;
+	constructor(host, saved) {
+		this.#host = host;
+		this.#saved = saved;
+	}
+	/** Returns whether a room's messages have yet to be fetched. */
+	isDue(room) {
+		return this.#due.has(room) && !!this.#requestFor(room);
+	}
+	/** Updates some rooms, and those that are left over, if they are behind. */
+	check(rooms) {
+		for (const room of rooms) this.#due.add(room);
+		const { conn } = this.#host.session;
+		if (!conn || this.#busyOn === conn || !this.#due.size) return;
+		this.#busyOn = conn;
+		queueMicrotask(() => void this.#run(conn));
+	}
+	clear() {
+		this.#due.clear();
+		this.#busyOn = void 0;
+	}
+	#requestFor(room) {
+		const [saved, c] = [this.#saved.get(room), this.#host.confirmed(room)];
+		if (!saved) return c && c.unread_visible > 0 && !isSilenced(c) && !this.#host.isOpen(room) && this.#saved.hasSpaceFor(c.at) ? {
+			room,
+			after: c.read,
+			limit: LIMIT
+		} : void 0;
+		const behind = Math.max(c?.head ?? 0, this.#saved.headOf(room)) - saved.last;
+		if (c?.epoch === saved.epoch && behind <= 0) return void 0;
+		const changesOnly = saved.stopsAt || c && isSilenced(c) && behind > MUTED_LIMIT;
+		return {
+			room,
+			epoch: saved.epoch,
+			from: saved.first,
+			after: saved.last,
+			limit: changesOnly ? void 0 : LIMIT
+		};
+	}
+	#nextRequests() {
+		const requests = [];
+		for (const room of this.#due) {
+			const request = this.#requestFor(room);
+			if (!request) this.#due.delete(room);
+			else if (requests.push(request) === ROOMS) break;
+		}
+		return requests;
+	}
+	async #run(conn) {
+		const isCurrent = () => this.#busyOn === conn && conn === this.#host.session.conn;
+		let failure;
+		while (isCurrent() && !this.#host.listSyncing && !failure) {
+			const rooms = this.#nextRequests();
+			if (!rooms.length) break;
+			const before = rooms.map(({ room }) => this.#saved.get(room));
+			const page = await conn.call("sync", { rooms }, void 0, { background: true }).catch((error) => ({ rooms: rooms.map(({ room }) => ({
+				room,
+				error: asError(error)
+			})) }));
+			if (!isCurrent()) return;
+			for (const [i, update] of (page.rooms ?? []).entries()) if (update.error?.retryable) failure = this.#postpone(update);
+			else if (this.#saved.get(update.room) === before[i]) this.#apply(update, rooms[i]?.limit);
+			this.#host.windowsSynced(page.profiles ?? []);
+		}
+		if (this.#busyOn === conn) this.#busyOn = void 0;
+		if (failure) this.#host.retry(conn, failure, () => this.check([]));
+	}
+	/** Moves a room whose shard is unavailable behind the others. */
+	#postpone({ room, error }) {
+		this.#due.delete(room);
+		this.#due.add(room);
+		return error;
+	}
+	#apply(update, limit) {
+		const { room, error, epoch, head = 0, to = 0 } = update;
+		const window = error ? void 0 : updated(this.#saved.get(room), update, limit);
+		const c = this.#host.confirmed(room);
+		const known = Math.max(head, c?.epoch === epoch ? c?.head ?? 0 : 0);
+		if (!this.#host.isOpen(room)) this.#saved.replace(room, window, known);
+		if (!this.#saved.has(room) || to >= this.#saved.headOf(room)) this.#due.delete(room);
+	}
+};
+// src/conversations.ts
+const UNKNOWN_TARGET$1 = 102;
+const REFETCH_MS = 1e3;
+const MAX_MENTIONS = 100;
+const FIRST_ROWS = 100;
+const ALL_READ = {
+	unread: 0,
+	unread_visible: 0,
+	mentions: 0
+};
+const LEGACY_KEY$1 = "read";
+function withDefaults(settings = {}) {
+	const { muted_until = 0, hidden = false, marked = false, marked_from = 0, pinned_at = 0 } = settings;
+	return {
+		muted_until,
+		hidden,
+		marked,
+		marked_from,
+		pinned_at,
+		level: settings.level ?? "default"
+	};
+}
+const replyCounts = ({ unread_replies = 0, reply_mentions = 0 }) => ({
+	unread_replies,
+	reply_mentions
+});
+function titleOf(document) {
+	const { title } = document ?? {};
+	return typeof title === "string" ? title : void 0;
+}
+const inListOrder = (a, b) => b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
+/**
+* @internal
+* The user's conversation list. It is synced on each connection, and then updated from pushes. Where pushes and replies
+* don't fit together, the conversation is fetched again.
+*/
+var Conversations = class {
+	#host;
+	#enabled;
+	#rows = /* @__PURE__ */ new Map();
+	#list = Object.freeze([]);
+	#withoutLast = /* @__PURE__ */ new WeakMap();
+	#notifying = false;
+	#clock = 0;
+	#loadAt = 0;
+	#moved = /* @__PURE__ */ new Set();
+	#early = /* @__PURE__ */ new Map();
+	#legacyReads = {};
+	#stale = /* @__PURE__ */ new Set();
+	#loaded = false;
+	#loadedOn;
+	#error;
+	#sync = new ListSync();
+	#syncing;
+	#timer;
+	#reloadTimer;
+	/** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
+	constructor(enabled, host) {
+		this.#enabled = enabled;
+		this.#host = host;
+	}
+	/** The pinned ones first, and then the most recently active. Every change creates a new array. */
+	get list() {
+		this.#list ??= Object.freeze([...this.#rows.values()].flatMap((row) => row.shown ? this.#hideBlocked(row.shown) : []).sort(inListOrder));
+		return this.#list;
+	}
+	#hideBlocked(c) {
+		if (!this.#host.blocks.hides(c.room, c.last)) return c;
+		const blocked = this.#host.blocks.has(c.last?.from ?? "") ? { last_blocked: true } : {};
+		const copy = this.#withoutLast.get(c) ?? Object.freeze({
+			...c,
+			last: void 0,
+			...blocked
+		});
+		this.#withoutLast.set(c, copy);
+		return copy;
+	}
+	blocksChanged() {
+		this.#withoutLast = /* @__PURE__ */ new WeakMap();
+		this.#changed();
+	}
+	get(room) {
+		return this.#rows.get(room)?.shown;
+	}
+	/** Returns a room's last offset, if the server has confirmed it since the client started. */
+	headOf(room) {
+		return this.confirmed(room)?.head;
+	}
+	/** Returns a conversation, if the server has confirmed it since the client started. */
+	confirmed(room) {
+		return this.#rows.get(room)?.cached ? void 0 : this.get(room);
+	}
+	/** Returns the ID of the direct room with a user, or "" if none is known. */
+	roomOf(user) {
+		return this.list.find((c) => c.user === user)?.room ?? "";
+	}
+	#row(room) {
+		const row = this.#rows.get(room) ?? {
+			settingsAt: 0,
+			confirmedAt: 0
+		};
+		this.#rows.set(room, row);
+		return row;
+	}
+	/** @param isEdit Whether the next sync could miss the change; see {@link ListSync#noteEdit}. */
+	#show(row, c, isEdit = true) {
+		const last = c.last && c.last.offset < (row.first ?? 0) ? void 0 : c.last;
+		const shown = {
+			...c,
+			...withDefaults(row.settings),
+			title: titleOf(c.public),
+			last
+		};
+		if (JSON.stringify(shown) !== JSON.stringify(row.shown)) {
+			row.shown = Object.freeze(shown);
+			if (isEdit) this.#sync.noteEdit(c.room);
+		}
+		this.#changed();
+	}
+	#changed() {
+		this.#list = void 0;
+		if (this.#notifying || !this.#enabled) return;
+		this.#notifying = true;
+		queueMicrotask(() => {
+			this.#notifying = false;
+			this.#host.changed();
+		});
+	}
+	#remove(room) {
+		if (this.get(room)) this.#host.described({
+			room,
+			gone: true
+		});
+		this.#rows.delete(room);
+		this.#sync.setSegment(room, void 0);
+		this.#stale.delete(room);
+		this.#host.logs.unfollow(room);
+		this.#changed();
+	}
+	get progress() {
+		return {
+			loaded: this.#loaded || this.list.length > 0,
+			current: this.#loadedOn === this.#host.session.conn,
+			error: this.#error
+		};
+	}
+	/** The number of unread messages in the conversations that are neither muted nor hidden. */
+	get unread() {
+		const sum = () => this.list.reduce((total, c) => isSilenced(c) ? total : total + c.unread_visible, 0);
+		return this.#syncing?.unread ?? sum();
+	}
+	/** Returns the list to keep on the device, once it is loaded or a sync can complete it. */
+	save() {
+		const sync = this.#sync.state;
+		if (!this.#loaded && !sync.token) return {};
+		return {
+			conversations: [...this.#rows].flatMap(([room, { shown, first, large }]) => {
+				const [segment, ticks] = [this.#sync.segmentOf(room), this.#host.receipts.get(room)];
+				return shown ? {
+					...shown,
+					first,
+					large,
+					segment,
+					ticks
+				} : [];
+			}),
+			sync
+		};
+	}
+	/** Shows a saved list, unless the server has answered first. */
+	restore(list, sync) {
+		if (!this.#enabled || !list || this.progress.loaded || this.#error) return;
+		this.#loaded = true;
+		if (sync && !this.#rows.size && !this.#syncing) this.#sync.restore(sync);
+		for (const { first, large, segment, ticks, ...c } of list) {
+			if (this.#rows.has(c.room)) continue;
+			const settings = {
+				...c,
+				level: c.level === "default" ? void 0 : c.level
+			};
+			const complete = {
+				...c,
+				...replyCounts(c)
+			};
+			this.#show(Object.assign(this.#row(c.room), {
+				settings,
+				first,
+				large,
+				cached: true
+			}), complete, false);
+			if (!this.#syncing) this.#sync.setSegment(c.room, segment);
+			if (ticks) this.#host.receipts.update({
+				room: c.room,
+				epoch: c.epoch,
+				ticks
+			});
+		}
+		this.#changed();
+	}
+	/** Discards the list, and ignores the pages in flight. With an error, the list has failed. */
+	clear(error) {
+		for (const room of [...this.#rows.keys()]) this.#remove(room);
+		[this.#loaded, this.#loadedOn, this.#error] = [
+			false,
+			void 0,
+			error
+		];
+		this.#sync.reset();
+		this.#syncing = void 0;
+		this.#loadAt = ++this.#clock;
+		this.#early = /* @__PURE__ */ new Map();
+		this.#legacyReads = {};
+	}
+	/** Stops the timers of a closed client. */
+	stop() {
+		clearTimeout(this.#reloadTimer);
+		clearTimeout(this.#timer);
+		this.#timer = void 0;
+	}
+	/** Returns the `sync` for a connection's `connect`. */
+	declare(conn) {
+		return this.#sync.declare(conn);
+	}
+	/** Whether a sync has further pages. */
+	get syncing() {
+		return !!this.#syncing && this.#syncing.conn === this.#host.session.conn;
+	}
+	/** Resolves when a sync has returned as many conversations as the first page of an older server. */
+	get firstRows() {
+		return this.#syncing?.firstRows;
+	}
+	/** The users whose names the list needs. */
+	get users() {
+		return [...this.#rows.values()].flatMap(({ shown }) => shown ? namedBy(shown) : []);
+	}
+	/** Makes the next sync return the conversations that name a user, whose profile has changed in another way. */
+	profileChanged(user) {
+		for (const [room, { shown }] of this.#rows) if (shown && namedBy(shown).includes(user)) this.#sync.noteEdit(room);
+	}
+	/**
+	* Brings the list up to date. `first` has the first page, if the reply to `connect` had it. `tries` counts the
+	* earlier loads that were partial.
+	*/
+	async load(conn, first = {}, tries = 0) {
+		clearTimeout(this.#reloadTimer);
+		const began = this.#loadAt = ++this.#clock;
+		const current = () => began === this.#loadAt && conn === this.#host.session.conn;
+		for (const row of this.#rows.values()) row.repliesPushed = false;
+		this.#moved.clear();
+		this.#stale.clear();
+		this.#takeLegacyReads();
+		if (!this.#enabled) return;
+		this.#error = void 0;
+		const finish = (partial) => {
+			if (partial) {
+				this.#loadedOn = void 0;
+				this.#reloadTimer = setTimeout(() => current() && this.load(conn, {}, tries + 1), backoff(tries, REFETCH_MS));
+				return this.#changed();
+			}
+			for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
+			[this.#loaded, this.#loadedOn, this.#early] = [
+				true,
+				conn,
+				void 0
+			];
+			this.#legacyReads = {};
+			this.#changed();
+			this.#refetchStale();
+		};
+		try {
+			if (canSync(conn.revision)) await this.#syncPages({
+				conn,
+				began,
+				current,
+				finish
+			}, first.sync);
+			else await this.#loadPages({
+				conn,
+				began,
+				current,
+				finish
+			}, first.conversations);
+		} catch (error) {
+			if (current() && !asError(error).retryable) this.clear(asError(error));
+			this.#changed();
+			this.#host.retry(conn, asError(error), () => void this.load(conn));
+		}
+	}
+	/** Applies the changes since the last sync. A sync shows the list as it was at its start, also on later pages. */
+	async #syncPages({ conn, began, current, finish }, first) {
+		const declared = first && this.#sync.requestOf(conn, first);
+		const request = declared ?? this.#sync.request();
+		const names = new Map([...this.#rows].map(([room, { shown }]) => [room, shown ? namedBy(shown) : []]));
+		let release = () => {};
+		const firstRows = new Promise((resolve) => release = resolve);
+		const syncing = this.#syncing = {
+			conn,
+			firstRows,
+			unread: void 0
+		};
+		try {
+			let page = declared && first || await conn.call("sync", request.params);
+			for (let count = 0; current(); page = await conn.call("sync", this.#sync.next)) {
+				syncing.unread = page.unread;
+				this.#sync.apply(page);
+				for (const c of page.conversations ?? []) {
+					names.set(c.room, namedBy(c));
+					this.#applySynced(c, began);
+					if (++count === FIRST_ROWS) release();
+				}
+				this.#host.namesSynced(page.profiles ?? []);
+				if (page.more || !current()) continue;
+				if (!page.partial) this.#sync.complete(request);
+				this.#confirmUnchanged(began, !!page.partial);
+				return finish(page.partial);
+			}
+		} finally {
+			release();
+			if (this.#syncing === syncing) this.#syncing = void 0;
+			if (current()) this.#host.listSynced([...names].flatMap(([room, users]) => this.get(room) ? users : []));
+		}
+	}
+	#applySynced(c, began) {
+		const row = this.#row(c.room);
+		const { shown, confirmedAt, settingsAt } = row;
+		const wasPushed = confirmedAt > began;
+		if (c.gone) return wasPushed ? void 0 : this.#remove(c.room);
+		if (wasPushed && !shown) return;
+		if (settingsAt <= began) row.settings = c.settings;
+		if (wasPushed && shown) this.#show(row, {
+			...shown,
+			members: shown.members ?? c.members
+		});
+		else this.#apply(row, c, "sync");
+		if (wasPushed || settingsAt > began) this.#sync.noteEdit(c.room);
+	}
+	/** Confirms the rows that a sync has not returned. After a partial one, they only go on counting their entries. */
+	#confirmUnchanged(began, partial) {
+		for (const [room, row] of [...this.#rows]) {
+			const { shown, first, large, cached, confirmedAt } = row;
+			const isKnown = partial ? !cached : !!this.#sync.segmentOf(room);
+			if (!shown || confirmedAt > began || !isKnown) continue;
+			const ticks = this.#host.receipts.get(room);
+			this.#apply(row, {
+				...shown,
+				first,
+				large,
+				ticks,
+				acked: shown.head
+			}, "confirmation");
+		}
+	}
+	/** Loads the whole list from a server without `sync`. */
+	async #loadPages({ conn, began, current, finish }, page) {
+		this.#sync.reset();
+		let partial = page?.partial;
+		const fetchPage = async (before) => {
+			const askedAt = this.#clock;
+			const reply = await conn.call("conversations", {
+				before,
+				partial: hasPartialLists(conn.revision) || void 0
+			});
+			partial ||= reply.partial;
+			return current() ? this.#applyPage(reply, askedAt) : 0;
+		};
+		const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
+		let before = page ? this.#applyPage(page, began) : await fetchPage();
+		while (before) before = await fetchPage(before);
+		for (let last = ""; current() && unlisted() && unlisted() !== last;) {
+			last = unlisted();
+			do
+				before = await fetchPage(before || void 0);
+			while (before && unlisted());
+			before = 0;
+		}
+		if (current()) finish(partial);
+	}
+	/** Applies a page of the list, and returns the value of `before` for the next one, or 0 after the last. */
+	#applyPage({ conversations = [], pinned = [], more }, askedAt) {
+		for (const c of [...conversations, ...pinned]) {
+			const row = this.#row(c.room);
+			if (row.confirmedAt > askedAt && !row.shown) continue;
+			if (row.settingsAt <= askedAt) row.settings = c.settings;
+			this.#apply(row, c);
+		}
+		return more ? conversations.at(-1)?.at ?? 0 : 0;
+	}
+	/** Fetches a conversation again if it has not counted the entries up to an offset. */
+	catchUp(room, offset) {
+		if ((this.get(room)?.head ?? offset) < offset) this.#invalidate(room);
+	}
+	/** Fetches a conversation again, at most once per second. */
+	#invalidate(room) {
+		this.#stale.add(room);
+		this.#refetchStale();
+	}
+	#refetchStale() {
+		const { conn } = this.#host.session;
+		if (!conn || this.#timer || !this.#stale.size) return;
+		this.#timer = setTimeout(() => {
+			this.#timer = void 0;
+			this.#refetchStale();
+		}, REFETCH_MS);
+		for (const room of this.#stale) conn.call("read", {
+			room,
+			offset: 0
+		}, void 0, { background: true }).then((c) => conn === this.#host.session.conn && this.#update(c), (error) => error.retryable && this.get(room) && this.#invalidate(room));
+		this.#stale.clear();
+	}
+	push(c) {
+		if (!this.#enabled) return this.#host.described(c);
+		if (c.gone) this.#remove(c.room);
+		if (c.gone) this.#sync.noteEdit(c.room);
+		const row = this.#row(c.room);
+		if (c.gone) row.confirmedAt = ++this.#clock;
+		if (c.settings) [row.settings, row.settingsAt] = [c.settings, ++this.#clock];
+		if (c.epoch) this.#apply(row, c, "push");
+		else if (row.shown) this.#show(row, row.shown);
+	}
+	/** Applies a reply about a conversation, unless the user has left it since. */
+	#update(c) {
+		if (c.epoch && this.get(c.room)) this.#apply(this.#row(c.room), c);
+	}
+	/** Applies the server's description of a conversation, which may be older than what is shown. */
+	#apply(row, c, source = "reply") {
+		const pushed = source === "push";
+		const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
+		const { logs, writes, session } = this.#host;
+		const { unread_visible = hasUnreadVisible(session.conn?.revision) ? 0 : unread } = c;
+		const shown = row.shown?.epoch === epoch && !row.cached ? row.shown : void 0;
+		row.cached = false;
+		row.confirmedAt = ++this.#clock;
+		if (c.large) logs.unfollow(room);
+		else logs.follow(room, {
+			epoch,
+			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
+		});
+		row.large = c.large;
+		this.#host.described(c, source === "confirmation");
+		if (head < Math.max(shown?.head ?? 0, row.uncounted ?? 0)) this.#invalidate(room);
+		row.uncounted = 0;
+		if (shown && head < shown.head) return this.#show(row, shown);
+		const members = c.members ?? row.shown?.members;
+		row.first = c.first;
+		const known = Math.min(head, row.readRejected ? 0 : Math.max(shown?.read ?? 0, this.#savedRead(room, epoch)));
+		row.readRejected = false;
+		if (read < known) writes.read(room, known, epoch);
+		const counts = read < known && known >= head ? ALL_READ : {
+			unread,
+			unread_visible,
+			mentions
+		};
+		const differs = JSON.stringify(replyCounts(c)) !== JSON.stringify(replyCounts(shown ?? c));
+		const unsure = !pushed && differs && row.repliesPushed;
+		if (pushed || unsure) row.repliesPushed = pushed;
+		if (unsure) this.#invalidate(room);
+		const next = {
+			room,
+			user,
+			epoch,
+			head,
+			at,
+			last,
+			public: c.public,
+			...replyCounts(unsure && shown || c),
+			read: Math.max(read, known),
+			...counts,
+			...withDefaults(),
+			...members && { members }
+		};
+		this.#show(row, next, source === "reply" || pushed);
+		if (read < known || unsure) this.#sync.noteEdit(room);
+	}
+	/** Applies the new lowest readable offset of a room. */
+	trim({ room = "", first }) {
+		const row = this.#rows.get(room);
+		if (row) row.first = first;
+		if (row?.shown?.last && row.shown.last.offset < (first ?? 0)) this.#show(row, row.shown);
+		if (row?.shown?.unread_visible && row.shown.read + 1 < (first ?? 0)) this.#invalidate(room);
+	}
+	/** Counts a log entry: when it is pushed and again when the log delivers it, because pushes can have gaps. */
+	count(entry, delivered) {
+		if (!this.#enabled) return;
+		const { room, offset, from, from_erased, at, count, preview, deleted, edits, mentions = [] } = entry;
+		const row = this.#row(room);
+		const { shown } = row;
+		if (!shown || row.cached || row.confirmedAt < this.#loadAt) {
+			row.uncounted = Math.max(row.uncounted ?? 0, offset);
+			this.#moved.add(room);
+			if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
+			return;
+		}
+		if (offset <= shown.head) return;
+		if (offset > shown.head + 1) return delivered ? this.#invalidate(room) : void 0;
+		const next = {
+			...shown,
+			head: offset
+		};
+		const { user } = this.#host.writes;
+		if (edits && edits === shown.last?.offset) next.last = withFields(shown.last, {
+			preview,
+			deleted
+		});
+		const patch = entry.changed?.document?.public;
+		if (patch !== void 0) next.public = patched(shown.public, patch) ?? void 0;
+		if (isMessage(entry) && !entry.thread_only && !entry.only) {
+			next.at = at;
+			next.last = withFields({
+				room,
+				offset,
+				at
+			}, {
+				from,
+				from_erased,
+				count,
+				preview,
+				deleted
+			});
+			if (from !== user) next.unread++;
+			if (from !== user && !deleted) next.unread_visible++;
+			if (from !== user && (mentions.includes(user) || mentions.includes("room"))) next.mentions++;
+		}
+		this.#show(row, next, false);
+		if (outdatedBy(entry) && !entry.reload || next.mentions > Math.max(shown.mentions, MAX_MENTIONS)) this.#invalidate(room);
+	}
+	/** Marks a room as read up to an offset of an epoch, by default entirely. */
+	read(room, offset, epoch = this.get(room)?.epoch) {
+		const { writes } = this.#host;
+		const row = this.#rows.get(room);
+		const shown = row?.shown;
+		if (writes.list.filter(({ data }) => data.method === "conversation" && data.params.room === room).flatMap(({ data }) => data.params.marked ?? (data.params.marked_from ? true : [])).pop() ?? shown?.marked) writes.addDetached("conversation", {
+			room,
+			marked: false
+		});
+		const to = offset ?? shown?.head;
+		if (to === void 0) return;
+		if (row && shown) {
+			const { last } = shown;
+			const earlier = !!last && last.offset < shown.read && last.from !== writes.user && !row.reported;
+			if (Math.min(to, shown.head) <= shown.read && !earlier) return;
+			row.reported = true;
+			if (to >= shown.head) this.#show(row, {
+				...shown,
+				read: shown.head,
+				...ALL_READ
+			});
+		}
+		writes.read(room, Math.min(to, shown?.head ?? to), epoch);
+	}
+	/** Applies the result of a queued `read`. Returns whether its error needs no report. */
+	readSettled({ params: { room = "" } }, reply, error) {
+		const { conn } = this.#host.session;
+		if (reply) this.#update(reply);
+		if (error?.code === UNKNOWN_TARGET$1) return this.#enabled;
+		if (error && conn && this.get(room)) {
+			this.#row(room).readRejected = true;
+			this.#sync.noteEdit(room);
+			this.load(conn);
+		}
+		return false;
+	}
+	/** Returns how far this or an earlier page has read a room, if the server may not know that yet. */
+	#savedRead(room, epoch) {
+		const all = [...this.#host.writes.list.filter(({ data }) => data.method === "read" && data.params.room === room && !data.cancelled).map(({ data }) => [data.epoch, data.params.offset]), this.#legacyReads[room] ?? []];
+		return Math.max(...all.map(([of, offset = 0]) => !of || of === epoch ? offset : 0));
+	}
+	#takeLegacyReads() {
+		const { store, writes } = this.#host;
+		try {
+			const { user, rooms = {} } = JSON.parse(store.getItem(LEGACY_KEY$1) ?? "{}");
+			if (user !== writes.user) return;
+			store.removeItem(LEGACY_KEY$1);
+			const positions = Object.entries(rooms).filter(([, position]) => Array.isArray(position));
+			if (this.#enabled) this.#legacyReads = Object.fromEntries(positions);
+			else for (const [room, [epoch, offset]] of positions) writes.read(room, offset, epoch || void 0);
+		} catch {
+			store.removeItem(LEGACY_KEY$1);
+		}
+	}
+};
+// src/put.ts
+const CHUNK$1 = 65536;
+const MIN_BYTES_PER_MS = 16.384;
+/** @internal Sends an HTTP PUT. A response ends it, even if the body has not been sent. */
+function put(request) {
+	const { signal, stallMs, data } = request;
+	return new Promise((resolve, reject) => {
+		if (signal.aborted) throw reasonOf(signal);
+		const attempt = new AbortController();
+		let timer;
+		const end = (status, stalled = false) => {
+			if (signal.aborted) reject(reasonOf(signal));
+			resolve({
+				status,
+				stalled
+			});
+			clearTimeout(timer);
+			signal.removeEventListener("abort", cancel);
+			attempt.abort();
+		};
+		const cancel = () => end(0);
+		const watch = (ms) => {
+			clearTimeout(timer);
+			timer = setTimeout(() => end(0, true), ms);
+		};
+		const progress = (sent) => {
+			if (attempt.signal.aborted) return;
+			watch(stallMs);
+			if (sent) request.progress(sent);
+		};
+		signal.addEventListener("abort", cancel);
+		watch(stallMs + data.size / MIN_BYTES_PER_MS);
+		(typeof XMLHttpRequest === "function" ? putWithXhr : putWithFetch)({
+			...request,
+			signal: attempt.signal,
+			progress
+		}).then(end, cancel);
+	});
+}
+/** In browsers, only XMLHttpRequest reports the progress of an upload. */
+function putWithXhr({ url, headers, data, signal, progress }) {
+	return new Promise((resolve) => {
+		const xhr = new XMLHttpRequest();
+		xhr.open("PUT", url);
+		for (const { name, value } of headers) xhr.setRequestHeader(name, value);
+		xhr.upload.onprogress = ({ loaded }) => progress(loaded);
+		xhr.onreadystatechange = () => xhr.status && resolve(xhr.status);
+		xhr.onloadend = () => resolve(xhr.status);
+		signal.addEventListener("abort", () => xhr.abort());
+		progress(0);
+		xhr.send(data);
+	});
+}
+async function putWithFetch({ url, headers, data, signal, progress }) {
+	const pairs = headers.map(({ name, value }) => [name, value]);
+	const body = observed(data, progress);
+	return (await fetch(url, {
+		method: "PUT",
+		headers: pairs,
+		body,
+		signal,
+		credentials: "omit"
+	})).status;
+}
+/**
+* Returns a copy of a Blob that reports how much Node's fetch has read of it. Unlike a stream, a Blob is sent with its
+* length, which stores require. Other platforms don't call `stream`, and report no progress.
+*/
+function observed(data, progress) {
+	const stream = () => {
+		let sent = 0;
+		progress(0);
+		const pull = async (controller) => {
+			progress(sent);
+			const chunk = new Uint8Array(await data.slice(sent, sent + CHUNK$1).arrayBuffer());
+			sent += chunk.length;
+			if (chunk.length) controller.enqueue(chunk);
+			else controller.close();
+		};
+		return new ReadableStream({ pull }, { highWaterMark: 0 });
+	};
+	return Object.assign(data.slice(0, data.size, data.type), { stream });
+}
+// src/uploadnotes.ts
+const KEY$2 = "uploads";
+/**
+* @internal
+* Keeps the IDs of recent uploads across a reload. The server counts each reservation toward the user's quota for
+* hours, so the next page should use it instead of making another.
+*/
+var UploadNotes = class {
+	#store;
+	#session;
+	constructor(store, session) {
+		this.#store = store;
+		this.#session = session;
+	}
+	get(key) {
+		return this.#read().find(([other]) => other === key)?.[1];
+	}
+	/** Saves an ID until a time on the server's clock. */
+	set(key, id, expiresAt) {
+		this.#replace(key, [[
+			key,
+			id,
+			expiresAt
+		]]);
+	}
+	delete(key) {
+		this.#replace(key, []);
+	}
+	clear() {
+		this.#store.removeItem(KEY$2);
+	}
+	#read() {
+		try {
+			return JSON.parse(this.#store.getItem(KEY$2) ?? "[]").filter(([, , expiresAt]) => expiresAt > this.#session.serverTime());
+		} catch {
+			return [];
+		}
+	}
+	#replace(key, added) {
+		const notes = [...this.#read().filter(([other]) => other !== key), ...added];
+		if (notes.length) this.#store.setItem(KEY$2, JSON.stringify(notes));
+		else this.clear();
+	}
+};
+// src/files.ts
+const MAX_ATTEMPTS = 8;
+const RENEW_MS = 6e4;
+const STALL_MS = 6e4;
+const ALREADY_STORED = 412;
+const MAY_HAVE_EXPIRED = [
+	400,
+	401,
+	403
+];
+const TEMPORARY = [
+	0,
+	408,
+	409,
+	429
+];
+/** @internal Uploads files, and caches their download URLs. */
+var Files = class {
+	notes;
+	#session;
+	#device;
+	#stallMs;
+	#uploads = /* @__PURE__ */ new Set();
+	#running = /* @__PURE__ */ new WeakMap();
+	#reservations = /* @__PURE__ */ new Map();
+	#cache = /* @__PURE__ */ new Map();
+	constructor({ session, ownStore, device }, stallMs = STALL_MS) {
+		this.notes = new UploadNotes(ownStore, session);
+		this.#session = session;
+		this.#device = device;
+		this.#stallMs = stallMs;
+	}
+	/** Makes a URL absolute, because a single node returns only a path. React Native's `URL` cannot do this. */
+	#resolve(url) {
+		const [origin = ""] = /^https?:\/\/[^/?#]*/.exec(this.#session.url.replace(/^ws/, "http")) ?? [];
+		return url.startsWith("/") ? origin + url : url;
+	}
+	/** See {@link Muster#upload}. It bypasses the write queue, because the bytes do not survive a reload. */
+	async upload(place, data, options) {
+		const { signal } = options;
+		if (signal?.aborted) throw reasonOf(signal);
+		if (typeof data?.size !== "number") throw new MusterError({
+			code: 107,
+			name: "BAD_REQUEST",
+			message: "upload: the data must be a Blob or a File"
+		});
+		const controller = new AbortController();
+		let reason;
+		const abort = (why) => {
+			reason = why;
+			controller.abort();
+		};
+		const cancel = () => signal && abort(reasonOf(signal));
+		signal?.addEventListener("abort", cancel);
+		this.#uploads.add(abort);
+		const listeners = /* @__PURE__ */ new Set([options.onProgress]);
+		const onProgress = (sent, total) => {
+			for (const listener of listeners) listener?.(sent, total);
+		};
+		const result = this.#upload(place, data, {
+			...options,
+			onProgress,
+			signal: controller.signal
+		}).catch((error) => {
+			throw controller.signal.aborted ? reason : error;
+		});
+		this.#running.set(data, {
+			place,
+			result,
+			listeners,
+			abort
+		});
+		try {
+			return await result;
+		} finally {
+			signal?.removeEventListener("abort", cancel);
+			this.#uploads.delete(abort);
+			this.#reservations.delete(controller.signal);
+			if (this.#running.get(data)?.result === result) this.#running.delete(data);
+		}
+	}
+	/** Uploads a message's file. If it is already on its way to the same place, the message takes that upload over. */
+	takeOver(place, data, options) {
+		const running = this.#running.get(data);
+		const { signal, onProgress } = options;
+		const isSame = running && running.place.room === place.room && running.place.user === place.user;
+		const result = isSame ? running.result : this.upload(place, data, options);
+		this.#running.delete(data);
+		if (isSame) {
+			running.listeners.add(onProgress);
+			signal.addEventListener("abort", () => running.abort(reasonOf(signal)));
+		}
+		return result;
+	}
+	/** Reserves a file. At first, it prefers what this tab has reserved for an upload that was interrupted. */
+	async #reserve(params, signal) {
+		const note = JSON.stringify([
+			this.#device.id,
+			params.user || params.room,
+			params.name,
+			params.type,
+			params.size
+		]);
+		const earlier = !this.#reservations.has(signal) && this.notes.get(note);
+		const resumed = !!earlier && ![...this.#reservations.values()].includes(earlier);
+		const client_id = resumed ? earlier : messageId(this.#session.serverTime());
+		this.#reservations.set(signal, client_id);
+		const reply = await request(this.#session, "upload", {
+			...params,
+			client_id
+		}, signal);
+		if (resumed && !reply.url) return this.#reserve(params, signal);
+		this.notes.set(note, client_id, reply.expires_at - RENEW_MS);
+		return {
+			...reply,
+			note,
+			resumed
+		};
+	}
+	async #upload(place, data, options) {
+		const session = this.#session;
+		const { name = data.name || "file", type = data.type, onProgress, signal } = options;
+		const { size } = data;
+		let sent = 0;
+		const progress = (bytes) => {
+			sent = bytes;
+			onProgress?.(sent, size);
+		};
+		const params = {
+			...place,
+			name,
+			type: type || void 0,
+			size
+		};
+		let reserved;
+		for (let failures = 0, breaks = 0, renewed = false;;) {
+			await abortable(session.up(false), signal);
+			const now = session.serverTime();
+			if (!reserved || now > reserved.expires_at - RENEW_MS) reserved = await this.#reserve(params, signal);
+			const { file, url, headers = [] } = reserved;
+			progress(0);
+			const { conn } = session;
+			const stallMs = this.#stallMs;
+			const { status, stalled } = await put({
+				url: this.#resolve(url),
+				headers,
+				data,
+				signal,
+				stallMs,
+				progress
+			});
+			if (status === ALREADY_STORED && reserved.resumed) {
+				reserved = void 0;
+				continue;
+			}
+			if (status >= 200 && status < 300 || status === ALREADY_STORED) {
+				this.notes.delete(reserved.note);
+				if (sent < size) progress(size);
+				return file;
+			}
+			if (MAY_HAVE_EXPIRED.includes(status) && !renewed) {
+				[reserved, renewed] = [void 0, true];
+				continue;
+			}
+			breaks = !status && !stalled && sent > 0 && sent < size ? breaks + 1 : 0;
+			if (breaks === 2) [reserved, breaks] = [void 0, 0];
+			const retryable = status >= 500 || TEMPORARY.includes(status);
+			if (conn === session.conn) failures++;
+			if (!retryable || failures >= MAX_ATTEMPTS) throw uploadFailed(name, {
+				status,
+				stalled
+			}, retryable);
+			await abortable(new Promise((resolve) => setTimeout(resolve, backoff(failures))), signal);
+		}
+	}
+	/** Fails all uploads, because the client has closed or another user has connected. */
+	abortUploads(cause = new MusterError({
+		name: "CLOSED",
+		message: "the client was closed"
+	})) {
+		for (const abort of this.#uploads) abort(cause);
+	}
+	/** See {@link Muster#fileUrls}. */
+	urls(room, offset) {
+		const key = `${offset} ${room}`;
+		const now = this.#session.serverTime();
+		const cached = this.#cache.get(key);
+		if (cached && now < cached.renewAt) return cached.urls;
+		this.#cache.delete(key);
+		for (const [old, { renewAt }] of this.#cache) {
+			if (now < renewAt) break;
+			this.#cache.delete(old);
+		}
+		const urls = request(this.#session, "download", {
+			room,
+			offset
+		}).then(({ files = [], expires_at }) => {
+			entry.renewAt = expires_at - RENEW_MS;
+			return Object.freeze(files.map(({ file, url }) => ({
+				file,
+				url: this.#resolve(url),
+				expires_at
+			})));
+		}, (error) => {
+			entry.renewAt = 0;
+			throw error;
+		});
+		const entry = {
+			room,
+			urls,
+			renewAt: 1e400
+		};
+		this.#cache.set(key, entry);
+		return urls;
+	}
+	/** Discards the cached URLs of a message, of a room, or of all rooms. */
+	forgetUrls(room, offset) {
+		if (offset) this.#cache.delete(`${offset} ${room}`);
+		else for (const [key, entry] of this.#cache) if (room === void 0 || entry.room === room) this.#cache.delete(key);
+	}
+};
+function uploadFailed(name, { status, stalled }, retryable) {
+	return new MusterError({
+		name: "UPLOAD_FAILED",
+		message: `cannot upload ${name}: the file store ${status ? `returned HTTP ${status}` : stalled ? "stalled" : "did not respond; check its address and its CORS rules"}`,
+		retryable
+	});
+}
 // src/log.ts
 const MAX_AHEAD = 100;
 /** @internal */
@@ -3672,6 +4241,7 @@ var Log = class {
 	#reactionsUnsure = false;
 	#waiting = [];
 	#gapEnd = 0;
+	#described;
 	#resumed = false;
 	id;
 	epoch = "";
@@ -3818,6 +4388,10 @@ var Log = class {
 	/** Compares the log with the server's, as a conversation describes it. */
 	compare({ epoch, head = 0, first }) {
 		if (this.cursor === void 0) return;
+		if (epoch) this.#described = {
+			epoch,
+			offset: head
+		};
 		if (epoch !== this.epoch || head > this.cursor) this.catchUp();
 		if (epoch === this.epoch && head >= this.cursor) this.trim(first);
 	}
@@ -3825,6 +4399,21 @@ var Log = class {
 	catchUp() {
 		this.behind = true;
 		this.#host.schedule(this);
+	}
+	/** Moves the cursor to the known end of a log that is not shown, instead of fetching entries that nobody needs. */
+	skipToEnd() {
+		const { epoch = "", offset = 0 } = this.#described ?? {};
+		const isNewEpoch = epoch > this.epoch;
+		if (isNewEpoch) [this.epoch, this.cursor, this.#head, this.#cursorAt] = [
+			epoch,
+			0,
+			0,
+			0
+		];
+		this.cursor = Math.max(this.cursor ?? 0, this.#head, epoch === this.epoch ? offset : 0);
+		[this.behind, this.reading] = [false, void 0];
+		if (isNewEpoch) this.#host.epochChanged(this);
+		this.#host.skipped(this);
 	}
 	/** The offset after which the next page must start, or undefined if it must be the latest page. */
 	get readAfter() {
@@ -4183,13 +4772,18 @@ var Logs = class {
 		for (const log of [...this.#due]) {
 			if (log.reading === conn) continue;
 			if (log.filter.thread && !this.#host.subscriptions.room(log.id)) continue;
-			if (log.readAfter === void 0 || !this.#priority(log).background) this.#fetchOne(conn, log);
+			if (!log.view && canSync(conn.revision) && !this.#host.needsEntries(log.id)) this.#skip(log);
+			else if (log.readAfter === void 0 || !this.#priority(log).background) this.#fetchOne(conn, log);
 			else waiting.push(log);
 		}
 		if (this.#batchOn === conn) return;
 		waiting.sort((a, b) => Number(!a.view) - Number(!b.view));
 		if (waiting.length >= BATCH$1.min && this.#noBatchesOn !== conn) this.#fetchBatch(conn, waiting.slice(0, BATCH$1.max));
 		else for (const log of waiting) this.#fetchOne(conn, log);
+	}
+	#skip(log) {
+		this.#due.delete(log);
+		log.skipToEnd();
 	}
 	/** Marks a log as being read, and returns the function that handles the result. */
 	#begin(conn, log) {
@@ -4273,11 +4867,14 @@ const NONE$1 = Object.freeze({
 var Receipts = class {
 	#conn;
 	#changed;
+	#awaited;
 	#rooms = /* @__PURE__ */ new Map();
 	#owed = /* @__PURE__ */ new Map();
 	#timer;
-	constructor(conn, changed) {
+	/** @param awaited Returns whether a room's messages have yet to reach the device. Its acknowledgement then waits. */
+	constructor(conn, changed, awaited) {
 		this.#conn = conn;
+		this.#awaited = awaited;
 		this.#changed = changed;
 	}
 	get(room) {
@@ -4317,11 +4914,15 @@ var Receipts = class {
 	markReceived(room, offset) {
 		if (!this.#rooms.has(room)) return;
 		this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
-		this.#timer ??= setTimeout(() => this.#ack(), 0);
+		this.resume();
+	}
+	/** Sends the acknowledgements that no longer wait. */
+	resume() {
+		if (this.#owed.size) this.#timer ??= setTimeout(() => this.#ack(), 0);
 	}
 	#ack() {
 		const conn = this.#conn();
-		const rooms = [...this.#owed].slice(0, ACK_ROOMS).map(([room, offset]) => ({
+		const rooms = [...this.#owed].filter(([room]) => !this.#awaited(room)).slice(0, ACK_ROOMS).map(([room, offset]) => ({
 			room,
 			offset
 		}));
@@ -4345,7 +4946,9 @@ var Receipts = class {
 	}
 };
 // src/savedwindows.ts
+const MAX_UNOPENED = 2e3;
 const PAGE = 100;
+const MAX_HISTORIES = 50;
 const BACKGROUND$1 = { background: true };
 /** Returns a window after more entries, or undefined if one of them changes its messages in an unknown way. */
 function advanced(saved, entries, to) {
@@ -4373,7 +4976,8 @@ function trimmed(saved, first = 0) {
 /**
 * @internal
 * The newest messages of the rooms that were last on screen, to show at once when a room opens again. A saved window
-* follows its room's log, and is discarded when that fails, so it never keeps a message that has been removed.
+* follows its room's log, and is discarded when that fails, so it never keeps a message that has been removed. With a
+* device cache, the messages that arrive in other conversations are saved too.
 */
 var SavedWindows = class {
 	#host;
@@ -4381,10 +4985,13 @@ var SavedWindows = class {
 	#windows = /* @__PURE__ */ new Map();
 	#heads = /* @__PURE__ */ new Map();
 	#checking = /* @__PURE__ */ new Set();
-	/** @param refills Whether to fetch a window again that has fallen behind, instead of only discarding it. */
+	#unopened = /* @__PURE__ */ new Set();
+	#sync;
+	/** @param refills Whether the windows are kept on the device, and therefore worth fetching. */
 	constructor(host, refills) {
 		this.#host = host;
 		this.#refills = refills;
+		this.#sync = new WindowSync(host, this);
 	}
 	/** The windows that may be shown. */
 	get all() {
@@ -4393,12 +5000,63 @@ var SavedWindows = class {
 	has(room) {
 		return this.#windows.has(room);
 	}
+	get(room) {
+		return this.#windows.get(room);
+	}
+	/** Returns the last offset that a window's room is known to have. */
+	headOf(room) {
+		return this.#heads.get(room) ?? 0;
+	}
+	/** The rooms whose windows only hold messages that have arrived while they were closed. */
+	get unopened() {
+		return [...this.#unopened];
+	}
+	/** Returns whether a room's new messages have yet to be fetched. */
+	isDue(room) {
+		return this.#refills && this.#sync.isDue(room);
+	}
 	/** @param head The last offset that the room is known to have. */
-	add(room, window, head = 0) {
-		this.#windows.delete(room);
+	add(room, window, head = 0, unopened = false) {
+		this.#set(room, void 0);
 		this.#set(room, window);
 		this.compare(room, { head });
-		for (const old of [...this.#windows.keys()].slice(0, -20)) this.#set(old, void 0);
+		if (unopened) this.#unopened.add(room);
+		const opened = [...this.#windows.keys()].filter((id) => !this.#unopened.has(id));
+		for (const old of opened.slice(0, -20)) this.#set(old, void 0);
+	}
+	/** Stores the result of a sync. */
+	replace(room, window, head) {
+		if (window && !this.has(room)) this.#unopened.add(room);
+		if (window?.epoch !== this.get(room)?.epoch || this.headOf(room) === 1e400) this.#heads.delete(room);
+		this.#set(room, window);
+		this.compare(room, { head });
+		this.#limitUnopened();
+	}
+	/** The unopened windows, most recently active first, as far as they are within their limit and beyond it. */
+	#rankUnopened() {
+		const all = [...this.#unopened].map((room) => {
+			const messages = this.get(room)?.messages ?? [];
+			return {
+				room,
+				at: messages.at(-1)?.at ?? 0,
+				size: messages.length || 1
+			};
+		});
+		let total = 0;
+		const kept = all.sort((a, b) => b.at - a.at).filter(({ size }) => (total += size) <= MAX_UNOPENED);
+		return [kept, all.slice(kept.length)];
+	}
+	#limitUnopened() {
+		for (const { room } of this.#rankUnopened()[1]) this.#set(room, void 0);
+	}
+	/** Returns whether the messages of a conversation that was last active at a time would be kept. */
+	hasSpaceFor(at) {
+		let newer = 0;
+		for (const room of this.#unopened) {
+			const messages = this.get(room)?.messages ?? [];
+			if ((messages.at(-1)?.at ?? 0) >= at) newer += messages.length;
+		}
+		return this.#refills && newer + PAGE <= MAX_UNOPENED;
 	}
 	/** Removes and returns a room's window. */
 	take(room) {
@@ -4409,34 +5067,69 @@ var SavedWindows = class {
 	clear() {
 		this.#windows.clear();
 		this.#heads.clear();
+		this.#unopened.clear();
+		this.#sync.clear();
 	}
 	#set(room, window) {
 		if (window === this.#windows.get(room)) return;
 		if (window) this.#windows.set(room, window);
 		else this.#windows.delete(room);
+		if (!window) this.#unopened.delete(room);
 		if (!window?.last) this.#heads.delete(room);
 		this.#host.savedChanged();
 	}
 	apply(entry) {
 		const saved = this.#windows.get(entry.room);
-		if (!saved || entry.offset <= saved.last || this.#checking.has(saved)) return;
+		if (!saved) return this.#begin(entry);
+		this.compare(entry.room, { head: entry.offset });
+		if (entry.offset <= saved.last || this.#checking.has(saved)) return;
 		const next = entry.offset === saved.last + 1 ? advanced(saved, [entry], entry.offset) : void 0;
 		if (next) this.#set(entry.room, next);
+		else if (this.#syncs) this.#sync.check([entry.room]);
 		else this.#refill(entry.room, saved);
+		if (this.#unopened.has(entry.room)) this.#limitUnopened();
+	}
+	/** Starts a window with a message that has arrived in a conversation that is not open. */
+	#begin(entry) {
+		const { room, offset } = entry;
+		const epoch = this.#host.confirmed(room)?.epoch;
+		if (!this.#refills || !epoch || !isMessage(entry) || this.#host.isOpen(room) || this.isDue(room)) return;
+		this.replace(room, {
+			epoch,
+			first: offset,
+			last: offset,
+			more: offset > 1,
+			messages: [entry]
+		}, offset);
+	}
+	get #syncs() {
+		return canSync(this.#host.session.conn?.revision);
 	}
 	/** Applies what a conversation or a push says about a room's log. */
 	compare(room, { epoch, first, head = 0 }) {
 		const saved = this.#windows.get(room);
 		if (!saved) return;
-		if (epoch && epoch !== saved.epoch && saved.last) return this.#refill(room, saved);
+		const isLost = epoch && epoch !== saved.epoch && saved.last;
+		if (isLost && !this.#syncs) return this.#refill(room, saved);
+		if (isLost) return void this.#heads.set(room, 1e400);
 		Object.assign(saved, trimmed(saved, first));
 		this.#heads.set(room, Math.max(head, this.#heads.get(room) ?? 1));
 		this.#host.savedChanged();
 	}
-	/** Fetches the entries that the windows may have missed, in one request. */
+	/** Updates a room's window if it is behind, or fetches its unread messages, if the server has `sync`. */
+	update(room) {
+		if (this.#syncs && (this.#refills || this.has(room))) this.#sync.check([room]);
+	}
+	/** Fetches what the windows, or one of them, may have missed. */
 	check(only) {
+		if (this.#syncs) this.#sync.check([...this.#windows.keys()].filter((room) => (only ?? room) === room));
+		else this.#readLogs(only);
+	}
+	/** Fetches the entries that the windows may have missed, in one request. */
+	#readLogs(only) {
 		const { conn } = this.#host.session;
 		const due = [...this.#windows].filter(([room, { last }]) => last && (only === void 0 || room === only));
+		for (const [room] of due.splice(0, due.length - MAX_HISTORIES)) this.#set(room, void 0);
 		if (!conn || !due.length) return;
 		const rooms = due.map(([room, { last }]) => ({
 			room,
@@ -4633,10 +5326,13 @@ var Chat = class {
 		this.saved = new SavedWindows(this, !!options.cache);
 		this.logs = new Logs(this);
 		this.conversations = new Conversations(conversations, this);
-		this.receipts = new Receipts(() => client.session.conn, (room, ticks) => client.emit("ticks", {
-			room,
-			...ticks
-		}));
+		this.receipts = new Receipts(() => client.session.conn, (room, ticks) => {
+			client.emit("ticks", {
+				room,
+				...ticks
+			});
+			client.savedChanged();
+		}, (room) => this.saved.isDue(room));
 	}
 	get session() {
 		return this.#client.session;
@@ -4667,6 +5363,15 @@ var Chat = class {
 	}
 	cursorOf(room) {
 		return this.logs.get(room)?.cursor;
+	}
+	confirmed(room) {
+		return this.conversations.confirmed(room);
+	}
+	isOpen(room) {
+		return !!this.logs.get(room)?.view;
+	}
+	get listSyncing() {
+		return this.conversations.syncing;
 	}
 	keyOf(entry) {
 		return this.#unsent.keyOf(entry);
@@ -4781,15 +5486,29 @@ var Chat = class {
 		this.#invalidateAll(id);
 		this.#client.epochSeen(id, epoch);
 	}
-	described(c) {
+	described(c, unchanged = false) {
 		if (c.gone) this.files.forgetUrls(c.room);
 		if (c.gone) this.saved.take(c.room);
 		if (c.gone) return this.subscriptions.room(c.room) ? void 0 : this.receipts.remove(c.room);
 		if (!c.epoch) return;
 		this.receipts.update(c);
 		this.saved.compare(c.room, c);
+		if (!unchanged && !c.large) this.saved.update(c.room);
 		for (const log of this.logs.of(c.room)) log.compare(c);
 		this.subscriptions.retryRefused(c.room);
+	}
+	namesSynced(profiles) {
+		this.#client.profiles.supply(profiles, true);
+	}
+	listSynced(users) {
+		const authors = this.#windows().flatMap(([, window]) => usersOf(void 0, window));
+		this.#client.profiles.setListed(users, authors);
+		this.saved.check();
+		this.receipts.resume();
+	}
+	windowsSynced(profiles) {
+		this.#client.profiles.supply(profiles);
+		this.receipts.resume();
 	}
 	changed() {
 		this.#client.emit("conversations", this.conversations.list);
@@ -4887,8 +5606,8 @@ var Chat = class {
 		this.logs.clear(false);
 		for (const place of places) this.#showPlace(place);
 	}
-	/** Returns what to keep on the device: the windows of the rooms that were entered last, and the lists. */
-	contents() {
+	/** Returns the windows that are worth keeping: those of the rooms that were entered last, and the unopened ones. */
+	#windows() {
 		const recent = this.recentRooms;
 		const open = this.logs.entered.sort((a, b) => Number(recent.includes(a.id)) - Number(recent.includes(b.id)));
 		const windows = this.saved.all;
@@ -4896,18 +5615,34 @@ var Chat = class {
 			const saved = log.save();
 			if (saved) windows.push([log.id, saved]);
 		}
+		const unopened = new Set(this.saved.unopened);
+		const opened = windows.filter(([room]) => !unopened.has(room));
+		return [...windows.filter(([room]) => unopened.has(room)), ...opened.slice(-20)];
+	}
+	/** Returns what to keep on the device. It requests the names that are missing for direct rooms. */
+	contents() {
+		const { profiles } = this.#client;
+		const [list, windows] = [this.conversations.save(), this.#windows()];
+		const listed = (list.conversations ?? []).flatMap((c) => usersOf(c, void 0));
+		const users = /* @__PURE__ */ new Set([...listed, ...windows.flatMap(([, window]) => usersOf(void 0, window))]);
+		for (const { user } of list.conversations ?? []) if (user && !profiles.peek(user)) profiles.get(user);
+		const known = [...users].flatMap((user) => profiles.peek(user) ?? []);
 		return {
-			conversations: this.conversations.save(),
+			...list,
 			blocked: this.blocks.users,
-			windows: windows.slice(-20)
+			windows,
+			unopened: this.saved.unopened,
+			profiles: known
 		};
 	}
-	restore({ conversations, blocked, windows }) {
+	restore({ conversations, sync, blocked, windows, unopened, profiles }) {
 		this.blocks.restore(blocked);
-		this.conversations.restore(conversations);
+		this.#client.profiles.restore(profiles);
+		this.conversations.restore(conversations, sync);
 		for (const [room, saved] of windows) {
 			const log = this.logs.get(room);
-			if (!log?.view && !this.saved.has(room)) this.saved.add(room, saved, this.conversations.headOf(room));
+			const head = this.conversations.headOf(room);
+			if (!log?.view && !this.saved.has(room)) this.saved.add(room, saved, head, unopened.includes(room));
 			else if (this.subscriptions.room(room) && log?.restore(saved)) {
 				this.#standInIfOffline(log);
 				this.show(log);
@@ -5138,7 +5873,7 @@ const INPUT = [
 ];
 const TICK_MS = 5e3;
 const hidden = (app) => app ? app.currentState === "background" : globalThis.document?.visibilityState === "hidden";
-function listen(reader, signal, app) {
+function listen(reader, signal, intervals, app) {
 	const on = (target, type, f) => target?.addEventListener?.(type, f, {
 		signal,
 		passive: true,
@@ -5172,17 +5907,17 @@ function listen(reader, signal, app) {
 	on(globalThis, "storage", reader.storage);
 	on(globalThis, "pagehide", (e) => reader.hide(e.persisted));
 	on(globalThis, "pageshow", (e) => e.persisted ? reader.back() : reader.change());
-	if (globalThis.document) watchClock(() => reader.change(), signal);
+	if (globalThis.document) watchClock(() => reader.change(), signal, intervals);
 }
 /** Calls `slept` when the clock has advanced much further than the timers, which means that the machine slept. */
-function watchClock(slept, signal) {
+function watchClock(slept, signal, intervals) {
 	let last = Date.now();
-	const timer = setInterval(() => {
+	const stop = intervals.add(() => {
 		const now = Date.now();
 		if (now - last > 2 * TICK_MS && !hidden()) slept();
 		last = now;
 	}, TICK_MS);
-	signal.addEventListener("abort", () => clearInterval(timer), { once: true });
+	signal.addEventListener("abort", stop, { once: true });
 }
 // src/device.ts
 /**
@@ -5327,6 +6062,12 @@ var Input = class {
 		this.cancelReport();
 		this.#reportedAt = 0;
 		this.isAway = true;
+	}
+	/** Makes the device away at once, unless it is already. */
+	reportAway() {
+		const conn = this.#conn();
+		if (conn && (!this.isAway || this.#reportedAt)) conn.send({ activity: { away: true } });
+		this.away();
 	}
 	/** Reports the page's visibility if it has changed. */
 	visibility() {
@@ -5543,6 +6284,9 @@ var Conn = class {
 	/** Whether the socket looks dead, and no call would fail if the client moved. */
 	get stalled() {
 		return this.#stall.active && this.#owed().every(isRepeatable);
+	}
+	get busy() {
+		return this.#calls.size > 0;
 	}
 	#owed() {
 		return [...this.#calls.values()].filter(isOwed);
@@ -5795,6 +6539,33 @@ async function importWs() {
 		return;
 	}
 }
+// src/intervals.ts
+/** A client's repeating timers. Pausing them lets a phone sleep. */
+var Intervals = class {
+	#all = /* @__PURE__ */ new Set();
+	#paused = false;
+	/** Calls `run` every `ms` milliseconds, until the returned function is called. */
+	add(run, ms) {
+		const interval = {
+			ms,
+			run,
+			timer: this.#paused ? void 0 : setInterval(run, ms)
+		};
+		this.#all.add(interval);
+		return () => {
+			clearInterval(interval.timer);
+			this.#all.delete(interval);
+		};
+	}
+	setPaused(paused) {
+		if (paused === this.#paused) return;
+		this.#paused = paused;
+		for (const interval of this.#all) {
+			clearInterval(interval.timer);
+			interval.timer = paused ? void 0 : setInterval(interval.run, interval.ms);
+		}
+	}
+};
 // src/token.ts
 const MAX = 8192;
 /** Returns the claims of a token without verifying it. An opaque token has none. */
@@ -5840,6 +6611,7 @@ var Token = class {
 	#source;
 	#timer;
 	#drops = 0;
+	#dueAt = 1e400;
 	constructor(source) {
 		this.#source = source;
 	}
@@ -5866,9 +6638,11 @@ var Token = class {
 	*/
 	renewIn(left, use, failed) {
 		clearTimeout(this.#timer);
+		this.#dueAt = 1e400;
 		if (left === void 0 || !this.refreshable) return;
 		const wait = Math.min(2 ** 31 - 1, Math.max(1e3, left - Math.min(6e4, left / 2)));
 		const drops = this.#drops;
+		this.#dueAt = Date.now() + wait;
 		this.#timer = setTimeout(async () => {
 			try {
 				const token = await this.fetch();
@@ -5880,6 +6654,10 @@ var Token = class {
 				if (drops === this.#drops && left - wait > 2e3) this.renewIn(left - wait, use, failed);
 			}
 		}, wait);
+	}
+	/** Forgets a token whose refresh was missed, which saves a rejected connection. */
+	dropIfDue() {
+		if (Date.now() >= this.#dueAt) this.current = null;
 	}
 	/** Cancels the scheduled refresh, because the connection is closed. */
 	drop() {
@@ -5937,6 +6715,9 @@ var Session = class {
 	#waiting = [];
 	#clock = null;
 	pace = new Pace();
+	intervals = new Intervals();
+	/** Whether the client stays disconnected until it has something to do. */
+	suspended = false;
 	/** The established connection, or null while disconnected. */
 	conn = null;
 	connection = { state: "idle" };
@@ -5970,6 +6751,8 @@ var Session = class {
 	}
 	async dial(spare = false) {
 		if (!spare) clearTimeout(this.#timer);
+		if (this.suspended) this.#token.dropIfDue();
+		this.#setSuspended(false);
 		this.#dropSpare();
 		if (this.#next || this.connection.state === "closed") return;
 		this.#spare = spare;
@@ -6011,6 +6794,28 @@ var Session = class {
 			this.#retry(0, String(asError(error).message), 0);
 		}
 	}
+	/** Disconnects without ending the session, and stops all timers. A call, `wake` or `check` connects again. */
+	suspend() {
+		this.drop();
+		this.#setSuspended(true);
+		this.setConnection({
+			state: "waiting",
+			reason: "the app is in the background"
+		});
+	}
+	wake() {
+		if (!this.suspended) return;
+		this.#tries = 0;
+		this.dial();
+	}
+	#setSuspended(suspended) {
+		this.suspended = suspended;
+		this.intervals.setPaused(suspended);
+	}
+	/** Whether a call waits for a connection or a reply. */
+	get busy() {
+		return this.#waiting.length > 0 || !!this.conn?.busy;
+	}
 	/** Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node. */
 	#openSpare(stalled) {
 		if (this.#next instanceof Conn && this.#next.opening) {
@@ -6042,6 +6847,9 @@ var Session = class {
 	}
 	/** Sends `connect`, which declares the session's whole desired state in one frame. */
 	async #open(conn, token, transport) {
+		const { restoring } = this.#owner;
+		if (restoring) await restoring;
+		if (restoring && conn !== this.#next) return;
 		if (this.conn?.stalled) {
 			this.#spare = false;
 			this.conn.abandoned = true;
@@ -6228,6 +7036,7 @@ var Session = class {
 	/** Closes the sockets and stops the timers, without changing the connection state. */
 	drop(code) {
 		clearTimeout(this.#timer);
+		this.#setSuspended(false);
 		this.#token.drop();
 		this.#transports?.drop();
 		this.#next?.discard(code);
@@ -6256,6 +7065,7 @@ var Session = class {
 			};
 			if (limit) timer = setTimeout(late, ANSWER_MS);
 			this.#waiting.push(waiter);
+			this.wake();
 		});
 	}
 	async call(method, params, onPart) {
@@ -7227,6 +8037,8 @@ var Client = class {
 	expectsAnyUser = false;
 	/** Set if other clients may share the storage. */
 	signOuts;
+	appState;
+	awayWhenHidden;
 	/** The whole storage. What belongs to an identity goes through an `IdentityStore`. */
 	store;
 	device;
@@ -7247,6 +8059,8 @@ var Client = class {
 	constructor(facade, options, transports) {
 		this.#facade = facade;
 		this.#options = options;
+		this.appState = options.appState;
+		this.awayWhenHidden = !!options.awayWhenHidden;
 		this.view.follows = !!options.contacts;
 		this.store = this.openStore(() => options.storage ?? globalThis.sessionStorage);
 		this.signOuts = options.storage && new SignOuts(this.store);
@@ -7260,21 +8074,19 @@ var Client = class {
 		if (!named) this.claims.clear();
 	}
 	get hidden() {
-		return hidden(this.#options.appState);
+		return hidden(this.appState);
 	}
 	async connect() {
 		if (this.session.begun) return this.session.up(false);
 		if (this.writes.owner.user) this.followSignOut();
 		this.signOuts?.skip();
 		this.expectsAnyUser = true;
-		const { deviceClass, trackActivity, appState } = this.#options;
-		if (deviceClass !== "bot") this.input.inherit(inheritedInput(trackActivity !== false, appState));
+		const { deviceClass, trackActivity } = this.#options;
+		if (deviceClass !== "bot") this.input.inherit(inheritedInput(trackActivity !== false, this.appState));
 		this.session.begin();
 		const up = this.session.up(false);
 		up.catch(() => {});
-		this.#unlisten.abort();
-		this.#unlisten = new AbortController();
-		this.listen(this.#unlisten.signal);
+		this.listenAgain();
 		const asking = this.device.claim();
 		if (asking !== void 0) await asking;
 		this.device.recall();
@@ -7343,6 +8155,11 @@ var Client = class {
 		const { conn } = this.session;
 		if (this.typists.shouldSend(typing, conn?.limits?.typing_ms)) conn?.offer({ typing });
 	}
+	listenAgain() {
+		this.#unlisten.abort();
+		this.#unlisten = new AbortController();
+		this.listen(this.#unlisten.signal);
+	}
 	listen(signal) {
 		const reader = {
 			input: this.#options.trackActivity === false ? void 0 : () => this.#facade.activity(),
@@ -7361,13 +8178,14 @@ var Client = class {
 			},
 			storage: () => this.followSignOut()
 		};
-		const timer = this.signOuts && setInterval(reader.storage, SIGN_OUT_POLL_MS);
-		signal.addEventListener("abort", () => clearInterval(timer));
+		const { intervals } = this.session;
+		if (this.signOuts) signal.addEventListener("abort", intervals.add(reader.storage, SIGN_OUT_POLL_MS));
 		watchNavigation(signal);
-		listen(reader, signal, this.#options.appState);
+		listen(reader, signal, intervals, this.appState);
 	}
 	visibilityChanged() {
 		this.input.visibility();
+		if (this.awayWhenHidden && this.hidden) this.input.reportAway();
 		saveInput(this.input.last);
 	}
 	emit(type, detail) {
@@ -7393,6 +8211,7 @@ var Client = class {
 	declare(conn, plain) {
 		const { watch, rooms } = this.subscriptions.declare(conn, plain);
 		const { deviceClass = "web", client = "muster.js", graceMs, contacts, strict } = this.#options;
+		if (this.awayWhenHidden && this.hidden) this.input.away();
 		const fields = {
 			...this.device.declare(),
 			...this.input.declare(conn),
@@ -7437,6 +8256,7 @@ var Client = class {
 		this.#applySelf(self);
 		for (const room of rooms) this.subscriptions.entered(conn, conn.entered.get(room.room), room);
 		this.claims.restore(this.writes, (error) => this.error(error));
+		if (this.awayWhenHidden && this.hidden) this.input.reportAway();
 		this.input.catchUp(conn);
 		this.subscriptions.retryRefused();
 		this.subscriptions.sync();
@@ -7506,6 +8326,48 @@ var Client = class {
 	}
 	setConnection(connection) {
 		this.emit("state", connection);
+	}
+};
+// src/lifecycle.ts
+const FINISH_MS = 5e3;
+const CHECK_MS$1 = 100;
+/**
+* @internal
+* Keeps a client in the background disconnected, except while it has work to finish. It runs no timer in between.
+*/
+var Lifecycle = class {
+	#host;
+	#timer;
+	#deadline = 0;
+	#unfinished = /* @__PURE__ */ new WeakSet();
+	enabled = false;
+	constructor(host) {
+		this.#host = host;
+	}
+	/** Call it when the visibility or the connection's state has changed. */
+	check() {
+		const { session, hidden, writes } = this.#host;
+		clearTimeout(this.#timer);
+		if (!this.enabled || !hidden || !session.begun) {
+			this.#deadline = 0;
+			return session.wake();
+		}
+		if (session.suspended) return;
+		this.#deadline ||= Date.now() + FINISH_MS;
+		this.#timer = setTimeout(() => {
+			if (!writes.list.length && !session.busy || Date.now() >= this.#deadline) this.#suspend();
+			else this.check();
+		}, CHECK_MS$1);
+	}
+	#suspend() {
+		this.#deadline = 0;
+		this.#unfinished = new WeakSet(this.#host.writes.list);
+		this.#host.session.suspend();
+	}
+	/** Connects if the queue has a new write. */
+	queueChanged() {
+		const { session, writes } = this.#host;
+		if (session.suspended && writes.list.some((write) => !this.#unfinished.has(write))) session.wake();
 	}
 };
 // src/pages.ts
@@ -8332,11 +9194,13 @@ const firstBatch = (users) => portions(users.slice(0, BATCH.ids), BATCH)[0] ?? [
 /**
 * @internal
 * The profiles that the application has asked for. The server watches all cached users, so the cache has the server's
-* size limit and evicts the least recently used. One request is in flight at a time.
+* size limit and evicts the least recently used. One request is in flight at a time. The profiles that come with a sync
+* or from the device are kept apart until the application asks for them.
 */
 var ProfileCache = class {
 	#host;
 	#cache = /* @__PURE__ */ new Map();
+	#supplied = /* @__PURE__ */ new Map();
 	#listeners = /* @__PURE__ */ new Map();
 	#watches;
 	constructor(host) {
@@ -8345,13 +9209,48 @@ var ProfileCache = class {
 	/** Returns a cached profile, and requests it if the user is new. */
 	get(user) {
 		if (!user) return void 0;
-		const profile = this.#cache.get(user);
+		const profile = this.peek(user);
 		const known = this.#cache.delete(user);
 		if (!known && this.#cache.size >= MAX_WATCHED) this.#evictOne();
 		this.#cache.set(user, profile);
-		if (!known) this.#watches?.due.add(user);
-		if (!known) this.#schedule();
+		if (!known) this.#requestUnlisted([user]);
 		return profile;
+	}
+	/** Returns a profile if the client has it. */
+	peek(user) {
+		return this.#cache.get(user) ?? this.#supplied.get(user);
+	}
+	#requestUnlisted(users) {
+		const watches = this.#watches;
+		for (const user of users) if (!(watches?.listed.has(user) && this.peek(user))) watches?.due.add(user);
+		this.#schedule();
+	}
+	/** Takes profiles that the application may not have asked for. With `listed`, the server is watching them. */
+	supply(profiles, listed = false) {
+		for (const profile of profiles) {
+			if (listed) this.#watches?.listed.add(profile.user);
+			if (listed) this.#watches?.due.delete(profile.user);
+			this.#set(profile.user, profile, listed);
+			this.#supplied.set(profile.user, Object.freeze(profile));
+		}
+	}
+	/** Takes the profiles that were saved on the device, unless newer ones have arrived. */
+	restore(profiles) {
+		for (const profile of profiles) {
+			if (this.peek(profile.user)) continue;
+			this.#set(profile.user, profile, true);
+			this.#supplied.set(profile.user, Object.freeze(profile));
+		}
+	}
+	/** Sets whom the server watches for the list, and forgets the supplied profiles of all but them and `authors`. */
+	setListed(users, authors) {
+		const [watches, listed] = [this.#watches, new Set(users)];
+		const needed = /* @__PURE__ */ new Set([...users, ...authors]);
+		for (const user of this.#supplied.keys()) if (!needed.has(user)) this.#supplied.delete(user);
+		if (!watches) return;
+		const dropped = [...watches.listed].filter((user) => !listed.has(user) && !watches.watched.has(user));
+		watches.listed = listed;
+		this.#requestUnlisted(dropped.filter((user) => this.#cache.has(user)));
 	}
 	#evictOne() {
 		for (const user of this.#cache.keys()) {
@@ -8370,8 +9269,12 @@ var ProfileCache = class {
 		if (profile) notify(profile);
 		return () => void (listeners.delete(listener) && !listeners.size && this.#listeners.delete(user));
 	}
-	#set(user, profile) {
-		if (!this.#cache.has(user) || JSON.stringify(this.#cache.get(user)) === JSON.stringify(profile)) return;
+	#set(user, profile, listed = false) {
+		const before = this.peek(user);
+		if (JSON.stringify(before) === JSON.stringify(profile)) return;
+		if (profile && this.#supplied.has(user)) this.#supplied.set(user, Object.freeze(profile));
+		if (profile) this.#host.nameChanged(user, listed || !before);
+		if (!this.#cache.has(user)) return;
 		this.#cache.set(user, profile && Object.freeze(profile));
 		for (const { notify } of [...this.#listeners.get(user) ?? []]) try {
 			notify(profile);
@@ -8380,17 +9283,18 @@ var ProfileCache = class {
 		}
 		if (profile) this.#host.profileChanged(profile);
 	}
-	/** Requests all cached users on a new connection. */
-	connected(conn) {
+	/** Requests all cached users on a new connection, except those whom its sync of the list will probably watch. */
+	connected(conn, listed = []) {
 		const shares = canWatchProfiles(conn.revision);
 		this.#watches = {
 			conn,
 			watched: /* @__PURE__ */ new Set(),
-			due: new Set(this.#cache.keys()),
+			listed: new Set(listed),
+			due: /* @__PURE__ */ new Set(),
 			busy: false,
 			shares
 		};
-		this.#schedule();
+		this.#requestUnlisted(this.#cache.keys());
 	}
 	refreshed(conn, allowed) {
 		if (!allowed) this.discard();
@@ -8399,6 +9303,7 @@ var ProfileCache = class {
 	/** Discards the profiles. Their users are requested again on the next connection. */
 	discard() {
 		this.#watches = void 0;
+		this.#supplied.clear();
 		for (const user of [...this.#cache.keys()]) this.#set(user, void 0);
 	}
 	/** Forgets the users who have no listener. */
@@ -9031,11 +9936,11 @@ var AutoReader = class {
 			check();
 			if (upTo) afterRender ??= setTimeout(() => (afterRender = void 0, check()));
 		};
-		const timer = (when || upTo) && setInterval(check, POLL_MS$1);
+		const stopPolling = (when || upTo) && this.#client.session.intervals.add(check, POLL_MS$1);
 		this.#checks.add(changed);
 		changed();
 		return () => {
-			clearInterval(timer);
+			stopPolling?.();
 			clearTimeout(afterRender);
 			this.#checks.delete(changed);
 		};
@@ -9505,7 +10410,7 @@ var DurableQueue = class extends WriteQueue {
 	#replacedIds = /* @__PURE__ */ new Map();
 	#posted = /* @__PURE__ */ new Map();
 	#readAt = /* @__PURE__ */ new Map();
-	#poll;
+	#stopPolling;
 	/** @param shared Whether other tabs may use the same storage. */
 	constructor(host, shared) {
 		super(host);
@@ -9761,7 +10666,7 @@ var DurableQueue = class extends WriteQueue {
 		})));
 		this.#save();
 		for (const { data } of [...this.list]) this.#host.queueChanged(data);
-		if (this.#shared && this.user) this.#poll ??= setInterval(() => this.pump(), POLL_MS);
+		if (this.#shared && this.user) this.#stopPolling ??= this.#host.session.intervals.add(() => this.pump(), POLL_MS);
 		this.pump();
 	}
 	#setOwner(owner) {
@@ -9795,8 +10700,8 @@ var DurableQueue = class extends WriteQueue {
 		for (const { data } of adopted) this.#host.queueChanged(data);
 	}
 	stop(cause) {
-		clearInterval(this.#poll);
-		this.#poll = void 0;
+		this.#stopPolling?.();
+		this.#stopPolling = void 0;
 		super.stop(cause);
 		const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
 		this.list = this.list.filter((w) => !removed.includes(w));
@@ -10166,6 +11071,8 @@ var FullClient = class extends Client {
 	#outbox;
 	#lastTickets = /* @__PURE__ */ new Map();
 	#cache;
+	#drafts;
+	#lifecycle = new Lifecycle(this);
 	#statuses = new Statuses(this);
 	#admissions = /* @__PURE__ */ new WeakMap();
 	#refusals = /* @__PURE__ */ new Map();
@@ -10270,6 +11177,7 @@ var FullClient = class extends Client {
 	queueChanged(write) {
 		this.writes.updateJobs();
 		this.chat.queueChanged(write);
+		this.#lifecycle.queueChanged();
 	}
 	lobbyIds() {
 		return this.lobbies.ids();
@@ -10351,6 +11259,10 @@ var FullClient = class extends Client {
 	profileChanged(profile) {
 		this.emit("profile", profile);
 	}
+	nameChanged(user, listed) {
+		if (!listed) this.chat.conversations.profileChanged(user);
+		this.savedChanged();
+	}
 	sendWatch(send) {
 		if (!this.session.restricted) return this.profiles.shareRequest(send);
 		return Promise.reject(denial("watch: the token is restricted to specific rooms and their users"));
@@ -10401,15 +11313,28 @@ var FullClient = class extends Client {
 		super.setConnection(connection);
 		this.lobbies.checkLists();
 		this.threads.connectionChanged(connection.state === "connected");
-		if (connection.state === "idle" || connection.state === "closed") this.#cache?.flush();
+		if (!this.session.begun || this.session.suspended) this.#cache?.flush();
+		this.#lifecycle.check();
 	}
 	savedChanged() {
 		this.#cache?.changed();
 	}
+	get restoring() {
+		return this.#options.conversations ? this.#cache?.loading : void 0;
+	}
+	/** The composers' drafts in the cache, once that has been restored. */
+	get drafts() {
+		return this.#drafts;
+	}
+	set drafts(text) {
+		this.#drafts = text;
+		this.savedChanged();
+	}
 	contents() {
 		return {
 			...this.chat.contents(),
-			claims: this.#userClaims
+			claims: this.#userClaims,
+			drafts: this.#drafts
 		};
 	}
 	restore(identity, cached) {
@@ -10418,6 +11343,8 @@ var FullClient = class extends Client {
 		this.#userClaims ??= cached.claims;
 		if (this.#leaveForToken()) return false;
 		this.chat.restore(cached);
+		this.#drafts ??= cached.drafts ?? "";
+		this.#facade.dispatchEvent(new CustomEvent("restored"));
 		return true;
 	}
 	appGuessed(identity) {
@@ -10497,7 +11424,8 @@ var FullClient = class extends Client {
 	}
 	connect() {
 		const starts = !this.session.begun;
-		const connected = super.connect();
+		const up = super.connect();
+		const connected = this.#options.conversations ? up.then(() => this.chat.conversations.firstRows) : up;
 		const named = starts ? this.#named : NOBODY;
 		if (!named.user) return connected;
 		this.leaveIdentity(this.writes.identity, named);
@@ -10508,6 +11436,14 @@ var FullClient = class extends Client {
 			user: named.user
 		});
 		return connected;
+	}
+	/** See {@link Muster#followLifecycle}. */
+	followLifecycle(appState = this.appState) {
+		this.#lifecycle.enabled = this.awayWhenHidden = true;
+		this.appState = appState;
+		if (!this.session.begun) return;
+		this.listenAgain();
+		this.visibilityChanged();
 	}
 	async dial() {
 		try {
@@ -10562,7 +11498,7 @@ var FullClient = class extends Client {
 		else this.#cache?.remove(this.writes.owner, isSignOut(why));
 		this.#ownerToken = "";
 		this.#guess = void 0;
-		this.#userClaims = void 0;
+		this.#userClaims = this.#drafts = void 0;
 		super.forgetUser(why, cause);
 		if (why === "otherTab" || why === "revoked") this.webPush.bye();
 		if (isSignOut(why)) this.profiles.prune();
@@ -10591,6 +11527,7 @@ var FullClient = class extends Client {
 		this.webPush.seen();
 		this.#cache?.flush();
 		this.reader.check();
+		this.#lifecycle.check();
 	}
 	discardInvalid(rejection) {
 		const reason = reasonOf$1(rejection);
@@ -10631,10 +11568,12 @@ var FullClient = class extends Client {
 		const [fields, apply] = super.declare(conn, plain);
 		const conversations = this.#options.conversations || void 0;
 		const partial_conversations = conversations && hasPartialLists(fields.revision) || void 0;
+		const sync = conversations && canSync(fields.revision) ? this.chat.conversations.declare(conn) : void 0;
 		return [{
 			...fields,
 			conversations,
 			partial_conversations,
+			sync,
 			outbox: this.#outbox?.declare()
 		}, (part) => {
 			apply(part);
@@ -10649,10 +11588,11 @@ var FullClient = class extends Client {
 		this.#userClaims = claimsNaming(this.#token, reply.user);
 		this.#cache?.open(identity);
 		this.chat.blocks.load(conn);
-		this.profiles.connected(conn);
-		this.chat.conversations.load(conn, reply.conversations);
+		this.profiles.connected(conn, canSync(conn.revision) ? this.chat.conversations.users : []);
+		this.chat.conversations.load(conn, reply);
 		this.chat.logs.resume();
 		this.chat.saved.check();
+		this.chat.receipts.resume();
 		this.threads.invalidateUnread();
 		for (const watch of this.fileWatches) watch.renew();
 		for (const what of [
@@ -10755,20 +11695,20 @@ var FileWatch = class {
 	#listener;
 	#shown = [];
 	#version = 0;
-	#timer;
+	#stopChecking;
 	#onError = ({ target }) => {
 		if (this.#shown.some(({ url }) => url === target.currentSrc)) this.renew();
 	};
-	constructor(source, listener) {
+	constructor(source, listener, intervals) {
 		this.#source = source;
 		this.#listener = listener;
-		this.#timer = setInterval(() => this.renew(), CHECK_MS);
+		this.#stopChecking = intervals.add(() => this.renew(), CHECK_MS);
 		globalThis.document?.addEventListener("error", this.#onError, true);
 		this.renew();
 	}
 	stop() {
 		this.#version++;
-		clearInterval(this.#timer);
+		this.#stopChecking();
 		globalThis.document?.removeEventListener("error", this.#onError, true);
 	}
 	renew() {
@@ -11089,11 +12029,19 @@ var Muster = class extends PresenceClient {
 	}
 	/** @internal The server's revision of the protocol. Without a connection, it is this client's own. */
 	get serverRevision() {
-		return this.#client.session.conn?.revision ?? 3;
+		return this.#client.session.conn?.revision ?? 4;
 	}
 	/** @internal Returns the current identity's part of a browser storage. */
 	browserStore(area) {
 		return this.#client.browserStore(area);
+	}
+	/** @internal The composers' drafts in the device's cache. It is undefined until that has been restored. */
+	get cachedDrafts() {
+		return this.#client.drafts;
+	}
+	/** @internal */
+	set cachedDrafts(text) {
+		this.#client.drafts = text;
 	}
 	/** Web Push notifications in this browser. Requires the `push` option. */
 	get push() {
@@ -11119,6 +12067,14 @@ var Muster = class extends PresenceClient {
 				message: `the client does not keep the view ${view} ${room}`.trim()
 			})
 		};
+	}
+	/**
+	* Ties the client to the life cycle of a mobile app. Pass React Native's `AppState`; by default it follows the page's
+	* visibility. In the background, the client shows the device as away, finishes its changes and disconnects, so that
+	* push notifications start. It connects again in the foreground, and briefly for a call in the background.
+	*/
+	followLifecycle(appState) {
+		this.#client.followLifecycle(appState);
 	}
 	/** Reports user input. You can call it for every input event, because the client throttles its reports. */
 	activity() {
@@ -11220,10 +12176,11 @@ var Muster = class extends PresenceClient {
 	watchFileUrls(message, listener) {
 		const { fileWatches } = this.#client;
 		const { room, offset } = message;
-		const watch = new FileWatch(() => this.connected ? this.fileUrls({
+		const source = () => this.connected ? this.fileUrls({
 			room,
 			offset
-		}) : void 0, listener);
+		}) : void 0;
+		const watch = new FileWatch(source, listener, this.#client.session.intervals);
 		fileWatches.add(watch);
 		return () => void (fileWatches.delete(watch) && watch.stop());
 	}
@@ -11418,6 +12375,13 @@ var Muster = class extends PresenceClient {
 	*/
 	get conversations() {
 		return this.#client.chat.conversations.list;
+	}
+	/**
+	* The number of unread messages in the conversations that are neither muted nor hidden. It is complete with the first
+	* page of the list, and changes with the `conversations` event.
+	*/
+	get unreadTotal() {
+		return this.#client.chat.conversations.unread;
 	}
 	/**
 	* Marks a room as read on all devices, entirely or up to an offset, and clears a {@link Muster#mark}. The client

@@ -833,10 +833,10 @@ var Drafts = class {
 	#saved = {};
 	constructor(muster) {
 		this.#muster = muster;
-		muster.addEventListener("state", () => this.#loadIfConnected());
+		for (const type of ["state", "restored"]) muster.addEventListener(type, () => this.#load());
 		listen(muster, ["departure"], (why) => this.#leave(why));
 		for (const type of ["conversations", "messages"]) muster.addEventListener(type, () => this.#followEpochs());
-		this.#loadIfConnected();
+		this.#load();
 	}
 	composer(place, thread) {
 		const key = JSON.stringify([place, thread]);
@@ -878,13 +878,14 @@ var Drafts = class {
 		this.#saved = {};
 		for (const composer of this.#composers.values()) composer.reset(void 0);
 	}
-	#loadIfConnected() {
-		const { connection, user } = this.#muster;
-		if (connection.state !== "connected" || user === this.#user) return;
-		if (this.#user) this.#leave("otherUser");
-		this.#user = user;
+	#load() {
+		const { connection, user, cachedDrafts } = this.#muster;
+		if (!(connection.state === "connected") && cachedDrafts === void 0) return;
+		if (this.#user && user !== this.#user) this.#leave("otherUser");
 		this.#store = this.#muster.browserStore?.("sessionStorage");
-		this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)));
+		if (user === this.#user) return;
+		this.#user = user;
+		this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)) ?? (cachedDrafts || void 0));
 		for (const [key, composer] of this.#composers) if (this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
 		else this.#save(key, composer);
 		this.#followEpochs();
@@ -898,7 +899,9 @@ var Drafts = class {
 			...saved,
 			epoch
 		} : void 0;
-		this.#store?.keep(nameOf(this.#user), JSON.stringify(this.#saved));
+		const text = JSON.stringify(this.#saved);
+		this.#store?.keep(nameOf(this.#user), text);
+		if (this.#user) this.#muster.cachedDrafts = text === "{}" ? "" : text;
 	}
 };
 const nameOf = (user) => `drafts.${user}`;

@@ -1,12 +1,12 @@
-import type { Conversation } from "./conversations.js";
+import type { Cached } from "./cacheformat.js";
+import { CacheParts } from "./cacheparts.js";
 import { MusterError, asError } from "./error.js";
 import { type Identity, isSameIdentity } from "./identity.js";
-import { type CacheItem, IdentityCacheStore } from "./identitystore.js";
+import { IdentityCacheStore } from "./identitystore.js";
 import type { CacheStore, Store } from "./storage.js";
-import type { SavedWindow } from "./window.js";
 
-const FORMAT = 1;
 const SAVE_MS = 500;
+const LOAD_MS = 1_000; // how long a connection waits for the cache
 const LAST_USER = "cache"; // the key that names whose cache to remove if an unknown user signs out
 
 /** The `cache` option. */
@@ -22,15 +22,6 @@ export interface CacheOptions {
    * Default: the user's only app on this device. If they have several, the cache opens only once a token names one.
    */
   app?: string | (() => string | undefined);
-}
-
-/** @internal What is kept for one identity. Later releases read it, so change `FORMAT` along with its fields. */
-export interface Cached {
-  conversations?: readonly Conversation[] | undefined;
-  blocked?: string[] | undefined;
-  /** The claims that named the user in their last token. */
-  claims?: string[] | undefined;
-  windows: [room: string, window: SavedWindow][];
 }
 
 /** @internal */
@@ -49,32 +40,18 @@ export interface CacheHost {
 
 interface Opened {
   identity: Identity;
-  item?: CacheItem;
+  parts?: CacheParts | undefined;
+  writable?: boolean;
   loaded?: boolean;
-  /** The value that this client has last read or written. */
-  text?: string | null | undefined;
 }
 
 const nameOf = ({ user }: Identity) => `cache.${user}`;
 const evaluate = (option: CacheOptions["user"]) => (typeof option === "function" ? option() : option) ?? "";
 
-function parse(text: string | null | undefined): Cached | undefined {
-  try {
-    const { format, conversations, blocked, claims = [], windows } = JSON.parse(text ?? "");
-    const isEntry = (m: SavedWindow["messages"][number]) => m.offset > 0 && typeof m.room === "string";
-    const isWindow = ([room, w]: Cached["windows"][number]) => room && w.epoch && w.messages.every(isEntry);
-    const valid = windows.every(isWindow) && (conversations ?? []).every((c: Conversation) => c.room && c.epoch);
-    if (format !== FORMAT || !valid) return undefined;
-    return { conversations, blocked: blocked && [...blocked], claims: [...claims], windows };
-  } catch {
-    return undefined;
-  }
-}
-
 /**
  * @internal
- * Keeps one identity's conversations and recent messages on the device. They are one value in the store, which is
- * replaced as a whole, so nothing that the client has discarded stays behind. Store operations run one at a time.
+ * Keeps one identity's conversations, recent messages, names and drafts on the device. Each save makes the store equal
+ * to what the client has, so nothing that it has discarded stays behind. Saves and loads run one at a time.
  */
 export class DeviceCache {
   #store: CacheStore;
@@ -116,15 +93,28 @@ export class DeviceCache {
     if (!identity.app && !identity.usesUnowned) return this.#enqueue(() => this.#guessApp(open));
     this.#enqueue(async () => {
       try {
-        open.item = await this.#own.open(identity, nameOf(identity));
-        open.text = await open.item.load();
-        const cached = parse(open.text);
+        const cached = await this.#load(open);
         if (cached && open === this.#open && !this.#host.restore(identity, cached)) this.#open = undefined;
         if (cached) await this.#own.setSignedIn(identity, true); // it may have been adopted just now
       } finally {
         open.loaded = true;
         this.changed();
       }
+    });
+  }
+  async #load(open: Opened): Promise<Cached | undefined> {
+    const item = await this.#own.open(open.identity, nameOf(open.identity));
+    const parts = new CacheParts(item);
+    const cached = await parts.load();
+    [open.parts, open.writable] = [parts, item.writable];
+    return cached;
+  }
+  /** While the cache is loading, returns a promise that resolves when it has, or has taken too long. */
+  get loading(): Promise<unknown> | undefined {
+    if (!this.#open || this.#open.loaded) return undefined;
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, LOAD_MS);
+      void this.#tasks.then(() => resolve(clearTimeout(timer)));
     });
   }
   async #guessApp(open: Opened): Promise<void> {
@@ -135,30 +125,31 @@ export class DeviceCache {
     this.#host.appGuessed(app ? { app, user } : { app: "", user, usesUnowned: true });
   }
   changed(): void {
-    if (this.#open?.loaded) this.#timer ??= setTimeout(() => this.flush(), SAVE_MS);
+    if (this.#open?.loaded) this.#timer ??= setTimeout(() => this.flush(false), SAVE_MS);
   }
   /** Saves the pending changes now. */
-  flush(): void {
+  flush(mayUnload = !!globalThis.document): void {
     const open = this.#open;
     if (!this.#timer || !open?.loaded) return;
     this.#stopTimer();
     this.#enqueue(async () => {
       if (open !== this.#open) return;
-      const contents = this.#host.contents();
-      const text = JSON.stringify({ format: FORMAT, ...contents });
-      const isEmpty = !open.text && !contents.conversations && !contents.windows.length;
-      if (text !== open.text && !isEmpty) await this.#write(open, text);
+      await this.#write(open, mayUnload);
       await this.#own.setSignedIn(open.identity, true); // even without a cache, an offline start must find the queue
     });
   }
-  async #write(open: Opened, text: string): Promise<void> {
+  async #write(open: Opened, mayUnload: boolean): Promise<void> {
     const { identity } = open;
     try {
-      open.item ??= await this.#own.open(identity, nameOf(identity));
-      await open.item.save(text);
+      if (open.parts) await open.parts.catchUp(mayUnload);
+      else await this.#load(open);
+      if (open !== this.#open || !open.writable) return;
+      const contents = this.#host.contents();
+      if (open.parts?.isEmpty && !contents.conversations && !contents.windows.length && !contents.drafts) return;
+      await open.parts?.save(contents);
       await this.#store.setItem(this.#prefix + LAST_USER, identity.user);
-      open.text = text;
     } catch (error) {
+      open.parts = undefined;
       await this.#own.forget(identity, nameOf(identity)); // the old value may hold messages that are erased by now
       throw error;
     }
@@ -180,7 +171,7 @@ export class DeviceCache {
     this.close();
     this.#enqueue(async () => {
       // The messages go before any read, because a page often unloads right after a sign-out.
-      if (open?.item && isSameIdentity(open.identity, known)) await open.item.remove();
+      if (open?.parts && isSameIdentity(open.identity, known)) await open.parts.remove();
       else if (given && !known.app) await this.#own.removePlain(nameOf({ app: "", user: given }));
       const last = await this.#store.getItem(this.#prefix + LAST_USER);
       const user = given || last;

@@ -1,5 +1,5 @@
 import { type BlockHost, BlockList } from "./blocks.js";
-import type { Cached } from "./cache.js";
+import { type Cached, usersOf } from "./cacheformat.js";
 import type { Client } from "./client.js";
 import type { Conn } from "./conn.js";
 import { type ConversationHost, Conversations } from "./conversations.js";
@@ -12,6 +12,7 @@ import { listsMessage, queryOf } from "./filter.js";
 import type { Log } from "./log.js";
 import { Logs, type LogsHost } from "./logs.js";
 import type { MusterOptions } from "./options.js";
+import type { ProfileCache } from "./profiles.js";
 import { Receipts } from "./receipts.js";
 import { request } from "./requests.js";
 import { backoff } from "./retry.js";
@@ -39,6 +40,7 @@ const STALE_COPIES: Record<string, Stale["what"] | undefined> = {
 export interface ChatObserver {
   readonly ownStore: FilesHost["ownStore"];
   readonly recentRooms: string[];
+  readonly profiles: ProfileCache;
   entryDelivered(entry: wire.RoomMessage): void;
   epochSeen(room: string, epoch: string): void;
   /** A room's messages have changed. Without `room`, the conversation list has changed. */
@@ -83,7 +85,11 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.conversations = new Conversations(conversations, this);
     this.receipts = new Receipts(
       () => client.session.conn,
-      (room, ticks) => client.emit("ticks", { room, ...ticks }),
+      (room, ticks) => {
+        client.emit("ticks", { room, ...ticks });
+        client.savedChanged();
+      },
+      (room) => this.saved.isDue(room),
     );
   }
   get session() {
@@ -115,6 +121,15 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
   }
   cursorOf(room: string): number | undefined {
     return this.logs.get(room)?.cursor;
+  }
+  confirmed(room: string) {
+    return this.conversations.confirmed(room);
+  }
+  isOpen(room: string): boolean {
+    return !!this.logs.get(room)?.view;
+  }
+  get listSyncing(): boolean {
+    return this.conversations.syncing;
   }
   keyOf(entry: wire.RoomMessage): string {
     return this.#unsent.keyOf(entry);
@@ -227,15 +242,29 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.#invalidateAll(id);
     this.#client.epochSeen(id, epoch);
   }
-  described(c: wire.Conversation): void {
+  described(c: wire.Conversation, unchanged = false): void {
     if (c.gone) this.files.forgetUrls(c.room);
     if (c.gone) this.saved.take(c.room);
     if (c.gone) return this.subscriptions.room(c.room) ? undefined : this.receipts.remove(c.room);
     if (!c.epoch) return;
     this.receipts.update(c);
     this.saved.compare(c.room, c);
+    if (!unchanged && !c.large) this.saved.update(c.room); // a large room's conversation changes all the time
     for (const log of this.logs.of(c.room)) log.compare(c);
     this.subscriptions.retryRefused(c.room);
+  }
+  namesSynced(profiles: wire.Profile[]): void {
+    this.#client.profiles.supply(profiles, true);
+  }
+  listSynced(users: string[]): void {
+    const authors = this.#windows().flatMap(([, window]) => usersOf(undefined, window));
+    this.#client.profiles.setListed(users, authors);
+    this.saved.check();
+    this.receipts.resume();
+  }
+  windowsSynced(profiles: wire.Profile[]): void {
+    this.#client.profiles.supply(profiles);
+    this.receipts.resume();
   }
   changed(): void {
     this.#client.emit("conversations", this.conversations.list);
@@ -340,8 +369,8 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
 
   // The device's cache.
 
-  /** Returns what to keep on the device: the windows of the rooms that were entered last, and the lists. */
-  contents(): Cached {
+  /** Returns the windows that are worth keeping: those of the rooms that were entered last, and the unopened ones. */
+  #windows(): Cached["windows"] {
     const recent = this.recentRooms;
     const open = this.logs.entered.sort((a, b) => Number(recent.includes(a.id)) - Number(recent.includes(b.id)));
     const windows = this.saved.all;
@@ -349,15 +378,28 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
       const saved = log.save();
       if (saved) windows.push([log.id, saved]);
     }
-    const conversations = this.conversations.save();
-    return { conversations, blocked: this.blocks.users, windows: windows.slice(-MAX_SAVED_ROOMS) };
+    const unopened = new Set(this.saved.unopened);
+    const opened = windows.filter(([room]) => !unopened.has(room));
+    return [...windows.filter(([room]) => unopened.has(room)), ...opened.slice(-MAX_SAVED_ROOMS)];
   }
-  restore({ conversations, blocked, windows }: Cached): void {
+  /** Returns what to keep on the device. It requests the names that are missing for direct rooms. */
+  contents(): Cached {
+    const { profiles } = this.#client;
+    const [list, windows] = [this.conversations.save(), this.#windows()];
+    const listed = (list.conversations ?? []).flatMap((c) => usersOf(c, undefined));
+    const users = new Set([...listed, ...windows.flatMap(([, window]) => usersOf(undefined, window))]);
+    for (const { user } of list.conversations ?? []) if (user && !profiles.peek(user)) profiles.get(user);
+    const known = [...users].flatMap((user) => profiles.peek(user) ?? []);
+    return { ...list, blocked: this.blocks.users, windows, unopened: this.saved.unopened, profiles: known };
+  }
+  restore({ conversations, sync, blocked, windows, unopened, profiles }: Cached): void {
     this.blocks.restore(blocked);
-    this.conversations.restore(conversations);
+    this.#client.profiles.restore(profiles);
+    this.conversations.restore(conversations, sync);
     for (const [room, saved] of windows) {
       const log = this.logs.get(room);
-      if (!log?.view && !this.saved.has(room)) this.saved.add(room, saved, this.conversations.headOf(room));
+      const head = this.conversations.headOf(room);
+      if (!log?.view && !this.saved.has(room)) this.saved.add(room, saved, head, unopened.includes(room));
       else if (this.subscriptions.room(room) && log?.restore(saved)) {
         this.#standInIfOffline(log);
         this.show(log);

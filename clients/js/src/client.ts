@@ -8,7 +8,7 @@ import { type Identity, changeBetween, isSameIdentity } from "./identity.js";
 import { Input } from "./input.js";
 import { declaredRevision, reasonOf } from "./legacy.js";
 import type { PresenceOptions } from "./options.js";
-import { hidden, listen } from "./page.js";
+import { type AppState, hidden, listen } from "./page.js";
 import { backoff } from "./retry.js";
 import { type Connection, type Owner, REVOKED, Session } from "./session.js";
 import { SignOuts } from "./signouts.js";
@@ -50,6 +50,8 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
   protected expectsAnyUser = false;
   /** Set if other clients may share the storage. */
   protected signOuts: SignOuts | undefined;
+  protected appState: AppState | undefined;
+  protected awayWhenHidden: boolean;
   /** The whole storage. What belongs to an identity goes through an `IdentityStore`. */
   store: SafeStore;
   device: Device;
@@ -71,6 +73,8 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
   constructor(facade: Facade, options: PresenceOptions, transports?: Transports) {
     this.#facade = facade;
     this.#options = options;
+    this.appState = options.appState;
+    this.awayWhenHidden = !!options.awayWhenHidden;
     this.view.follows = !!options.contacts;
     this.store = this.openStore(() => options.storage ?? globalThis.sessionStorage);
     this.signOuts = options.storage && new SignOuts(this.store);
@@ -84,7 +88,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     if (!named) this.claims.clear(); // the claims belong to the session, which a duplicate of this tab now owns
   }
   get hidden(): boolean {
-    return hidden(this.#options.appState);
+    return hidden(this.appState);
   }
 
   async connect(): Promise<void> {
@@ -92,14 +96,12 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     if (this.writes.owner.user) this.followSignOut();
     this.signOuts?.skip();
     this.expectsAnyUser = true;
-    const { deviceClass, trackActivity, appState } = this.#options;
-    if (deviceClass !== "bot") this.input.inherit(inheritedInput(trackActivity !== false, appState));
+    const { deviceClass, trackActivity } = this.#options;
+    if (deviceClass !== "bot") this.input.inherit(inheritedInput(trackActivity !== false, this.appState));
     this.session.begin();
     const up = this.session.up(false);
     up.catch(() => {}); // the client may close before this returns
-    this.#unlisten.abort();
-    this.#unlisten = new AbortController();
-    this.listen(this.#unlisten.signal);
+    this.listenAgain();
     const asking = this.device.claim();
     if (asking !== undefined) await asking;
     this.device.recall();
@@ -164,6 +166,11 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     if (this.typists.shouldSend(typing, conn?.limits?.typing_ms)) conn?.offer({ typing });
   }
 
+  protected listenAgain(): void {
+    this.#unlisten.abort();
+    this.#unlisten = new AbortController();
+    this.listen(this.#unlisten.signal);
+  }
   protected listen(signal: AbortSignal): void {
     const reader = {
       input: this.#options.trackActivity === false ? undefined : () => this.#facade.activity(),
@@ -182,13 +189,15 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
       },
       storage: () => this.followSignOut(),
     };
-    const timer = this.signOuts && setInterval(reader.storage, SIGN_OUT_POLL_MS); // not every storage has events
-    signal.addEventListener("abort", () => clearInterval(timer));
+    const { intervals } = this.session;
+    // Not every storage has events.
+    if (this.signOuts) signal.addEventListener("abort", intervals.add(reader.storage, SIGN_OUT_POLL_MS));
     watchNavigation(signal);
-    listen(reader, signal, this.#options.appState);
+    listen(reader, signal, intervals, this.appState);
   }
   protected visibilityChanged(): void {
     this.input.visibility();
+    if (this.awayWhenHidden && this.hidden) this.input.reportAway();
     saveInput(this.input.last); // the browser may discard a hidden page without notice
   }
 
@@ -218,6 +227,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
   declare(conn: Conn, plain: boolean): Declaration {
     const { watch, rooms } = this.subscriptions.declare(conn, plain);
     const { deviceClass = "web", client = "muster.js", graceMs, contacts, strict } = this.#options;
+    if (this.awayWhenHidden && this.hidden) this.input.away();
     const fields = {
       ...this.device.declare(),
       ...this.input.declare(conn),
@@ -257,6 +267,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.#applySelf(self);
     for (const room of rooms) this.subscriptions.entered(conn, conn.entered.get(room.room), room);
     this.claims.restore(this.writes, (error) => this.error(error));
+    if (this.awayWhenHidden && this.hidden) this.input.reportAway();
     this.input.catchUp(conn);
     this.subscriptions.retryRefused();
     this.subscriptions.sync();

@@ -174,6 +174,9 @@ export class Conn {
   get stalled(): boolean {
     return this.#stall.active && this.#owed().every(isRepeatable);
   }
+  get busy(): boolean {
+    return this.#calls.size > 0;
+  }
   #owed(): Call[] {
     return [...this.#calls.values()].filter(isOwed);
   }

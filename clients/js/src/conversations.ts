@@ -3,19 +3,23 @@ import type { Conn } from "./conn.js";
 import type { DurableQueue } from "./durable.js";
 import { isMessage, outdatedBy, withFields } from "./entries.js";
 import { type MusterError, asError } from "./error.js";
-import { hasPartialLists, hasUnreadVisible } from "./legacy.js";
+import { canSync, hasPartialLists, hasUnreadVisible } from "./legacy.js";
+import { ListSync, type SyncRequest, type SyncState, namedBy } from "./listsync.js";
 import type { Logs } from "./logs.js";
+import type { Receipts, Ticks } from "./receipts.js";
 import { backoff } from "./retry.js";
 import { patched } from "./seats.js";
 import type { Session } from "./session.js";
 import type { Progress } from "./statuses.js";
 import type { SafeStore } from "./storage.js";
+import { isSilenced } from "./windowsync.js";
 import type * as wire from "./wire.js";
 import type { WriteData } from "./writes.js";
 
 const UNKNOWN_TARGET = 102;
 const REFETCH_MS = 1_000; // between two requests for stale conversations
 const MAX_MENTIONS = 100; // the server's limit for each kind of mention
+const FIRST_ROWS = 100; // `connect` resolves with this many conversations
 const ALL_READ = { unread: 0, unread_visible: 0, mentions: 0 };
 const LEGACY_KEY = "read"; // where earlier releases saved read positions
 
@@ -34,10 +38,17 @@ export interface Conversation
   readonly title?: string | undefined;
   /** The other user, if this is a direct room. */
   readonly user?: string | undefined;
+  /** The number of members, unless this is a direct room. Servers before 0.6 don't report it. */
+  readonly members?: number | undefined;
   /** The last message, without its body. Display its `preview`. */
   readonly last?: Readonly<wire.RoomMessage> | undefined;
   /** True if `last` is absent because the user has blocked its author. It needs the option `hideBlocked`. */
   readonly last_blocked?: true;
+}
+
+/** @internal A conversation in the device's cache, with all that a sync does not repeat. */
+export interface SavedConversation extends Conversation, Pick<wire.Conversation, "first" | "large" | "segment"> {
+  ticks?: Ticks | undefined;
 }
 
 /** @internal */
@@ -47,8 +58,13 @@ export interface ConversationHost {
   readonly writes: DurableQueue;
   readonly logs: Logs;
   readonly blocks: BlockList;
-  /** The server has described a conversation, or said that it is gone. */
-  described(c: wire.Conversation): void;
+  readonly receipts: Receipts;
+  /** The server has described a conversation, or said that it is gone. With `unchanged`, it has only confirmed it. */
+  described(c: wire.Conversation, unchanged?: boolean): void;
+  /** A page of a sync has brought these profiles. */
+  namesSynced(profiles: wire.Profile[]): void;
+  /** A sync has ended. The server watches the profiles of these users. */
+  listSynced(users: string[]): void;
   changed(): void;
   retry(conn: Conn, error: MusterError, again: () => void): void;
   error(error: unknown): void;
@@ -66,6 +82,7 @@ interface Row {
   uncounted?: number;
   /** The lowest offset that the user can read. */
   first?: number;
+  large?: boolean;
   /** The server has rejected the read position that is shown. */
   readRejected?: boolean;
   /** This client has sent a `read` for the room. */
@@ -75,6 +92,19 @@ interface Row {
   /** `shown` comes from the device's cache. */
   cached?: boolean;
 }
+
+/** One attempt to bring the list up to date. */
+interface Load {
+  conn: Conn;
+  began: number;
+  /** Returns false once a later load or another connection has replaced it. */
+  current(): boolean;
+  /** Removes the rows that have not been confirmed since `began` or, if the result was partial, tries again later. */
+  finish(partial: boolean | undefined): void;
+}
+
+/** Where a description of a conversation comes from. A sync confirms the rows that it does not return. */
+type Source = "reply" | "push" | "sync" | "confirmation";
 
 function withDefaults(settings: wire.ConversationSettings = {}) {
   const { muted_until = 0, hidden = false, marked = false, marked_from = 0, pinned_at = 0 } = settings;
@@ -91,7 +121,7 @@ const inListOrder = (a: Conversation, b: Conversation) =>
 
 /**
  * @internal
- * The user's conversation list. It is loaded on each connection, and then updated from pushes. Where pushes and replies
+ * The user's conversation list. It is synced on each connection, and then updated from pushes. Where pushes and replies
  * don't fit together, the conversation is fetched again.
  */
 export class Conversations {
@@ -110,6 +140,8 @@ export class Conversations {
   #loaded = false; // from the server or from the device
   #loadedOn: Conn | undefined;
   #error: MusterError | undefined;
+  #sync = new ListSync();
+  #syncing: { conn: Conn; unread?: number | undefined; firstRows: Promise<void> } | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #reloadTimer: ReturnType<typeof setTimeout> | undefined; // runs while the list is partial
 
@@ -143,8 +175,11 @@ export class Conversations {
   }
   /** Returns a room's last offset, if the server has confirmed it since the client started. */
   headOf(room: string): number | undefined {
-    const row = this.#rows.get(room);
-    return row?.cached ? undefined : row?.shown?.head;
+    return this.confirmed(room)?.head;
+  }
+  /** Returns a conversation, if the server has confirmed it since the client started. */
+  confirmed(room: string): Conversation | undefined {
+    return this.#rows.get(room)?.cached ? undefined : this.get(room);
   }
   /** Returns the ID of the direct room with a user, or "" if none is known. */
   roomOf(user: string): string {
@@ -155,10 +190,15 @@ export class Conversations {
     this.#rows.set(room, row);
     return row;
   }
-  #show(row: Row, c: Conversation): void {
+  /** @param isEdit Whether the next sync could miss the change; see {@link ListSync#noteEdit}. */
+  #show(row: Row, c: Conversation, isEdit = true): void {
     const expired = c.last && c.last.offset < (row.first ?? 0);
     const last = expired ? undefined : c.last;
-    row.shown = Object.freeze({ ...c, ...withDefaults(row.settings), title: titleOf(c.public), last });
+    const shown = { ...c, ...withDefaults(row.settings), title: titleOf(c.public), last };
+    if (JSON.stringify(shown) !== JSON.stringify(row.shown)) {
+      row.shown = Object.freeze(shown);
+      if (isEdit) this.#sync.noteEdit(c.room);
+    }
     this.#changed();
   }
   #changed(): void {
@@ -173,6 +213,7 @@ export class Conversations {
   #remove(room: string): void {
     if (this.get(room)) this.#host.described({ room, gone: true });
     this.#rows.delete(room);
+    this.#sync.setSegment(room, undefined);
     this.#stale.delete(room);
     this.#host.logs.unfollow(room);
     this.#changed();
@@ -181,18 +222,33 @@ export class Conversations {
     const loaded = this.#loaded || this.list.length > 0;
     return { loaded, current: this.#loadedOn === this.#host.session.conn, error: this.#error };
   }
-  /** Returns the list to keep on the device, once it is loaded. */
-  save(): Conversation[] | undefined {
-    return this.#loaded ? [...this.#rows.values()].flatMap((row) => row.shown ?? []) : undefined;
+  /** The number of unread messages in the conversations that are neither muted nor hidden. */
+  get unread(): number {
+    const sum = () => this.list.reduce((total, c) => (isSilenced(c) ? total : total + c.unread_visible), 0);
+    return this.#syncing?.unread ?? sum();
+  }
+  /** Returns the list to keep on the device, once it is loaded or a sync can complete it. */
+  save(): { conversations?: SavedConversation[]; sync?: SyncState } {
+    const sync = this.#sync.state;
+    if (!this.#loaded && !sync.token) return {};
+    const conversations = [...this.#rows].flatMap(([room, { shown, first, large }]) => {
+      const [segment, ticks] = [this.#sync.segmentOf(room), this.#host.receipts.get(room)];
+      return shown ? { ...shown, first, large, segment, ticks } : [];
+    });
+    return { conversations, sync };
   }
   /** Shows a saved list, unless the server has answered first. */
-  restore(list: readonly Conversation[] | undefined): void {
+  restore(list: readonly SavedConversation[] | undefined, sync: SyncState | undefined): void {
     if (!this.#enabled || !list || this.progress.loaded || this.#error) return;
     this.#loaded = true;
-    for (const c of list) {
+    if (sync && !this.#rows.size && !this.#syncing) this.#sync.restore(sync);
+    for (const { first, large, segment, ticks, ...c } of list) {
+      if (this.#rows.has(c.room)) continue;
       const settings = { ...c, level: c.level === "default" ? undefined : c.level };
       const complete = { ...c, ...replyCounts(c) }; // an earlier release saved none
-      if (!this.#rows.has(c.room)) this.#show(Object.assign(this.#row(c.room), { settings, cached: true }), complete);
+      this.#show(Object.assign(this.#row(c.room), { settings, first, large, cached: true }), complete, false);
+      if (!this.#syncing) this.#sync.setSegment(c.room, segment);
+      if (ticks) this.#host.receipts.update({ room: c.room, epoch: c.epoch, ticks });
     }
     this.#changed();
   }
@@ -200,6 +256,8 @@ export class Conversations {
   clear(error?: MusterError): void {
     for (const room of [...this.#rows.keys()]) this.#remove(room);
     [this.#loaded, this.#loadedOn, this.#error] = [false, undefined, error];
+    this.#sync.reset();
+    this.#syncing = undefined;
     this.#loadAt = ++this.#clock;
     this.#early = new Map();
     this.#legacyReads = {};
@@ -213,15 +271,117 @@ export class Conversations {
 
   // Loading.
 
+  /** Returns the `sync` for a connection's `connect`. */
+  declare(conn: Conn): wire.Sync {
+    return this.#sync.declare(conn);
+  }
+  /** Whether a sync has further pages. */
+  get syncing(): boolean {
+    return !!this.#syncing && this.#syncing.conn === this.#host.session.conn;
+  }
+  /** Resolves when a sync has returned as many conversations as the first page of an older server. */
+  get firstRows(): Promise<void> | undefined {
+    return this.#syncing?.firstRows;
+  }
+  /** The users whose names the list needs. */
+  get users(): string[] {
+    return [...this.#rows.values()].flatMap(({ shown }) => (shown ? namedBy(shown) : []));
+  }
+  /** Makes the next sync return the conversations that name a user, whose profile has changed in another way. */
+  profileChanged(user: string): void {
+    for (const [room, { shown }] of this.#rows) if (shown && namedBy(shown).includes(user)) this.#sync.noteEdit(room);
+  }
+
   /**
-   * Loads the whole list. `page` is its first page, if the reply to `connect` had it. `tries` counts the earlier loads
-   * that were partial.
+   * Brings the list up to date. `first` has the first page, if the reply to `connect` had it. `tries` counts the
+   * earlier loads that were partial.
    */
-  async load(conn: Conn, page?: wire.ConversationsReply, tries = 0): Promise<void> {
+  async load(conn: Conn, first: Pick<wire.ConnectReply, "conversations" | "sync"> = {}, tries = 0): Promise<void> {
     clearTimeout(this.#reloadTimer);
-    let partial = page?.partial;
     const began = (this.#loadAt = ++this.#clock);
     const current = () => began === this.#loadAt && conn === this.#host.session.conn;
+    for (const row of this.#rows.values()) row.repliesPushed = false;
+    this.#moved.clear();
+    this.#stale.clear();
+    this.#takeLegacyReads();
+    if (!this.#enabled) return;
+    this.#error = undefined;
+    const finish = (partial: boolean | undefined) => {
+      if (partial) {
+        this.#loadedOn = undefined;
+        this.#reloadTimer = setTimeout(() => current() && this.load(conn, {}, tries + 1), backoff(tries, REFETCH_MS));
+        return this.#changed();
+      }
+      for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
+      [this.#loaded, this.#loadedOn, this.#early] = [true, conn, undefined];
+      this.#legacyReads = {};
+      this.#changed();
+      this.#refetchStale();
+    };
+    try {
+      if (canSync(conn.revision)) await this.#syncPages({ conn, began, current, finish }, first.sync);
+      else await this.#loadPages({ conn, began, current, finish }, first.conversations);
+    } catch (error) {
+      if (current() && !asError(error).retryable) this.clear(asError(error));
+      this.#changed();
+      this.#host.retry(conn, asError(error), () => void this.load(conn));
+    }
+  }
+  /** Applies the changes since the last sync. A sync shows the list as it was at its start, also on later pages. */
+  async #syncPages({ conn, began, current, finish }: Load, first: wire.SyncReply | undefined): Promise<void> {
+    const declared = first && this.#sync.requestOf(conn, first);
+    const request: SyncRequest = declared ?? this.#sync.request();
+    const names = new Map([...this.#rows].map(([room, { shown }]) => [room, shown ? namedBy(shown) : []]));
+    let release = () => {};
+    const firstRows = new Promise<void>((resolve) => (release = resolve));
+    const syncing = (this.#syncing = { conn, firstRows, unread: undefined as number | undefined });
+    try {
+      let page = (declared && first) || (await conn.call("sync", request.params));
+      for (let count = 0; current(); page = await conn.call("sync", this.#sync.next)) {
+        syncing.unread = page.unread;
+        this.#sync.apply(page);
+        for (const c of page.conversations ?? []) {
+          names.set(c.room, namedBy(c));
+          this.#applySynced(c, began);
+          if (++count === FIRST_ROWS) release();
+        }
+        this.#host.namesSynced(page.profiles ?? []);
+        if (page.more || !current()) continue;
+        if (!page.partial) this.#sync.complete(request);
+        this.#confirmUnchanged(began, !!page.partial);
+        return finish(page.partial);
+      }
+    } finally {
+      release();
+      if (this.#syncing === syncing) this.#syncing = undefined;
+      if (current()) this.#host.listSynced([...names].flatMap(([room, users]) => (this.get(room) ? users : [])));
+    }
+  }
+  #applySynced(c: wire.Conversation, began: number): void {
+    const row = this.#row(c.room);
+    const { shown, confirmedAt, settingsAt } = row;
+    const wasPushed = confirmedAt > began;
+    if (c.gone) return wasPushed ? undefined : this.#remove(c.room);
+    if (wasPushed && !shown) return; // the user has left it since
+    if (settingsAt <= began) row.settings = c.settings;
+    if (wasPushed && shown) this.#show(row, { ...shown, members: shown.members ?? c.members });
+    else this.#apply(row, c, "sync");
+    if (wasPushed || settingsAt > began) this.#sync.noteEdit(c.room); // the token describes an older state
+  }
+  /** Confirms the rows that a sync has not returned. After a partial one, they only go on counting their entries. */
+  #confirmUnchanged(began: number, partial: boolean): void {
+    for (const [room, row] of [...this.#rows]) {
+      const { shown, first, large, cached, confirmedAt } = row;
+      const isKnown = partial ? !cached : !!this.#sync.segmentOf(room);
+      if (!shown || confirmedAt > began || !isKnown) continue;
+      const ticks = this.#host.receipts.get(room);
+      this.#apply(row, { ...shown, first, large, ticks, acked: shown.head }, "confirmation");
+    }
+  }
+  /** Loads the whole list from a server without `sync`. */
+  async #loadPages({ conn, began, current, finish }: Load, page: wire.ConversationsReply | undefined): Promise<void> {
+    this.#sync.reset();
+    let partial = page?.partial;
     const fetchPage = async (before?: number) => {
       const askedAt = this.#clock;
       const reply = await conn.call("conversations", { before, partial: hasPartialLists(conn.revision) || undefined });
@@ -229,39 +389,16 @@ export class Conversations {
       return current() ? this.#applyPage(reply, askedAt) : 0;
     };
     const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
-    for (const row of this.#rows.values()) row.repliesPushed = false;
-    this.#moved.clear();
-    this.#stale.clear();
-    this.#takeLegacyReads();
-    if (!this.#enabled) return;
-    this.#error = undefined;
-    try {
-      let before = page ? this.#applyPage(page, began) : await fetchPage();
-      while (before) before = await fetchPage(before);
-      // Rooms with new entries move to the top. Reload from there until they are all listed, or no progress is made.
-      for (let last = ""; current() && unlisted() && unlisted() !== last; ) {
-        last = unlisted();
-        do before = await fetchPage(before || undefined);
-        while (before && unlisted());
-        before = 0;
-      }
-    } catch (error) {
-      if (current() && !asError(error).retryable) this.clear(asError(error));
-      this.#changed();
-      return this.#host.retry(conn, asError(error), () => void this.load(conn));
+    let before = page ? this.#applyPage(page, began) : await fetchPage();
+    while (before) before = await fetchPage(before);
+    // Rooms with new entries move to the top. Reload from there until they are all listed, or no progress is made.
+    for (let last = ""; current() && unlisted() && unlisted() !== last; ) {
+      last = unlisted();
+      do before = await fetchPage(before || undefined);
+      while (before && unlisted());
+      before = 0;
     }
-    if (!current()) return;
-    if (partial) {
-      this.#loadedOn = undefined;
-      const reload = () => current() && this.load(conn, undefined, tries + 1);
-      this.#reloadTimer = setTimeout(reload, backoff(tries, REFETCH_MS));
-      return this.#changed();
-    }
-    for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
-    [this.#loaded, this.#loadedOn, this.#early] = [true, conn, undefined];
-    this.#legacyReads = {};
-    this.#changed();
-    this.#refetchStale();
+    if (current()) finish(partial);
   }
   /** Applies a page of the list, and returns the value of `before` for the next one, or 0 after the last. */
   #applyPage({ conversations = [], pinned = [], more }: wire.ConversationsReply, askedAt: number): number {
@@ -303,10 +440,11 @@ export class Conversations {
   push(c: wire.Conversation): void {
     if (!this.#enabled) return this.#host.described(c);
     if (c.gone) this.#remove(c.room);
+    if (c.gone) this.#sync.noteEdit(c.room);
     const row = this.#row(c.room);
     if (c.gone) row.confirmedAt = ++this.#clock; // a page in flight may still list it
     if (c.settings) [row.settings, row.settingsAt] = [c.settings, ++this.#clock];
-    if (c.epoch) this.#apply(row, c, true);
+    if (c.epoch) this.#apply(row, c, "push");
     else if (row.shown) this.#show(row, row.shown);
   }
   /** Applies a reply about a conversation, unless the user has left it since. */
@@ -314,7 +452,8 @@ export class Conversations {
     if (c.epoch && this.get(c.room)) this.#apply(this.#row(c.room), c);
   }
   /** Applies the server's description of a conversation, which may be older than what is shown. */
-  #apply(row: Row, c: wire.Conversation, pushed = false): void {
+  #apply(row: Row, c: wire.Conversation, source: Source = "reply"): void {
+    const pushed = source === "push";
     const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
     const { logs, writes, session } = this.#host;
     const { unread_visible = hasUnreadVisible(session.conn?.revision) ? 0 : unread } = c;
@@ -323,10 +462,12 @@ export class Conversations {
     row.confirmedAt = ++this.#clock;
     if (c.large) logs.unfollow(room); // only occupants receive its entries
     else logs.follow(room, { epoch, offset: shown?.head ?? (this.#early ? (this.#early.get(room) ?? head) : read) });
-    this.#host.described(c);
+    row.large = c.large;
+    this.#host.described(c, source === "confirmation");
     if (head < Math.max(shown?.head ?? 0, row.uncounted ?? 0)) this.#invalidate(room);
     row.uncounted = 0;
     if (shown && head < shown.head) return this.#show(row, shown);
+    const members = c.members ?? row.shown?.members;
     row.first = c.first;
     // The client may know a later read position: its `read` is still queued, or an older server has lost it.
     const known = Math.min(head, row.readRejected ? 0 : Math.max(shown?.read ?? 0, this.#savedRead(room, epoch)));
@@ -339,7 +480,9 @@ export class Conversations {
     if (pushed || unsure) row.repliesPushed = pushed;
     if (unsure) this.#invalidate(room);
     const described = { room, user, epoch, head, at, last, public: c.public, ...replyCounts((unsure && shown) || c) };
-    this.#show(row, { ...described, read: Math.max(read, known), ...counts, ...withDefaults() });
+    const next = { ...described, read: Math.max(read, known), ...counts, ...withDefaults(), ...(members && { members }) };
+    this.#show(row, next, source === "reply" || pushed);
+    if (read < known || unsure) this.#sync.noteEdit(room);
   }
   /** Applies the new lowest readable offset of a room. */
   trim({ room = "", first }: wire.Trimmed): void {
@@ -375,7 +518,7 @@ export class Conversations {
       if (from !== user && !deleted) next.unread_visible++;
       if (from !== user && (mentions.includes(user) || mentions.includes("room"))) next.mentions++;
     }
-    this.#show(row, next);
+    this.#show(row, next, false);
     const unannounced = outdatedBy(entry) && !entry.reload; // after `reload`, the server pushes the conversation
     if (unannounced || next.mentions > Math.max(shown.mentions, MAX_MENTIONS)) this.#invalidate(room);
   }
@@ -411,6 +554,7 @@ export class Conversations {
     if (error?.code === UNKNOWN_TARGET) return this.#enabled; // the list shows that the room has gone
     if (error && conn && this.get(room)) {
       this.#row(room).readRejected = true;
+      this.#sync.noteEdit(room);
       void this.load(conn);
     }
     return false;

@@ -76,7 +76,7 @@ export class DurableQueue extends WriteQueue {
   #replacedIds = new Map<string, string>(); // the server has rejected the key for good, so a retry uses the value
   #posted = new Map<string, [WriteData, wire.SendReply]>(); // recent messages, by ID
   #readAt = new Map<string, number>();
-  #poll: ReturnType<typeof setInterval> | undefined;
+  #stopPolling: (() => void) | undefined;
 
   /** @param shared Whether other tabs may use the same storage. */
   constructor(host: DurableHost, shared: boolean) {
@@ -317,7 +317,7 @@ export class DurableQueue extends WriteQueue {
     this.list.unshift(...legacy.map((data) => ({ ...adopt(data), storage: "new" as const, adopted: false })));
     this.#save();
     for (const { data } of [...this.list]) this.#host.queueChanged(data);
-    if (this.#shared && this.user) this.#poll ??= setInterval(() => this.pump(), POLL_MS);
+    if (this.#shared && this.user) this.#stopPolling ??= this.#host.session.intervals.add(() => this.pump(), POLL_MS);
     this.pump();
   }
   #setOwner(owner: Identity): void {
@@ -348,8 +348,8 @@ export class DurableQueue extends WriteQueue {
     for (const { data } of adopted) this.#host.queueChanged(data);
   }
   override stop(cause: MusterError): void {
-    clearInterval(this.#poll);
-    this.#poll = undefined;
+    this.#stopPolling?.();
+    this.#stopPolling = undefined;
     super.stop(cause);
     // Drop the writes of a different user who never connected, because the queue's owner may connect next.
     const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);

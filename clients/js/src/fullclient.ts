@@ -1,4 +1,5 @@
-import { type CacheHost, type Cached, DeviceCache } from "./cache.js";
+import { type CacheHost, DeviceCache } from "./cache.js";
+import type { Cached } from "./cacheformat.js";
 import { Casts } from "./casts.js";
 import { Chat, type ChatObserver } from "./chat.js";
 import { Client, type Declaration, type Facade } from "./client.js";
@@ -8,12 +9,14 @@ import { MusterError, asError } from "./error.js";
 import type { Host, LobbyChat } from "./host.js";
 import { DEFAULT_APP, type Identity, NOBODY, changeBetween } from "./identity.js";
 import { IdentityStore } from "./identitystore.js";
-import { hasPartialLists, reasonOf } from "./legacy.js";
+import { canSync, hasPartialLists, reasonOf } from "./legacy.js";
+import { Lifecycle } from "./lifecycle.js";
 import { Lobbies } from "./lobbies.js";
 import type { FileWatch } from "./media.js";
 import { loadOccupants } from "./occupants.js";
 import type { MusterOptions, SendOptions } from "./options.js";
 import { Outbox, positionIn } from "./outbox.js";
+import type { AppState } from "./page.js";
 import { ProfileCache, type ProfileHost } from "./profiles.js";
 import { Push } from "./push.js";
 import { Queries } from "./queries.js";
@@ -53,6 +56,8 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   #outbox: Outbox | undefined;
   #lastTickets = new Map<string, number>(); // by pool
   #cache: DeviceCache | undefined;
+  #drafts: string | undefined; // set once the cache is open
+  #lifecycle = new Lifecycle(this);
   #statuses = new Statuses(this);
   #admissions = new WeakMap<Room, Conn | null>(); // the connection on which each room was last entered
   #refusals = new Map<string, MusterError>(); // by room
@@ -150,6 +155,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   queueChanged(write: WriteData): void {
     this.writes.updateJobs();
     this.chat.queueChanged(write);
+    this.#lifecycle.queueChanged();
   }
   lobbyIds(): string[] {
     return this.lobbies.ids();
@@ -235,6 +241,10 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   profileChanged(profile: wire.Profile): void {
     this.emit("profile", profile);
   }
+  nameChanged(user: string, listed: boolean): void {
+    if (!listed) this.chat.conversations.profileChanged(user);
+    this.savedChanged();
+  }
   sendWatch(send: (profiles?: string[]) => Promise<unknown>): Promise<unknown> {
     if (!this.session.restricted) return this.profiles.shareRequest(send);
     // This is the server's answer until the connection ends, because a refresh cannot change `only`.
@@ -276,7 +286,8 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     super.setConnection(connection);
     this.lobbies.checkLists();
     this.threads.connectionChanged(connection.state === "connected");
-    if (connection.state === "idle" || connection.state === "closed") this.#cache?.flush();
+    if (!this.session.begun || this.session.suspended) this.#cache?.flush();
+    this.#lifecycle.check();
   }
 
   // The device's cache.
@@ -284,8 +295,19 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   savedChanged(): void {
     this.#cache?.changed();
   }
+  get restoring(): Promise<unknown> | undefined {
+    return this.#options.conversations ? this.#cache?.loading : undefined;
+  }
+  /** The composers' drafts in the cache, once that has been restored. */
+  get drafts(): string | undefined {
+    return this.#drafts;
+  }
+  set drafts(text: string | undefined) {
+    this.#drafts = text;
+    this.savedChanged();
+  }
   contents(): Cached {
-    return { ...this.chat.contents(), claims: this.#userClaims };
+    return { ...this.chat.contents(), claims: this.#userClaims, drafts: this.#drafts };
   }
   restore(identity: Identity, cached: Cached): boolean {
     if (this.session.begun && !this.writes.user) this.#assume(identity);
@@ -293,6 +315,8 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     this.#userClaims ??= cached.claims;
     if (this.#leaveForToken()) return false;
     this.chat.restore(cached);
+    this.#drafts ??= cached.drafts ?? "";
+    this.#facade.dispatchEvent(new CustomEvent("restored")); // internal, for the stores
     return true;
   }
   appGuessed(identity: Identity): void {
@@ -368,7 +392,8 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
 
   override connect(): Promise<void> {
     const starts = !this.session.begun;
-    const connected = super.connect();
+    const up = super.connect();
+    const connected = this.#options.conversations ? up.then(() => this.chat.conversations.firstRows) : up;
     const named = starts ? this.#named : NOBODY;
     if (!named.user) return connected;
     this.leaveIdentity(this.writes.identity, named);
@@ -376,6 +401,14 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     if (identity.user) this.#cache?.open(identity);
     else this.#assume({ app: named.app || owner.app, user: named.user });
     return connected;
+  }
+  /** See {@link Muster#followLifecycle}. */
+  followLifecycle(appState = this.appState): void {
+    this.#lifecycle.enabled = this.awayWhenHidden = true;
+    this.appState = appState;
+    if (!this.session.begun) return;
+    this.listenAgain();
+    this.visibilityChanged();
   }
   protected override async dial(): Promise<void> {
     try {
@@ -418,7 +451,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     else this.#cache?.remove(this.writes.owner, isSignOut(why));
     this.#ownerToken = "";
     this.#guess = undefined;
-    this.#userClaims = undefined;
+    this.#userClaims = this.#drafts = undefined;
     super.forgetUser(why, cause);
     if (why === "otherTab" || why === "revoked") this.webPush.bye();
     if (isSignOut(why)) this.profiles.prune();
@@ -447,6 +480,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     this.webPush.seen();
     this.#cache?.flush();
     this.reader.check();
+    this.#lifecycle.check();
   }
   discardInvalid(rejection: MusterError): boolean {
     const reason = reasonOf(rejection);
@@ -487,8 +521,9 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     const [fields, apply] = super.declare(conn, plain);
     const conversations = this.#options.conversations || undefined;
     const partial_conversations = (conversations && hasPartialLists(fields.revision)) || undefined;
+    const sync = conversations && canSync(fields.revision) ? this.chat.conversations.declare(conn) : undefined;
     return [
-      { ...fields, conversations, partial_conversations, outbox: this.#outbox?.declare() },
+      { ...fields, conversations, partial_conversations, sync, outbox: this.#outbox?.declare() },
       (part) => {
         apply(part);
         if (part.outbox) this.#outbox?.take(part.outbox, conn);
@@ -503,10 +538,11 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     this.#userClaims = claimsNaming(this.#token, reply.user);
     this.#cache?.open(identity);
     this.chat.blocks.load(conn);
-    this.profiles.connected(conn);
-    void this.chat.conversations.load(conn, reply.conversations);
+    this.profiles.connected(conn, canSync(conn.revision) ? this.chat.conversations.users : []);
+    void this.chat.conversations.load(conn, reply);
     this.chat.logs.resume();
     this.chat.saved.check();
+    this.chat.receipts.resume();
     this.threads.invalidateUnread();
     for (const watch of this.fileWatches) watch.renew();
     for (const what of ["contacts", "scheduled", "notifications"] as const) this.chat.invalidate({ what });

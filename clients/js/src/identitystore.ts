@@ -4,6 +4,8 @@
 //   <name>             the plain key, which releases up to 0.5 used for all apps
 //   owner:<name>       the one app that may use the plain key
 //
+// An item of the cache also has `part<n>:<key>` for each of its parts, and `parts:<key>` with their count.
+//
 // The first app that finds a plain value without an owner adopts it by becoming the owner. That is one write and moves
 // nothing, so a crash cannot lose or duplicate data. The owner is read again after a claim, so two tabs that claim an
 // item together agree on the later one. Only the default app creates plain values, and it claims them first.
@@ -21,6 +23,9 @@ interface Item {
 
 const ownKey = (app: string, name: string) => `app:${app}:${name}`;
 const ownerKey = (name: string) => `owner:${name}`;
+const partKey = (key: string, number: number) => `part${number}:${key}`;
+const countKey = (key: string) => `parts:${key}`;
+const MAX_PARTS = 100_000; // in case the count is damaged
 
 /** @internal Returns the name of a write queue. */
 export const queueName = ({ user }: Identity): string => `writes.${user}`;
@@ -86,12 +91,18 @@ export class IdentityStore implements Store {
   }
 }
 
-/** @internal One identity's item in an asynchronous store. */
+/** @internal One identity's item in an asynchronous store. Saving an empty value removes it. */
 export interface CacheItem {
   load(): Value | Promise<Value>;
-  save(value: string): Promise<void>;
-  /** Removes the value, but not its owner. */
-  remove(): unknown;
+  loadCount(): Promise<number>;
+  loadPart(number: number): Value | Promise<Value>;
+  /** Whether the item can be saved. Without an app, the client has received nothing. */
+  readonly writable: boolean;
+  /** Records the item's owner. Call it before saving anything. */
+  claim(): unknown;
+  save(value: string): unknown;
+  saveCount(count: number): unknown;
+  savePart(number: number, value: string): unknown;
 }
 
 /** @internal Divides the asynchronous store of the `cache` option among identities, and lists each user's apps. */
@@ -112,21 +123,31 @@ export class IdentityCacheStore {
     const key = await this.#locate(identity, name);
     return {
       load: () => key && this.#read(key),
-      remove: () => key && this.#write(key, ""),
-      save: async (value) => {
-        if (!key || !identity.app) return; // without an app, the client has received nothing
-        await Promise.all([key === name && this.#write(ownerKey(name), identity.app), this.#write(key, value)]);
-      },
+      loadCount: async () => (key ? this.#countParts(key) : 0),
+      loadPart: (number) => key && this.#read(partKey(key, number)),
+      writable: !!key && !!identity.app,
+      claim: () => key === name && this.#write(ownerKey(name), identity.app),
+      save: (value) => key && this.#write(key, value),
+      saveCount: (count) => key && this.#write(countKey(key), String(count)),
+      savePart: (number, value) => key && this.#write(partKey(key, number), value),
     };
+  }
+  async #countParts(key: string): Promise<number> {
+    const count = Number(await this.#read(countKey(key)));
+    return Number.isInteger(count) && count > 0 ? Math.min(count, MAX_PARTS) : 0;
   }
   /** Removes the value under the plain key without a read, whichever app owns it. */
   removePlain(name: string): unknown {
     return this.#write(name, "");
   }
-  /** Removes a value and its owner. */
+  /** Removes a value, its parts and its owner. */
   async forget(identity: Identity, name: string): Promise<void> {
     const key = await this.#locate(identity, name);
-    if (key) await this.#write(key, "");
+    if (!key) return;
+    await this.#write(key, "");
+    const length = await this.#countParts(key);
+    await Promise.all(Array.from({ length }, (_, number) => this.#write(partKey(key, number), "")));
+    await this.#write(countKey(key), "");
     if (key === name) await this.#write(ownerKey(name), "");
   }
 

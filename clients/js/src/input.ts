@@ -70,6 +70,12 @@ export class Input {
     this.#reportedAt = 0;
     this.isAway = true;
   }
+  /** Makes the device away at once, unless it is already. */
+  reportAway(): void {
+    const conn = this.#conn();
+    if (conn && (!this.isAway || this.#reportedAt)) conn.send({ activity: { away: true } });
+    this.away();
+  }
   /** Reports the page's visibility if it has changed. */
   visibility(): void {
     const conn = this.#conn();

@@ -1,4 +1,4 @@
-// What the client does differently for servers before revision 3 of the protocol. Add no guess here: a server states
+// What the client does differently for servers before revision 4 of the protocol. Add no guess here: a server states
 // any new fact in a field, or implies it with its revision.
 import type { ErrorDetails } from "./error.js";
 import { messageId } from "./tab.js";
@@ -23,6 +23,8 @@ export const canSearchMembers = (revision: number): boolean => revision >= 2;
 export const acceptsAge = (revision: number): boolean => revision >= 3;
 /** @internal An older server rejects a strict command with `partial`. */
 export const hasPartialLists = (revision = 0): boolean => revision >= 3;
+/** @internal Without `sync`, the client loads the whole list, and reads the logs of its saved windows. */
+export const canSync = (revision = 0): boolean => revision >= 4;
 
 /** @internal Returns the `revision` for `connect`. A 0.5 server rejects a strict `connect` that has the field. */
 export const declaredRevision = (strict?: boolean): number | undefined => (strict ? undefined : REVISION);

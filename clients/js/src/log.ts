@@ -50,6 +50,7 @@ export class Log {
   #reactionsUnsure = false; // the push about one of the user's own reactions may have been missed
   #waiting: (() => void)[] = []; // for the window to load
   #gapEnd = 0; // the window has been reloaded past this offset, so earlier entries are only delivered
+  #described: Position | undefined; // the end of the log, according to its conversation
   #resumed = false; // the application has asked for all entries after a position
   readonly id: string;
   epoch = "";
@@ -183,6 +184,7 @@ export class Log {
   /** Compares the log with the server's, as a conversation describes it. */
   compare({ epoch, head = 0, first }: wire.Conversation): void {
     if (this.cursor === undefined) return;
+    if (epoch) this.#described = { epoch, offset: head };
     if (epoch !== this.epoch || head > this.cursor) this.catchUp();
     if (epoch === this.epoch && head >= this.cursor) this.trim(first);
   }
@@ -190,6 +192,16 @@ export class Log {
   catchUp(): void {
     this.behind = true;
     this.#host.schedule(this);
+  }
+  /** Moves the cursor to the known end of a log that is not shown, instead of fetching entries that nobody needs. */
+  skipToEnd(): void {
+    const { epoch = "", offset = 0 } = this.#described ?? {};
+    const isNewEpoch = epoch > this.epoch;
+    if (isNewEpoch) [this.epoch, this.cursor, this.#head, this.#cursorAt] = [epoch, 0, 0, 0];
+    this.cursor = Math.max(this.cursor ?? 0, this.#head, epoch === this.epoch ? offset : 0);
+    [this.behind, this.reading] = [false, undefined];
+    if (isNewEpoch) this.#host.epochChanged(this);
+    this.#host.skipped(this);
   }
   /** The offset after which the next page must start, or undefined if it must be the latest page. */
   get readAfter(): number | undefined {

@@ -1,6 +1,7 @@
 import type { Conn } from "./conn.js";
 import { MusterError } from "./error.js";
 import { queryOf } from "./filter.js";
+import { canSync } from "./legacy.js";
 import { Log, type LogHost } from "./log.js";
 import type { Position } from "./outbox.js";
 import type { Room } from "./room.js";
@@ -168,13 +169,18 @@ export class Logs {
     for (const log of [...this.#due]) {
       if (log.reading === conn) continue;
       if (log.filter.thread && !this.#host.subscriptions.room(log.id)) continue;
-      if (log.readAfter === undefined || !this.#priority(log).background) this.#fetchOne(conn, log);
+      if (!log.view && canSync(conn.revision) && !this.#host.needsEntries(log.id)) this.#skip(log);
+      else if (log.readAfter === undefined || !this.#priority(log).background) this.#fetchOne(conn, log);
       else waiting.push(log);
     }
     if (this.#batchOn === conn) return;
     waiting.sort((a, b) => Number(!a.view) - Number(!b.view));
     if (waiting.length >= BATCH.min && this.#noBatchesOn !== conn) this.#fetchBatch(conn, waiting.slice(0, BATCH.max));
     else for (const log of waiting) this.#fetchOne(conn, log);
+  }
+  #skip(log: Log): void {
+    this.#due.delete(log);
+    log.skipToEnd();
   }
   /** Marks a log as being read, and returns the function that handles the result. */
   #begin(conn: Conn, log: Log): (page: wire.HistoryReply | undefined, error?: MusterError) => void {

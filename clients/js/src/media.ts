@@ -1,5 +1,6 @@
 import { asError, type MusterError } from "./error.js";
 import type { FileUrl } from "./files.js";
+import type { Intervals } from "./intervals.js";
 
 const CHECK_MS = 30_000; // the client caches URLs until a minute before they expire
 
@@ -35,21 +36,21 @@ export class FileWatch {
   #listener: FileListener;
   #shown: readonly FileUrl[] = [];
   #version = 0; // incremented to ignore the request in flight
-  #timer: ReturnType<typeof setInterval>;
+  #stopChecking: () => void;
   #onError = ({ target }: Event) => {
     if (this.#shown.some(({ url }) => url === (target as HTMLMediaElement).currentSrc)) this.renew();
   };
 
-  constructor(source: UrlSource, listener: FileListener) {
+  constructor(source: UrlSource, listener: FileListener, intervals: Intervals) {
     this.#source = source;
     this.#listener = listener;
-    this.#timer = setInterval(() => this.renew(), CHECK_MS);
+    this.#stopChecking = intervals.add(() => this.renew(), CHECK_MS);
     globalThis.document?.addEventListener("error", this.#onError, true); // these events don't bubble
     this.renew();
   }
   stop(): void {
     this.#version++;
-    clearInterval(this.#timer);
+    this.#stopChecking();
     globalThis.document?.removeEventListener("error", this.#onError, true);
   }
 

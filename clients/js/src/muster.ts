@@ -13,6 +13,7 @@ import { notEntered } from "./log.js";
 import { type FileListener, FileWatch } from "./media.js";
 import type { CreateOptions, MusterOptions, PublishOptions, ReportOptions, SendOptions } from "./options.js";
 import type { CastOptions, StreamOptions } from "./options.js";
+import type { AppState } from "./page.js";
 import { PresenceClient } from "./presence.js";
 import type { ProfileListener } from "./profiles.js";
 import type { Push } from "./push.js";
@@ -90,6 +91,14 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   browserStore(area: "localStorage" | "sessionStorage"): IdentityStore {
     return this.#client.browserStore(area);
   }
+  /** @internal The composers' drafts in the device's cache. It is undefined until that has been restored. */
+  get cachedDrafts(): string | undefined {
+    return this.#client.drafts;
+  }
+  /** @internal */
+  set cachedDrafts(text: string | undefined) {
+    this.#client.drafts = text;
+  }
   /** Web Push notifications in this browser. Requires the `push` option. */
   get push(): Push {
     return this.#client.webPush;
@@ -110,6 +119,15 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
     if (state) return state;
     const message = `the client does not keep the view ${view} ${room}`.trim();
     return { status: "failed", error: new MusterError({ name: "NOT_ENTERED", message }) };
+  }
+
+  /**
+   * Ties the client to the life cycle of a mobile app. Pass React Native's `AppState`; by default it follows the page's
+   * visibility. In the background, the client shows the device as away, finishes its changes and disconnects, so that
+   * push notifications start. It connects again in the foreground, and briefly for a call in the background.
+   */
+  followLifecycle(appState?: AppState): void {
+    this.#client.followLifecycle(appState);
   }
 
   /** Reports user input. You can call it for every input event, because the client throttles its reports. */
@@ -201,7 +219,8 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   watchFileUrls(message: Pick<Message, "room" | "offset">, listener: FileListener): () => void {
     const { fileWatches } = this.#client;
     const { room, offset } = message;
-    const watch = new FileWatch(() => (this.connected ? this.fileUrls({ room, offset }) : undefined), listener);
+    const source = () => (this.connected ? this.fileUrls({ room, offset }) : undefined);
+    const watch = new FileWatch(source, listener, this.#client.session.intervals);
     fileWatches.add(watch);
     return () => void (fileWatches.delete(watch) && watch.stop());
   }
@@ -357,6 +376,13 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
    */
   get conversations(): readonly Conversation[] {
     return this.#client.chat.conversations.list;
+  }
+  /**
+   * The number of unread messages in the conversations that are neither muted nor hidden. It is complete with the first
+   * page of the list, and changes with the `conversations` event.
+   */
+  get unreadTotal(): number {
+    return this.#client.chat.conversations.unread;
   }
   /**
    * Marks a room as read on all devices, entirely or up to an offset, and clears a {@link Muster#mark}. The client

@@ -51,6 +51,8 @@ export interface MusterOptions {
   push?: PushOptions;
   /** React Native's `AppState`, which tells the client when the app is in the background. */
   appState?: AppState;
+  /** Shows the device as away as soon as the page is hidden, instead of after some minutes without input. */
+  awayWhenHidden?: boolean;
   /**
    * Where the client saves its device ID, its session, and each user's unsent messages and other queued changes.
    *
@@ -61,7 +63,7 @@ export interface MusterOptions {
    * If the storage fails, the client falls back to memory and emits one `error` event.
    */
   storage?: Store;
-  /** Keeps conversations and recent messages on the device, so that the application opens at once and offline. */
+  /** Keeps conversations, names, recent messages and drafts on the device, so that the application opens offline. */
   cache?: CacheOptions;
   /** How long an upload may make no progress before the client tries again, in milliseconds. Default: 60,000. */
   uploadStallMs?: number;

@@ -1,3 +1,5 @@
+import type { Intervals } from "./intervals.js";
+
 const INPUT = ["pointerdown", "pointermove", "keydown", "wheel", "touchstart"];
 const TICK_MS = 5_000;
 
@@ -25,7 +27,7 @@ export interface AppState {
 export const hidden = (app?: AppState): boolean =>
   app ? app.currentState === "background" : globalThis.document?.visibilityState === "hidden";
 
-export function listen(reader: Reader, signal: AbortSignal, app?: AppState): void {
+export function listen(reader: Reader, signal: AbortSignal, intervals: Intervals, app?: AppState): void {
   const on = <E extends Event>(target: EventTarget | undefined, type: string, f: (event: E) => void) =>
     target?.addEventListener?.(type, f as (event: Event) => void, { signal, passive: true, capture: true });
   const { input } = reader;
@@ -55,16 +57,16 @@ export function listen(reader: Reader, signal: AbortSignal, app?: AppState): voi
   on(globalThis, "storage", reader.storage);
   on(globalThis, "pagehide", (e: PageTransitionEvent) => reader.hide(e.persisted));
   on(globalThis, "pageshow", (e: PageTransitionEvent) => (e.persisted ? reader.back() : reader.change()));
-  if (globalThis.document) watchClock(() => reader.change(), signal);
+  if (globalThis.document) watchClock(() => reader.change(), signal, intervals);
 }
 
 /** Calls `slept` when the clock has advanced much further than the timers, which means that the machine slept. */
-function watchClock(slept: () => void, signal: AbortSignal): void {
+function watchClock(slept: () => void, signal: AbortSignal, intervals: Intervals): void {
   let last = Date.now();
-  const timer = setInterval(() => {
+  const stop = intervals.add(() => {
     const now = Date.now();
     if (now - last > 2 * TICK_MS && !hidden()) slept(); // timers are always late in hidden tabs
     last = now;
   }, TICK_MS);
-  signal.addEventListener("abort", () => clearInterval(timer), { once: true });
+  signal.addEventListener("abort", stop, { once: true });
 }

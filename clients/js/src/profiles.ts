@@ -20,6 +20,8 @@ export type ProfileListener = (profile: wire.Profile | undefined) => void;
 export interface ProfileHost {
   readonly session: Session;
   profileChanged(profile: wire.Profile): void;
+  /** The result of {@link ProfileCache#peek} has changed. `listed` is set if a sync of the list was the cause. */
+  nameChanged(user: string, listed: boolean): void;
   error(error: unknown): void;
 }
 
@@ -28,6 +30,8 @@ interface Watches {
   conn: Conn;
   /** The users whom the server may be watching. */
   watched: Set<string>;
+  /** The users whom the server watches because the conversation list names them. */
+  listed: Set<string>;
   /** The users to request. */
   due: Set<string>;
   busy: boolean;
@@ -38,11 +42,13 @@ interface Watches {
 /**
  * @internal
  * The profiles that the application has asked for. The server watches all cached users, so the cache has the server's
- * size limit and evicts the least recently used. One request is in flight at a time.
+ * size limit and evicts the least recently used. One request is in flight at a time. The profiles that come with a sync
+ * or from the device are kept apart until the application asks for them.
  */
 export class ProfileCache {
   #host: ProfileHost;
   #cache = new Map<string, wire.Profile | undefined>(); // least recently used first
+  #supplied = new Map<string, wire.Profile>();
   #listeners = new Map<string, Set<{ notify: ProfileListener }>>();
   #watches: Watches | undefined; // unset while the token does not allow `profiles`
 
@@ -53,13 +59,51 @@ export class ProfileCache {
   /** Returns a cached profile, and requests it if the user is new. */
   get(user: string | undefined): wire.Profile | undefined {
     if (!user) return undefined;
-    const profile = this.#cache.get(user);
+    const profile = this.peek(user);
     const known = this.#cache.delete(user);
     if (!known && this.#cache.size >= MAX_WATCHED) this.#evictOne();
     this.#cache.set(user, profile);
-    if (!known) this.#watches?.due.add(user);
-    if (!known) this.#schedule();
+    if (!known) this.#requestUnlisted([user]);
     return profile;
+  }
+  /** Returns a profile if the client has it. */
+  peek(user: string): wire.Profile | undefined {
+    return this.#cache.get(user) ?? this.#supplied.get(user);
+  }
+  #requestUnlisted(users: Iterable<string>): void {
+    const watches = this.#watches;
+    for (const user of users) {
+      const isWatched = watches?.listed.has(user) && this.peek(user);
+      if (!isWatched) watches?.due.add(user);
+    }
+    this.#schedule();
+  }
+  /** Takes profiles that the application may not have asked for. With `listed`, the server is watching them. */
+  supply(profiles: wire.Profile[], listed = false): void {
+    for (const profile of profiles) {
+      if (listed) this.#watches?.listed.add(profile.user);
+      if (listed) this.#watches?.due.delete(profile.user);
+      this.#set(profile.user, profile, listed);
+      this.#supplied.set(profile.user, Object.freeze(profile));
+    }
+  }
+  /** Takes the profiles that were saved on the device, unless newer ones have arrived. */
+  restore(profiles: wire.Profile[]): void {
+    for (const profile of profiles) {
+      if (this.peek(profile.user)) continue;
+      this.#set(profile.user, profile, true);
+      this.#supplied.set(profile.user, Object.freeze(profile));
+    }
+  }
+  /** Sets whom the server watches for the list, and forgets the supplied profiles of all but them and `authors`. */
+  setListed(users: string[], authors: string[]): void {
+    const [watches, listed] = [this.#watches, new Set(users)];
+    const needed = new Set([...users, ...authors]);
+    for (const user of this.#supplied.keys()) if (!needed.has(user)) this.#supplied.delete(user);
+    if (!watches) return;
+    const dropped = [...watches.listed].filter((user) => !listed.has(user) && !watches.watched.has(user));
+    watches.listed = listed;
+    this.#requestUnlisted(dropped.filter((user) => this.#cache.has(user)));
   }
   #evictOne(): void {
     for (const user of this.#cache.keys()) {
@@ -78,8 +122,12 @@ export class ProfileCache {
     if (profile) notify(profile);
     return () => void (listeners.delete(listener) && !listeners.size && this.#listeners.delete(user));
   }
-  #set(user: string, profile: wire.Profile | undefined): void {
-    if (!this.#cache.has(user) || JSON.stringify(this.#cache.get(user)) === JSON.stringify(profile)) return;
+  #set(user: string, profile: wire.Profile | undefined, listed = false): void {
+    const before = this.peek(user);
+    if (JSON.stringify(before) === JSON.stringify(profile)) return;
+    if (profile && this.#supplied.has(user)) this.#supplied.set(user, Object.freeze(profile));
+    if (profile) this.#host.nameChanged(user, listed || !before);
+    if (!this.#cache.has(user)) return;
     this.#cache.set(user, profile && Object.freeze(profile));
     for (const { notify } of [...(this.#listeners.get(user) ?? [])]) {
       try {
@@ -91,11 +139,11 @@ export class ProfileCache {
     if (profile) this.#host.profileChanged(profile);
   }
 
-  /** Requests all cached users on a new connection. */
-  connected(conn: Conn): void {
+  /** Requests all cached users on a new connection, except those whom its sync of the list will probably watch. */
+  connected(conn: Conn, listed: string[] = []): void {
     const shares = canWatchProfiles(conn.revision);
-    this.#watches = { conn, watched: new Set(), due: new Set(this.#cache.keys()), busy: false, shares };
-    this.#schedule();
+    this.#watches = { conn, watched: new Set(), listed: new Set(listed), due: new Set(), busy: false, shares };
+    this.#requestUnlisted(this.#cache.keys());
   }
   refreshed(conn: Conn, allowed: boolean): void {
     if (!allowed) this.discard();
@@ -104,6 +152,7 @@ export class ProfileCache {
   /** Discards the profiles. Their users are requested again on the next connection. */
   discard(): void {
     this.#watches = undefined;
+    this.#supplied.clear();
     for (const user of [...this.#cache.keys()]) this.#set(user, undefined);
   }
   /** Forgets the users who have no listener. */

@@ -107,11 +107,11 @@ export class AutoReader {
       // The screen shows a change only later. Waiting for the next poll would flash the unread count.
       if (upTo) afterRender ??= setTimeout(() => ((afterRender = undefined), check()));
     };
-    const timer = (when || upTo) && setInterval(check, POLL_MS);
+    const stopPolling = (when || upTo) && this.#client.session.intervals.add(check, POLL_MS);
     this.#checks.add(changed);
     changed();
     return () => {
-      clearInterval(timer);
+      stopPolling?.();
       clearTimeout(afterRender);
       this.#checks.delete(changed);
     };

@@ -16,13 +16,16 @@ export interface Ticks {
 export class Receipts {
   #conn: () => Conn | null;
   #changed: (room: string, ticks: Ticks) => void;
+  #awaited: (room: string) => boolean;
   // `epoch` is unset if the room is only known from a push.
   #rooms = new Map<string, { epoch?: string; ticks: Ticks }>();
   #owed = new Map<string, number>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(conn: () => Conn | null, changed: (room: string, ticks: Ticks) => void) {
+  /** @param awaited Returns whether a room's messages have yet to reach the device. Its acknowledgement then waits. */
+  constructor(conn: () => Conn | null, changed: (room: string, ticks: Ticks) => void, awaited: (room: string) => boolean) {
     this.#conn = conn;
+    this.#awaited = awaited;
     this.#changed = changed;
   }
 
@@ -54,11 +57,16 @@ export class Receipts {
   markReceived(room: string, offset: number): void {
     if (!this.#rooms.has(room)) return;
     this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
-    this.#timer ??= setTimeout(() => this.#ack(), 0);
+    this.resume();
+  }
+  /** Sends the acknowledgements that no longer wait. */
+  resume(): void {
+    if (this.#owed.size) this.#timer ??= setTimeout(() => this.#ack(), 0);
   }
   #ack(): void {
     const conn = this.#conn();
-    const rooms = [...this.#owed].slice(0, ACK_ROOMS).map(([room, offset]) => ({ room, offset }));
+    const ready = [...this.#owed].filter(([room]) => !this.#awaited(room));
+    const rooms = ready.slice(0, ACK_ROOMS).map(([room, offset]) => ({ room, offset }));
     this.#timer = conn && rooms.length ? setTimeout(() => this.#ack(), ACK_MS) : undefined;
     if (!conn || !rooms.length) return;
     for (const { room } of rooms) this.#owed.delete(room);

@@ -3,6 +3,7 @@ import type { Answer, Listener, Method, Params, Socket } from "./conn.js";
 import { MusterError, asError, fault, setback } from "./error.js";
 import { DEFAULT_APP, type Identity } from "./identity.js";
 import { importWs } from "./importws.js";
+import { Intervals } from "./intervals.js";
 import { Pace } from "./pace.js";
 import { backoff, verdict } from "./retry.js";
 import { Patience } from "./stall.js";
@@ -45,6 +46,8 @@ export interface Owner extends Pick<Listener, "answered"> {
    * `plain`, it omits all users and rooms.
    */
   declare(conn: Conn, plain: boolean): [Omit<wire.Connect, "token">, (part: wire.ConnectReply) => void];
+  /** While it is set, `connect` waits for data that it should declare. */
+  readonly restoring?: Promise<unknown> | undefined;
   welcome(conn: Conn, reply: wire.ConnectReply, identity: Identity): void;
   push(conn: Conn, push: wire.Push): void;
   pong(conn: Conn): wire.Command;
@@ -94,6 +97,9 @@ export class Session {
   #waiting: { resolve(): void; reject(error: Error): void }[] = []; // callers that wait for a connection
   #clock: { server_at: number; at: number } | null = null; // the server's time, and performance.now() at that moment
   readonly pace = new Pace();
+  readonly intervals = new Intervals();
+  /** Whether the client stays disconnected until it has something to do. */
+  suspended = false;
   /** The established connection, or null while disconnected. */
   conn: Conn | null = null;
   connection: Connection = { state: "idle" };
@@ -130,6 +136,8 @@ export class Session {
 
   async dial(spare = false): Promise<void> {
     if (!spare) clearTimeout(this.#timer);
+    if (this.suspended) this.#token.dropIfDue();
+    this.#setSuspended(false);
     this.#dropSpare();
     if (this.#next || this.connection.state === "closed") return;
     this.#spare = spare;
@@ -167,6 +175,25 @@ export class Session {
       this.#retry(0, String(asError(error).message), 0);
     }
   }
+  /** Disconnects without ending the session, and stops all timers. A call, `wake` or `check` connects again. */
+  suspend(): void {
+    this.drop();
+    this.#setSuspended(true);
+    this.setConnection({ state: "waiting", reason: "the app is in the background" });
+  }
+  wake(): void {
+    if (!this.suspended) return;
+    this.#tries = 0;
+    void this.dial();
+  }
+  #setSuspended(suspended: boolean): void {
+    this.suspended = suspended;
+    this.intervals.setPaused(suspended);
+  }
+  /** Whether a call waits for a connection or a reply. */
+  get busy(): boolean {
+    return this.#waiting.length > 0 || !!this.conn?.busy;
+  }
   /** Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node. */
   #openSpare(stalled: Conn): void {
     if (this.#next instanceof Conn && this.#next.opening) {
@@ -199,6 +226,9 @@ export class Session {
 
   /** Sends `connect`, which declares the session's whole desired state in one frame. */
   async #open(conn: Conn, token: string, transport: Transport): Promise<void> {
+    const { restoring } = this.#owner;
+    if (restoring) await restoring;
+    if (restoring && conn !== this.#next) return;
     if (this.conn?.stalled) {
       this.#spare = false;
       this.conn.abandoned = true;
@@ -372,6 +402,7 @@ export class Session {
   /** Closes the sockets and stops the timers, without changing the connection state. */
   drop(code?: number): void {
     clearTimeout(this.#timer);
+    this.#setSuspended(false);
     this.#token.drop();
     this.#transports?.drop();
     this.#next?.discard(code);
@@ -401,6 +432,7 @@ export class Session {
       };
       if (limit) timer = setTimeout(late, ANSWER_MS);
       this.#waiting.push(waiter);
+      this.wake();
     });
   }
   async call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {

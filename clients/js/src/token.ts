@@ -54,6 +54,7 @@ export class Token {
   #source: TokenSource;
   #timer?: ReturnType<typeof setTimeout>;
   #drops = 0;
+  #dueAt = Infinity; // when the current token should be replaced
 
   constructor(source: TokenSource) {
     this.#source = source;
@@ -87,9 +88,11 @@ export class Token {
     failed: (error: unknown) => void,
   ): void {
     clearTimeout(this.#timer);
+    this.#dueAt = Infinity;
     if (left === undefined || !this.refreshable) return;
     const wait = Math.min(2 ** 31 - 1, Math.max(1_000, left - Math.min(60_000, left / 2)));
     const drops = this.#drops;
+    this.#dueAt = Date.now() + wait;
     this.#timer = setTimeout(async () => {
       try {
         const token = await this.fetch();
@@ -102,6 +105,10 @@ export class Token {
         if (drops === this.#drops && left - wait > 2_000) this.renewIn(left - wait, use, failed);
       }
     }, wait);
+  }
+  /** Forgets a token whose refresh was missed, which saves a rejected connection. */
+  dropIfDue(): void {
+    if (Date.now() >= this.#dueAt) this.current = null;
   }
   /** Cancels the scheduled refresh, because the connection is closed. */
   drop(): void {

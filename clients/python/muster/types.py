@@ -527,6 +527,11 @@ class Conversation(TypedDict):
     """
     The last message, without its body.
     """
+    members: NotRequired[int]
+    """
+    The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the
+    previous value if it is absent.
+    """
     mentions: NotRequired[int]
     """
     The number of unread messages that mention the user.
@@ -546,6 +551,11 @@ class Conversation(TypedDict):
     room: str
     """
     The room ID.
+    """
+    segment: NotRequired[str]
+    """
+    Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for
+    `reset_segments`.
     """
     settings: NotRequired[ConversationSettings]
     """

@@ -1475,6 +1475,11 @@ export interface Conversation {
   large?: boolean;
   /** The last message, without its body. */
   last?: RoomMessage;
+  /**
+   * The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the
+   * previous value if it is absent.
+   */
+  members?: number;
   /** The number of unread messages that mention the user. */
   mentions?: number;
   /** The `public` part of the room's document. By convention, its `title` field names the room. */
@@ -1485,6 +1490,11 @@ export interface Conversation {
   reply_mentions?: number;
   /** The room ID. */
   room: string;
+  /**
+   * Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for
+   * `reset_segments`.
+   */
+  segment?: string;
   /** The user's own settings for this conversation. */
   settings?: ConversationSettings;
   /** How far the other members have received and read the room. Present if the room has receipts. */

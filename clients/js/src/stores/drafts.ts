@@ -12,21 +12,22 @@ interface SavedDraft extends Partial<Draft> {
 
 /**
  * The composers of one client. Their texts are kept in `sessionStorage`, like the client's unsent messages by default.
+ * The device's cache, if there is one, has a copy for the next start.
  * They belong to one identity, and are deleted when its user signs out or another user of the app replaces them.
  */
 class Drafts {
   #muster: Muster;
   #composers = new Map<string, ComposerStore>();
-  #user = ""; // set once the server has confirmed the identity
+  #user = ""; // set once the server has confirmed the identity, or its cache has been restored
   #store: IdentityStore | undefined;
   #saved: Record<string, SavedDraft | undefined> = {};
 
   constructor(muster: Muster) {
     this.#muster = muster;
-    muster.addEventListener("state", () => this.#loadIfConnected());
+    for (const type of ["state", "restored"]) muster.addEventListener(type, () => this.#load());
     listen(muster, ["departure"], (why: Departure) => this.#leave(why));
     for (const type of ["conversations", "messages"]) muster.addEventListener(type, () => this.#followEpochs());
-    this.#loadIfConnected();
+    this.#load();
   }
   composer(place: Place, thread?: number): ComposerStore {
     const key = JSON.stringify([place, thread]);
@@ -74,14 +75,16 @@ class Drafts {
     this.#saved = {};
     for (const composer of this.#composers.values()) composer.reset(undefined);
   }
-  #loadIfConnected(): void {
-    const { connection, user } = this.#muster;
-    if (connection.state !== "connected" || user === this.#user) return;
+  #load(): void {
+    const { connection, user, cachedDrafts } = this.#muster;
+    const connected = connection.state === "connected";
+    if (!connected && cachedDrafts === undefined) return;
     // The stand-in for a client in an application's tests has neither departures nor a storage.
-    if (this.#user) this.#leave("otherUser");
+    if (this.#user && user !== this.#user) this.#leave("otherUser");
+    this.#store = this.#muster.browserStore?.("sessionStorage"); // the app may have been unknown before
+    if (user === this.#user) return;
     this.#user = user;
-    this.#store = this.#muster.browserStore?.("sessionStorage");
-    this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)));
+    this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)) ?? (cachedDrafts || undefined));
     for (const [key, composer] of this.#composers) {
       if (this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
       else this.#save(key, composer); // what was typed before the user was known
@@ -94,7 +97,9 @@ class Drafts {
     const [place, thread] = JSON.parse(key);
     const epoch = thread ? (this.#saved[key]?.epoch ?? this.#muster.epochOf(place)) : undefined;
     this.#saved[key] = hasContent ? { ...saved, epoch } : undefined;
-    this.#store?.keep(nameOf(this.#user), JSON.stringify(this.#saved));
+    const text = JSON.stringify(this.#saved);
+    this.#store?.keep(nameOf(this.#user), text);
+    if (this.#user) this.#muster.cachedDrafts = text === "{}" ? "" : text;
   }
 }
 

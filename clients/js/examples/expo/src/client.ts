@@ -17,12 +17,11 @@ export async function fetchToken(user: string): Promise<string> {
 }
 
 export function createClient(user: string): Muster {
-  return new Muster({
+  const muster = new Muster({
     url: `${SERVER.replace(/^http/, "ws")}/v1/ws`,
     token: () => fetchToken(user),
     conversations: true,
     deviceClass: "mobile",
-    appState: AppState,
     // The device ID and unsent messages need a synchronous store.
     storage: {
       getItem: (key) => Storage.getItemSync(key),
@@ -32,4 +31,7 @@ export function createClient(user: string): Muster {
     // The cache is larger, and its store can be asynchronous. It lets the app start offline.
     cache: { store: Storage, user },
   });
+  // In the background, the user becomes away at once, and push notifications take over.
+  muster.followLifecycle(AppState);
+  return muster;
 }

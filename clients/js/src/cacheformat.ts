@@ -1,0 +1,119 @@
+// How the device's cache is stored: an index, and one part for each room. Later releases read it, so change `FORMAT`
+// along with its fields. Format 1, up to release 0.5, had everything in the index.
+import type { SavedConversation } from "./conversations.js";
+import type { SyncState } from "./listsync.js";
+import type { SavedWindow } from "./window.js";
+import type * as wire from "./wire.js";
+
+const FORMAT = 2;
+const DRAFTS = "drafts"; // the name of a part; a persistent room's ID has a colon
+
+/** @internal What is kept for one identity. */
+export interface Cached {
+  conversations?: readonly SavedConversation[] | undefined;
+  /** It is absent if the conversations may not be exactly those that it describes. */
+  sync?: SyncState | undefined;
+  blocked?: string[] | undefined;
+  /** The claims that named the user in their last token. */
+  claims?: string[] | undefined;
+  /** Least recently used first. */
+  windows: [room: string, window: SavedWindow][];
+  /** The rooms among `windows` that the user has not opened. */
+  unopened: string[];
+  profiles: wire.Profile[];
+  drafts?: string | undefined;
+}
+
+interface Index extends Pick<Cached, "sync" | "blocked" | "claims"> {
+  format: number;
+  hasList: boolean;
+  /** The rooms of the windows that the user has opened, least recently used first. */
+  opened: string[];
+}
+
+interface Part extends Pick<Cached, "drafts"> {
+  name: string;
+  conversation?: SavedConversation | undefined;
+  /** Its messages have no `room`. */
+  window?: SavedWindow | undefined;
+  profiles?: wire.Profile[];
+}
+
+/** @internal Returns the users whose profiles are kept with a room. */
+export function usersOf(conversation: SavedConversation | undefined, window: SavedWindow | undefined): string[] {
+  const users = [conversation?.user, conversation?.last?.from, ...(window?.messages ?? []).map(({ from }) => from)];
+  return [...new Set(users)].filter((user) => user !== undefined);
+}
+
+/** Removes what the client adds to a message, or can add again. */
+const compact = ({ room, key, state, ...entry }: wire.RoomMessage & { key?: string; state?: string }) =>
+  entry as wire.RoomMessage;
+
+/** @internal Returns the index, and the text of each part by name. */
+export function split(cached: Cached): [index: object, parts: Map<string, string>] {
+  const { conversations, windows, unopened, drafts, sync, blocked, claims } = cached;
+  const profiles = new Map(cached.profiles.map((profile) => [profile.user, profile]));
+  const parts = new Map<string, Part>(conversations?.map((c) => [c.room, { name: c.room, conversation: c }]));
+  for (const [name, window] of windows) {
+    parts.set(name, { name, ...parts.get(name), window: { ...window, messages: window.messages.map(compact) } });
+  }
+  for (const part of parts.values()) {
+    part.profiles = usersOf(part.conversation, part.window).flatMap((user) => profiles.get(user) ?? []);
+  }
+  if (drafts) parts.set(DRAFTS, { name: DRAFTS, drafts });
+  const opened = windows.map(([room]) => room).filter((room) => !unopened.includes(room));
+  const index: Index = { format: FORMAT, hasList: !!conversations, opened, sync, blocked, claims };
+  return [index, new Map([...parts].map(([name, part]) => [name, JSON.stringify(part)]))];
+}
+
+/** @internal Returns the name of a stored part, or undefined if it is damaged. */
+export function nameOfPart(text: string): string | undefined {
+  try {
+    return JSON.parse(/^\{"name":("(?:[^"\\]|\\.)*")/.exec(text)?.[1] ?? "");
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * @internal The reverse of {@link split}. It returns undefined for data that it can't read.
+ * @param isWhole Whether the parts are exactly those that the index was written with.
+ */
+export function join(indexText: string, partTexts: string[], isWhole: boolean): Cached | undefined {
+  try {
+    const index = JSON.parse(indexText);
+    if (index.format !== 1 && index.format !== FORMAT) return undefined;
+    const { blocked, claims = [], conversations, windows } = index;
+    const contents =
+      index.format === 1
+        ? { conversations, windows, unopened: [], profiles: [] }
+        : joinParts(
+            index,
+            partTexts.map((text) => JSON.parse(text)),
+          );
+    const sync = isWhole && index.sync ? { token: index.sync.token, refresh: [...index.sync.refresh] } : undefined;
+    return isValid(contents) ? { ...contents, sync, blocked: blocked && [...blocked], claims: [...claims] } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function joinParts({ hasList, opened }: Index, parts: Part[]): Cached {
+  const windows: Cached["windows"] = [];
+  for (const { name: room, window } of parts) {
+    if (window) windows.push([room, { ...window, messages: window.messages.map((m) => ({ ...m, room })) }]);
+  }
+  return {
+    conversations: hasList ? parts.flatMap(({ conversation }) => conversation ?? []) : undefined,
+    windows: windows.sort(([a], [b]) => opened.indexOf(a) - opened.indexOf(b)),
+    unopened: windows.map(([room]) => room).filter((room) => !opened.includes(room)),
+    profiles: parts.flatMap(({ profiles = [] }) => profiles),
+    drafts: parts.find(({ name }) => name === DRAFTS)?.drafts,
+  };
+}
+
+function isValid({ conversations = [], windows, profiles }: Cached): boolean {
+  const isEntry = (m: wire.RoomMessage) => m.offset > 0 && typeof m.room === "string";
+  const isWindow = ([room, w]: Cached["windows"][number]) => room && w.epoch && w.messages.every(isEntry);
+  return windows.every(isWindow) && conversations.every((c) => c.room && c.epoch) && profiles.every((p) => p.user);
+}
