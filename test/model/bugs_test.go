@@ -65,6 +65,8 @@ func TestInjectedBugs(t *testing.T) {
 		{"whispers have no limit", `xxxxxxxx+`, `x`, floodOfWhispers, "reach/bounded"},
 		{"whispers stay on", `"private_messages":false`, ``, whispersTurnedOff, "reach/turned-off"},
 		{"an override becomes a mark", "\u202e", "\u200f", disguisedText, "text/name"},
+		{"a room never goes", `"reset_segments":\[.*?\],`, ``, changesBehindToken, "sync/list"},
+		{"old messages never change", `"from":\d+,"limit"`, `"from":999,"limit"`, changesBehindToken, "sync/messages"},
 		{"a write ignores its app", `-twin$`, ``, twoApps, "apps/content-entered"},
 		{"a read ignores its app", `-twin$`, ``, twoApps, "apps/content-left"},
 	} {
@@ -74,10 +76,11 @@ func TestInjectedBugs(t *testing.T) {
 				r.rewrite = func(text string) string { return pattern.ReplaceAllLiteralString(text, bug.replacement) }
 				r.stopAt = func(check string) bool { return check == bug.check }
 				r.patience = 0
-				if strings.HasPrefix(bug.check, "delivery/") { // without it, they would fail even without a bug
+				if rule, _, _ := strings.Cut(bug.check, "/"); rule == "delivery" || rule == "sync" {
+					// Without it, they would fail even without a bug.
 					r.patience = 3 * time.Second
 				}
-				if bug.check == "delivery/badge" { // no request can make two of the server's counts differ
+				if bug.check == "delivery/badge" || bug.check == "sync/list" { // no request can cause these
 					r.misreport = r.rewrite
 				}
 			})

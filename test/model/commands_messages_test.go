@@ -39,6 +39,13 @@ func init() {
 			}
 			return object{"rooms": rooms[max(0, len(rooms)-10):]}
 		}, nil},
+		"sync": {1, func(t *turn) object {
+			var rooms []object
+			for _, m := range filter(t.rooms, isCreated) {
+				rooms = append(rooms, object{"room": m.id, "limit": 100})
+			}
+			return object{"conversations": t.chance(50), "rooms": rooms[max(0, len(rooms)-10):]}
+		}, nil},
 		"search": {3, func(t *turn) object { // every marker matches
 			args := pick(t.run, object{"query": markerPrefix}, object{"query": markerPrefix}, object{"min_at": 1},
 				object{"sender": t.other().id}, object{"mentions": t.other().id}, object{"has_files": true})

@@ -68,6 +68,7 @@ var pipelineCases = []pipelineCase{
 	{"cast", `$team,"body":1`, "", true},
 	{"history", `$team`, "", false},
 	{"histories", `"rooms":[{$team}]`, "", false},
+	{"sync", `"conversations":true,"rooms":[{$team}]`, "", false},
 	{"search", `$team,"query":"hello"`, "", false},
 	{"read", `$team,"offset":2`, "", false},
 	{"receipts", `$team,"offset":2`, "", false},

@@ -172,7 +172,9 @@ func (s *step) roomBefore() *roomView {
 	return &roomView{}
 }
 
-var rules = []func(*run, *step){checkQuotas, checkAccess, checkBlocks, checkErasure, checkTruth, checkMessages}
+var rules = []func(*run, *step){
+	checkQuotas, checkAccess, checkBlocks, checkErasure, checkTruth, checkMessages, checkSync,
+}
 
 func clientID() string { return uuid.Must(uuid.NewV7()).String() }
 

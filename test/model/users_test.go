@@ -84,7 +84,8 @@ type user struct {
 
 	erased, messagesErased bool
 
-	conversations []object // from the latest observation
+	conversations []object     // from the latest observation
+	copies        []deviceCopy // see checkSync
 }
 
 const sessionDevice = "main"

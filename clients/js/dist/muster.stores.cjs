@@ -875,18 +875,18 @@ var Drafts = class {
 	#leave(why) {
 		if (why !== "otherApp") this.#store?.forget(nameOf(this.#user));
 		this.#user = "";
-		this.#store = void 0;
+		this.#store = this.#muster.cachedDrafts = void 0;
 		this.#saved = {};
 		for (const composer of this.#composers.values()) composer.reset(void 0);
 	}
 	#load() {
-		const { connection, user, cachedDrafts } = this.#muster;
-		if (!(connection.state === "connected") && cachedDrafts === void 0) return;
-		if (this.#user && user !== this.#user) this.#leave("otherUser");
-		this.#store = this.#muster.browserStore?.("sessionStorage");
-		if (user === this.#user) return;
+		const { connection, user, identity } = this.#muster;
+		const isRestored = this.#muster.cachedDrafts !== void 0 && !!identity?.app;
+		if (connection.state !== "connected" && !isRestored || user === this.#user) return;
+		if (this.#user) this.#leave("otherUser");
 		this.#user = user;
-		this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)) ?? (cachedDrafts || void 0));
+		this.#store = this.#muster.browserStore?.("sessionStorage");
+		this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)) ?? this.#muster.cachedDrafts);
 		for (const [key, composer] of this.#composers) if (this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
 		else this.#save(key, composer);
 		this.#followEpochs();

@@ -282,6 +282,10 @@ var commands = map[string]func(*Account) object{
 		rooms := slices.Repeat([]object{{"room": a.archive, "after": 1}}, wire.MaxHistories)
 		return object{"rooms": rooms, "limit": 100}
 	},
+	"sync": func(a *Account) object {
+		rooms := slices.Repeat([]object{{"room": a.archive, "limit": 0}}, wire.MaxSyncRooms)
+		return object{"conversations": true, "rooms": rooms}
+	},
 	"search":        func(a *Account) object { return object{"query": a.text(1) + " a", "limit": 100} },
 	"conversations": noArguments,
 	"room.list":     func(*Account) object { return object{"kind": "chat", "limit": wire.MaxRoomPage} },

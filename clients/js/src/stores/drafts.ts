@@ -71,20 +71,19 @@ class Drafts {
   #leave(why: Departure): void {
     if (why !== "otherApp") this.#store?.forget(nameOf(this.#user));
     this.#user = "";
-    this.#store = undefined;
+    this.#store = this.#muster.cachedDrafts = undefined;
     this.#saved = {};
     for (const composer of this.#composers.values()) composer.reset(undefined);
   }
   #load(): void {
-    const { connection, user, cachedDrafts } = this.#muster;
-    const connected = connection.state === "connected";
-    if (!connected && cachedDrafts === undefined) return;
+    const { connection, user, identity } = this.#muster;
+    const isRestored = this.#muster.cachedDrafts !== undefined && !!identity?.app;
+    if ((connection.state !== "connected" && !isRestored) || user === this.#user) return;
     // The stand-in for a client in an application's tests has neither departures nor a storage.
-    if (this.#user && user !== this.#user) this.#leave("otherUser");
-    this.#store = this.#muster.browserStore?.("sessionStorage"); // the app may have been unknown before
-    if (user === this.#user) return;
+    if (this.#user) this.#leave("otherUser");
     this.#user = user;
-    this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)) ?? (cachedDrafts || undefined));
+    this.#store = this.#muster.browserStore?.("sessionStorage");
+    this.#saved = parseDrafts(this.#store?.getItem(nameOf(user)) ?? this.#muster.cachedDrafts);
     for (const [key, composer] of this.#composers) {
       if (this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
       else this.#save(key, composer); // what was typed before the user was known
