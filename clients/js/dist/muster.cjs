@@ -1918,7 +1918,9 @@ var DeviceCache = class {
 		this.#stopTimer();
 		this.#enqueue(async () => {
 			if (open !== this.#open) return;
-			await this.#write(open, mayUnload);
+			const locks = mayUnload ? void 0 : globalThis.navigator?.locks;
+			const write = () => this.#write(open, mayUnload);
+			await (locks?.request(this.#prefix + nameOf(open.identity), write) ?? write());
 			await this.#own.setSignedIn(open.identity, true);
 		});
 	}

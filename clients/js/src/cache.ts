@@ -134,7 +134,10 @@ export class DeviceCache {
     this.#stopTimer();
     this.#enqueue(async () => {
       if (open !== this.#open) return;
-      await this.#write(open, mayUnload);
+      // Without the lock, two tabs could each miss the other's parts. A page that is unloading can't wait for it.
+      const locks = mayUnload ? undefined : globalThis.navigator?.locks;
+      const write = () => this.#write(open, mayUnload);
+      await (locks?.request(this.#prefix + nameOf(open.identity), write) ?? write());
       await this.#own.setSignedIn(open.identity, true); // even without a cache, an offline start must find the queue
     });
   }

@@ -37,6 +37,7 @@ async function answer(socket, sync) {
   await turn();
 }
 async function save() {
+  await turn();
   await pass(500);
   await settle();
 }
