@@ -11,7 +11,7 @@ CONFORMANCE ?= 30m
 PEER     := github.com/centrifugal/centrifugo/v6@v6.9.1
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 
-.PHONY: sim model conformance dotnet kill chaos history fuzz bench size peer release-binary colyseus realtime soak
+.PHONY: sim model conformance dotnet kill chaos history fuzz bench phone size peer release-binary colyseus realtime soak
 
 ## sim: the seeded simulators, many seeds; SEEDS=n for the pure cores, SHELLS=n for what is around them, RAFT=n for the Raft host
 sim:
@@ -60,6 +60,13 @@ bench: build
 	@$(BIN) bench overload
 	@$(MAKE) peer && $(BIN) bench peer && $(BIN) bench latency
 	@$(MAKE) colyseus && $(BIN) bench lobby
+
+## phone: what a returning phone transfers, stores and costs, beside RELEASE; takes 15 minutes
+phone: build bin/releases/$(RELEASE) $(MODULES)
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && \
+	  git archive $(or $(COMMIT_$(RELEASE)),$(RELEASE)) clients/js | tar -x -C "$$dir" && \
+	  node clients/js/bench/phone.js "$(RELEASE)=bin/releases/$(RELEASE),$$dir/clients/js/dist" \
+	  "$(RELEASE)'s SDK=$(BIN),$$dir/clients/js/dist" "Now=$(BIN),clients/js/dist"
 
 ## size: 200,000 users while nodes are killed, and 30 minutes of stored messages
 size: build
