@@ -89,11 +89,12 @@ test("a message that arrives in the background is read in the foreground", async
   await waitFor(async () => expect(await countUnread()).toBe(0));
   const frames = jest.spyOn(WebSocket.prototype, "send");
   setAppState("background");
+  await screen.findByText("waiting");
   await bob.send({ user }, { text: "Hello?" });
-  await screen.findByText("Hello?");
-  expect(frames).toHaveBeenCalledWith(expect.stringContaining('"inactive":true'));
+  expect(frames).toHaveBeenCalledWith(expect.stringContaining('"away":true'));
   expect(await countUnread()).toBe(1);
   setAppState("active");
+  await screen.findByText("Hello?");
   await waitFor(async () => expect(await countUnread()).toBe(0));
 });
 
