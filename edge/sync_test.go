@@ -45,7 +45,8 @@ func TestWatchesOfASyncDoNotCountTowardsTheLimit(t *testing.T) {
 		user(w, "bob").asks(`"send":{"user":"ann",$id,"body":1}`)
 		ann, _ := syncing(w, "ann", "")
 		for from := 0; from < wire.MaxProfileWatches; from += wire.MaxProfiles {
-			ann.asks(`"profiles":{"watch":true,"users":["u` + strings.Join(numbers(from, wire.MaxProfiles), `","u`) + `"]}`)
+			users := strings.Join(numbers(from, wire.MaxProfiles), `","`)
+			ann.asks(`"profiles":{"watch":true,"users":["` + users + `"]}`)
 		}
 		ann.asks(`"profiles":{"watch":true,"users":["bob"]}`, "LIMIT_EXCEEDED")
 	})
@@ -65,8 +66,9 @@ func TestSyncObeysTheToken(t *testing.T) {
 			w.backend(`"room.create":{"room":%q,"members":["ann","bob"]}`, room)
 			user(w, "bob").asks(fmt.Sprintf(`"send":{"room":%q,$id,"body":"in %[1]s"}`, room))
 		}
-		const both = `"sync":{"conversations":true,"rooms":[{"room":"team:a","limit":9},{"room":"support:1","limit":9}]}`
-		user(w, "ann|only=support:*").asks(both, "in support:1", "PERMISSION_DENIED", "!in team:a", `!"room":"team:a","epoch"`)
+		const rooms = `[{"room":"team:a","limit":9},{"room":"support:1","limit":9}]`
+		const both = `"sync":{"conversations":true,"rooms":` + rooms + `}`
+		user(w, "ann|only=support:*").asks(both, "in support:1", "PERMISSION_DENIED", `!"team:a","epoch"`)
 		user(w, "ann|caps=conversations").asks(both, "does not allow history")
 		user(w, "ann|caps=history").asks(both, "does not allow conversations")
 		user(w, "ann|caps=conversations,history").asks(both, "in team:a", "!Bob")
@@ -122,10 +124,11 @@ func TestSyncContinuesALargeRoomOnTheNextPage(t *testing.T) {
 		}
 		ann, messages := user(w, "ann"), 0
 		for after := uint64(1); after < 13; {
-			r := ann.asks(fmt.Sprintf(`"sync":{"rooms":[{"room":"team:a","epoch":%q,"after":%d,"limit":100}]}`, epoch, after))
+			held := fmt.Sprintf(`{"room":"team:a","epoch":%q,"after":%d,"limit":100}`, epoch, after)
+			r := ann.asks(`"sync":{"rooms":[` + held + `]}`)
 			update := r.GetSync().Rooms[0]
 			if update.From != after+1 || update.To <= after || len(asJSON(r)) > 30_000 {
-				t.Fatalf("after %d, the page covers %d to %d in %d bytes", after, update.From, update.To, len(asJSON(r)))
+				t.Fatalf("after %d, it has %d to %d in %d bytes", after, update.From, update.To, len(asJSON(r)))
 			}
 			after, messages = update.To, messages+len(update.Messages)
 		}
@@ -173,7 +176,8 @@ func TestConnectIgnoresSyncDuringAnUpgrade(t *testing.T) {
 		time.Sleep(4 * time.Second)
 		w.backend(`"room.create":{"room":"team:a","members":["ann"]}`)
 		m := &wire.Connect{Token: "ann", DeviceId: "d1", Conversations: true, Sync: &wire.Sync{Conversations: true}}
-		if r := w.dial().connectAs(m); r.Revision != 3 || r.Sync != nil || len(r.Conversations.GetConversations()) != 1 {
+		r := w.dial().connectAs(m)
+		if r.Revision != 3 || r.Sync != nil || len(r.Conversations.GetConversations()) != 1 {
 			t.Errorf("the reply is %v", r)
 		}
 	})

@@ -41,6 +41,7 @@ func TestNoCommandSeesExpiredMessages(t *testing.T) {
 		},
 		"threads":       {``, `"unread":true`},
 		"search":        {`"query":"secret"`},
+		"sync":          {`"rooms":[{"limit":100}]`},
 		"pins":          {``},
 		"reactions":     {`"offset":2`},
 		"receipts":      {`"offset":3`},

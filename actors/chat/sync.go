@@ -23,5 +23,6 @@ func (s *Step) handleSync(me *schema.Member, m *wire.Sync) kernel.Reply {
 	}
 	size := history.PageSize{Entries: int(min(held.Limit, limits.MaxHistoryPage)), Bytes: limits.SyncBytes}
 	reader.ReadChanges(update, held, size, limits.SyncGap)
-	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Sync{Sync: &wire.SyncReply{Rooms: []*wire.SyncedRoom{update}}}}}
+	page := &wire.SyncReply{Rooms: []*wire.SyncedRoom{update}}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Sync{Sync: page}}}
 }

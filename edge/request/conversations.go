@@ -50,7 +50,7 @@ func withSettings(c *wire.Conversation, settings *wire.ConversationSettings) *wi
 		Room: c.Room, Epoch: c.Epoch, Head: c.Head, At: c.At, Last: c.Last, Read: c.Read, Unread: c.Unread,
 		Mentions: c.Mentions, UnreadVisible: c.UnreadVisible, Public: c.Public, Settings: settings, Gone: c.Gone,
 		User: c.User, Large: c.Large, Ticks: c.Ticks, Acked: c.Acked, First: c.First,
-		UnreadReplies: c.UnreadReplies, ReplyMentions: c.ReplyMentions, Members: c.Members,
+		UnreadReplies: c.UnreadReplies, ReplyMentions: c.ReplyMentions, Members: c.Members, Segment: c.Segment,
 	}
 }
 

@@ -33,8 +33,8 @@ func (sv *Service) syncCommand(x *socketCommand) {
 	})
 }
 
-// syncAndFinish runs the sync of a connect, if it has one, and then answers. The sync comes last, so that the rooms that
-// the connect enters push every entry that it lacks.
+// syncAndFinish runs the sync of a connect, if it has one, and then answers. The sync comes last, so that the rooms
+// that the connect enters push every entry that it lacks.
 func (sv *Service) syncAndFinish(o *opener) {
 	m := o.command.GetConnect().Sync
 	if m == nil || o.socket.Closing() {

@@ -277,9 +277,12 @@ var rules = map[string]rule{
 	"edge/feature/members":  edgeFeature("actors/chat/search/query"),
 	"edge/feature/catalog":  edgeFeature(),
 	"edge/feature/archive":  edgeFeature("actors/chat/archive"),
-	"edge/feature/profiles": edgeFeature("edge/feature/rooms"),
-	"edge/feature/changes":  edgeFeature("edge/feature/chat", "edge/feature/profiles"),
-	"edge/pipeline":         edgeFeature("edge/feature/catalog", "edge/feature/lobby"),
+	"edge/feature/profiles": edgeFeature("edge/feature/rooms", "actors/tracing"),
+	"edge/feature/changes": {
+		module:     edgeFeature("edge/feature/chat", "edge/feature/profiles").module,
+		thirdParty: []string{"google.golang.org/protobuf", "github.com/cespare/xxhash"},
+	},
+	"edge/pipeline": edgeFeature("edge/feature/catalog", "edge/feature/lobby"),
 	"edge/session": edgeFeature(
 		"edge/feature/watch", "edge/feature/rooms", "edge/feature/chat", "edge/feature/lobby", "edge/auth",
 		"edge/pass", "actors/tracing",

@@ -2419,523 +2419,6 @@ var ListSync = class {
 		for (const [room, edit] of this.#edited) if (edit <= edits) this.#edited.delete(room);
 	}
 };
-// src/filter.ts
-const isFiltered = ({ top_level, thread }) => !!(top_level || thread);
-const queryOf = ({ top_level, thread }) => ({
-	top_level,
-	thread
-});
-function lists(filter, entry) {
-	if (!isFiltered(filter)) return isListed(entry);
-	const reply_to = entry.reply_number ? entry.reply_to : void 0;
-	return isMessage(entry) && (entry.offset === filter.thread || listsMessage(filter, {
-		...entry,
-		reply_to
-	}));
-}
-function listsMessage(filter, { reply_to, in_room }) {
-	if (filter.thread) return reply_to === filter.thread;
-	return !filter.top_level || filter.threads === false || !reply_to || !!in_room;
-}
-// src/window.ts
-const CAPACITY = 500;
-const MAX_JOINED = 1e3;
-const MAX_FOLLOWED = 5e3;
-const PAGE$2 = 50;
-const MAX_PAGE = 100;
-const MAX_SAVED$1 = 100;
-const ENOUGH = 25;
-const MAX_HELD = 3e3;
-const MAX_PAGES = 40;
-function newestOf(saved) {
-	if (saved.messages.length <= MAX_SAVED$1) return saved;
-	const messages = saved.messages.slice(-100);
-	return {
-		...saved,
-		messages,
-		first: messages[0]?.offset ?? 0,
-		more: true
-	};
-}
-var MessageWindow = class {
-	#host;
-	#items = [];
-	#first = 0;
-	#floor = 0;
-	#joined = 0;
-	#minHead = 0;
-	#sparse = false;
-	#needsOlder = false;
-	#restored;
-	#stale = /* @__PURE__ */ new Set();
-	#reloading = [];
-	#refreshing = false;
-	#replay;
-	#version = 0;
-	#tasks = Promise.resolve();
-	#older;
-	#newer;
-	last;
-	more = false;
-	inside = false;
-	stopped = false;
-	outdated = false;
-	verifying = false;
-	anchor;
-	constructor(host) {
-		this.#host = host;
-	}
-	get version() {
-		return this.#version;
-	}
-	get messages() {
-		return this.#items.map((item) => item.message);
-	}
-	#itemOf(entry, asOf) {
-		return {
-			message: {
-				...entry,
-				key: this.#host.keyOf(entry),
-				state: "sent"
-			},
-			asOf
-		};
-	}
-	#itemsOf({ messages = [], head }) {
-		return messages.filter(this.#lists).map((entry) => this.#itemOf(entry, head));
-	}
-	#lists = (entry) => lists(this.#host.filter(), entry);
-	#isSparse({ messages = [] }) {
-		return isFiltered(this.#host.filter()) || messages.some(this.#host.hides) ? messages.filter(this.#lists).filter(this.#shows).length < ENOUGH : isSparse(messages);
-	}
-	#shows = (entry) => isMessage(entry) && !this.#host.hides(entry);
-	get filling() {
-		return this.#needsOlder && this.more && this.messages.some(this.#host.hides) && !this.messages.some(this.#shows);
-	}
-	blocksChanged() {
-		const { messages } = this;
-		if (this.outdated || !this.more || !messages.some(this.#host.hides)) return;
-		if (messages.filter(this.#shows).length >= ENOUGH) return;
-		this.#needsOlder = this.#sparse = true;
-		this.refresh();
-	}
-	applyFilter() {
-		this.#items = this.#items.filter((item) => this.#lists(item.message));
-	}
-	clear(after) {
-		this.outdate();
-		this.#items = [];
-		this.outdated = false;
-		this.#restored = void 0;
-		[this.#first, this.last, this.more] = [
-			(after ?? 0) + 1,
-			after,
-			!!after
-		];
-	}
-	outdate() {
-		this.#version++;
-		this.#stale.clear();
-		this.#floor = this.#minHead = 0;
-		this.#needsOlder = this.#sparse = this.inside = this.stopped = this.verifying = false;
-		this.outdated = true;
-		this.anchor = void 0;
-	}
-	restore({ first, last, stopsAt, more, messages }) {
-		this.outdate();
-		this.#items = messages.filter(this.#lists).map((entry) => this.#itemOf(entry, last));
-		[this.#first, this.last, this.more] = [
-			first,
-			stopsAt ?? last,
-			more
-		];
-		this.#restored = {
-			last,
-			stopsAt
-		};
-	}
-	save(epoch, end) {
-		const current = ({ offset }) => !this.#stale.has(offset) && !this.#reloading.includes(offset);
-		const messages = this.messages.filter((message) => current(message) && !this.#host.hides(message));
-		const filter = this.#host.filter();
-		const range = this.#restored ?? (end ? {
-			last: end,
-			stopsAt: this.last
-		} : { last: this.last ?? 0 });
-		return newestOf({
-			epoch,
-			first: this.#first,
-			...range,
-			more: this.more,
-			messages,
-			filter
-		});
-	}
-	#mustFollow(end) {
-		return this.inside && !this.#host.pagesForward() && (this.last ?? 0) >= end;
-	}
-	maxGap(end) {
-		return this.#mustFollow(end) ? MAX_FOLLOWED : 500;
-	}
-	skipGap(end, head) {
-		if (this.last === void 0) return;
-		if (!this.inside || this.#mustFollow(end)) return this.outdate();
-		this.#minHead = head;
-		this.stopped = this.verifying = true;
-		this.invalidate(() => true);
-	}
-	open(page, more = !!page.more) {
-		this.#items = this.#itemsOf(page);
-		this.#joined = 0;
-		this.outdated = this.stopped = this.verifying = false;
-		this.#restored = this.anchor = void 0;
-		[this.#first, this.last, this.more] = [
-			page.from,
-			page.to ?? 0,
-			more
-		];
-		this.#needsOlder = this.#sparse = more && this.#isSparse(page);
-	}
-	apply(batch) {
-		this.#replay?.push(() => this.apply(batch));
-		const { after, to, entries, page } = batch;
-		const { last } = this;
-		if (last === void 0 || this.outdated) return;
-		const pushed = ({ offset }) => offset > (page?.to ?? 0);
-		if (after <= last && to > last) {
-			const added = entries.filter((e) => e.offset > last && this.#lists(e));
-			this.#join(added.map((e) => this.#itemOf(e, pushed(e) ? e.offset : page?.head ?? 0)), to);
-		}
-		for (const entry of entries) {
-			const { from = 0, to = 0 } = outdatedBy(entry) ?? {};
-			if (entry.members?.some((m) => m.erased)) this.#stale.add(entry.offset);
-			if (!to && !entry.edits && !entry.reacted && !entry.reply_to) continue;
-			for (const item of this.#items) {
-				const { message } = item;
-				if (item.asOf >= entry.offset) continue;
-				if (message.offset >= from && message.offset <= to) this.#stale.add(message.offset);
-				item.message = amended(message, entry, pushed(entry));
-				if (item.message !== message) item.asOf = entry.offset;
-			}
-		}
-	}
-	#join(items, to) {
-		const mayStop = this.inside && this.#host.pagesForward();
-		const [excess] = mayStop ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
-		this.#items = [...this.#items, ...items];
-		this.#joined += items.length;
-		this.last = excess ? excess.message.offset - 1 : to;
-		if (excess) this.stopped = true;
-		if (!mayStop && this.#joined > MAX_FOLLOWED) this.inside = false;
-		if (!this.inside && items.length) this.keepNewest(CAPACITY);
-	}
-	keepNewest(count = PAGE$2) {
-		if (this.#items.length <= count) return;
-		const shown = this.#items.flatMap((item, i) => this.#host.hides(item.message) ? [] : i);
-		const start = Math.max(shown.at(-count) ?? 0, this.#items.length - MAX_HELD);
-		if (!start) return;
-		this.#items = this.#items.slice(start);
-		[this.#first, this.more] = [this.#items[0]?.message.offset ?? 0, true];
-	}
-	applyReactions({ offset, reactions }, pageInFlight) {
-		const item = this.#find(offset);
-		if (item) item.message = withFields(item.message, { reactions });
-		if (!item || pageInFlight || this.#replay) this.#stale.add(offset);
-	}
-	applyChunk(chunk) {
-		this.#replay?.push(() => this.applyChunk(chunk));
-		const item = this.#find(chunk.offset);
-		if (item && !item.message.open) return;
-		const text = item && appended(item.message.text ?? "", chunk);
-		if (item && text) item.message = {
-			...item.message,
-			text,
-			body: chunk.body ?? item.message.body
-		};
-		else this.#stale.add(chunk.offset);
-	}
-	trim(floor = 0) {
-		this.#floor = Math.max(this.#floor, floor);
-		const [count, more] = [this.#items.length, this.more];
-		if (this.last === void 0 || this.#first > this.#floor) return false;
-		this.#items = this.#items.filter((item) => item.message.offset >= this.#floor);
-		[this.#first, this.more] = [this.#floor, false];
-		return more || count !== this.#items.length;
-	}
-	invalidate(test) {
-		for (const { message, asOf } of this.#items) if (test(message, asOf)) this.#stale.add(message.offset);
-	}
-	#find(offset) {
-		return this.#items.find((item) => item.message.offset === offset);
-	}
-	refresh() {
-		if (this.#refreshing || this.outdated || !this.#stale.size && !this.#needsOlder && !this.verifying) return;
-		this.#refreshing = true;
-		this.#enqueue(async () => {
-			try {
-				while (!this.outdated && (this.#needsOlder || this.#staleHeld().length)) {
-					const version = this.#version;
-					if (this.#needsOlder) await this.#loadOlder(true);
-					else if (!await this.#reloadStale() && version === this.#version) break;
-				}
-				if (this.verifying) {
-					this.verifying = false;
-					this.#host.changed();
-				}
-			} catch (error) {
-				this.#host.failed(error);
-			} finally {
-				this.#refreshing = false;
-			}
-		});
-	}
-	#staleHeld() {
-		const held = this.#items.map((item) => item.message.offset).filter((offset) => this.#stale.has(offset));
-		const ahead = [...this.#stale].filter((offset) => offset > (this.last ?? 0));
-		this.#stale = /* @__PURE__ */ new Set([...held, ...ahead.slice(-100)]);
-		return held;
-	}
-	async #reloadStale() {
-		const held = this.#staleHeld();
-		const before = (held.at(-1) ?? 0) + 1;
-		const earlier = this.messages.filter(({ offset }) => offset < before);
-		const filtered = isFiltered(this.#host.filter());
-		const span = (offset) => filtered ? earlier.filter((m) => m.offset >= offset).length : before - offset;
-		const offsets = held.slice(-100).filter((offset) => span(offset) <= MAX_PAGE);
-		let missing = this.#reloading = offsets;
-		for (const offset of offsets) this.#stale.delete(offset);
-		try {
-			return await this.#load({
-				before,
-				limit: span(offsets[0] ?? 0)
-			}, true, (page) => {
-				const from = page.more ? page.from : 0;
-				const fresh = new Map(this.#itemsOf(page).map((item) => [item.message.offset, item]));
-				const covered = (offset) => offset >= from && offset < before;
-				this.#items = this.#items.flatMap((i) => covered(i.message.offset) ? fresh.get(i.message.offset) ?? [] : i);
-				missing = offsets.filter((offset) => !covered(offset));
-			});
-		} finally {
-			this.#reloading = [];
-			for (const offset of missing) this.#stale.add(offset);
-		}
-	}
-	older() {
-		const failed = this.#readInside();
-		this.#older ??= this.#enqueue(() => this.#loadOlder(false).catch(failed)).finally(() => {
-			this.#older = void 0;
-		});
-		return this.#older;
-	}
-	#readInside() {
-		const [first, inside, joined] = [
-			this.#first,
-			this.inside,
-			this.#joined
-		];
-		[this.inside, this.#joined] = [true, 0];
-		return (error) => {
-			if (first === this.#first && !this.stopped) {
-				this.inside &&= inside;
-				this.#joined += joined;
-			}
-			throw error;
-		};
-	}
-	async #loadOlder(background) {
-		for (let pages = 0, found = 0; this.more && found < ENOUGH && pages < MAX_PAGES; pages++) {
-			const before = this.#first;
-			if (!await this.#load({
-				before,
-				messages_only: this.#sparse || void 0
-			}, background, (page) => {
-				if (this.#first !== before) return;
-				const items = this.#itemsOf(page);
-				this.#items = [...items, ...this.#items];
-				[this.#first, this.more, this.#sparse] = [
-					page.from,
-					!!page.more,
-					this.#isSparse(page)
-				];
-				found += this.#sparse ? items.filter((item) => this.#shows(item.message)).length : ENOUGH;
-			})) return;
-		}
-		const { filling } = this;
-		this.#needsOlder = false;
-		if (filling) this.#host.changed();
-	}
-	newer(behind) {
-		this.#newer ??= this.#enqueue(async () => {
-			for (let pages = 0, found = false; behind() && !found && pages < MAX_PAGES; pages++) {
-				const after = this.last ?? 0;
-				if (!await this.#load({
-					after,
-					limit: pages ? MAX_PAGE : void 0
-				}, false, (page) => {
-					const items = this.#itemsOf(page).filter((item) => item.message.offset > (this.last ?? 0));
-					this.#items = [...this.#items, ...items];
-					this.#joined = 0;
-					this.last = Math.max(this.last ?? 0, page.to ?? 0);
-					found = items.some((item) => this.#shows(item.message));
-				})) return;
-			}
-			if (!behind()) this.inside = this.stopped = false;
-		}).finally(() => {
-			this.#newer = void 0;
-		});
-		return this.#newer;
-	}
-	moveTo(offset) {
-		return this.#enqueue(async () => {
-			const latest = (page) => {
-				this.open(page);
-				this.inside = false;
-			};
-			if (offset === void 0) return this.#load({}, false, latest);
-			const failed = this.#readInside();
-			if (offset >= this.#first && offset <= (this.last ?? 0)) return;
-			const open = (page) => this.open(page, page.from > (page.first ?? 1));
-			if (!await this.#load({ after: Math.max(offset - 1, 0) }, false, open).catch(failed)) return;
-			this.#sparse = false;
-			await this.#loadOlder(false);
-		});
-	}
-	#enqueue(task) {
-		const done = this.#tasks.then(task);
-		this.#tasks = done.catch(() => {});
-		return done;
-	}
-	async #load(query, background, merge) {
-		const [version, replay] = [this.#version, []];
-		this.#replay = replay;
-		let page;
-		try {
-			do
-				page = await this.#host.fetch(query, background);
-			while (page.head < this.#minHead && version === this.#version && this.#host.accepts(page));
-		} finally {
-			this.#replay = void 0;
-		}
-		if (version !== this.#version || !this.#host.accepts(page)) return false;
-		merge(page);
-		for (const change of replay) change();
-		this.trim(page.first);
-		this.#host.changed();
-		this.refresh();
-		return true;
-	}
-};
-// src/windowsync.ts
-const ROOMS = 10;
-const LIMIT = 100;
-const MUTED_LIMIT = 20;
-const isSilenced = ({ hidden, muted_until }) => hidden || muted_until > Date.now();
-function updated(saved, u, limit = 0) {
-	const { epoch = "", first: floor = 1, from = 1, to: last = 0, changed = [], messages: added = [] } = u;
-	const filter = saved?.filter ?? {};
-	const connects = !!saved && from <= saved.last + 1 && !saved.stopsAt;
-	const kept = !u.discard && (connects || !limit) ? saved : void 0;
-	const stopsAt = kept && !connects ? kept.stopsAt ?? kept.last : void 0;
-	const first = Math.max(kept?.first ?? from, floor);
-	const messages = [...new Map((kept ? [
-		...kept.messages,
-		...changed,
-		...added
-	] : added).map((m) => [m.offset, m])).values()].filter((m) => m.offset >= first && m.offset <= (stopsAt ?? last) && lists(filter, m)).sort((a, b) => a.offset - b.offset);
-	if (!messages.length && !kept) return void 0;
-	return newestOf({
-		epoch,
-		first,
-		last,
-		stopsAt,
-		more: first > Math.max(floor, 1),
-		messages,
-		filter
-	});
-}
-var WindowSync = class {
-	#host;
-	#saved;
-	#due = /* @__PURE__ */ new Set();
-	#busyOn;
-	constructor(host, saved) {
-		this.#host = host;
-		this.#saved = saved;
-	}
-	isDue(room) {
-		return this.#due.has(room) && !!this.#requestFor(room);
-	}
-	check(rooms) {
-		for (const room of rooms) this.#due.add(room);
-		const { conn } = this.#host.session;
-		if (!conn || this.#busyOn === conn || !this.#due.size) return;
-		this.#busyOn = conn;
-		queueMicrotask(() => void this.#run(conn));
-	}
-	clear() {
-		this.#due.clear();
-		this.#busyOn = void 0;
-	}
-	#requestFor(room) {
-		const [saved, c] = [this.#saved.get(room), this.#host.confirmed(room)];
-		if (!saved) return c && c.unread_visible > 0 && !isSilenced(c) && !this.#host.isOpen(room) && this.#saved.hasSpaceFor(c.at) ? {
-			room,
-			after: c.read,
-			limit: LIMIT
-		} : void 0;
-		const behind = Math.max(c?.head ?? 0, this.#saved.headOf(room)) - saved.last;
-		if (c?.epoch === saved.epoch && behind <= 0) return void 0;
-		const changesOnly = saved.stopsAt || c && isSilenced(c) && behind > MUTED_LIMIT;
-		return {
-			room,
-			epoch: saved.epoch,
-			from: saved.first,
-			after: saved.last,
-			limit: changesOnly ? void 0 : LIMIT
-		};
-	}
-	#nextRequests() {
-		const requests = [];
-		for (const room of this.#due) {
-			const request = this.#requestFor(room);
-			if (!request) this.#due.delete(room);
-			else if (requests.push(request) === ROOMS) break;
-		}
-		return requests;
-	}
-	async #run(conn) {
-		const isCurrent = () => this.#busyOn === conn && conn === this.#host.session.conn;
-		let failure;
-		while (isCurrent() && !this.#host.listSyncing && !failure) {
-			const rooms = this.#nextRequests();
-			if (!rooms.length) break;
-			const before = rooms.map(({ room }) => this.#saved.get(room));
-			const page = await conn.call("sync", { rooms }, void 0, { background: true }).catch((error) => ({ rooms: rooms.map(({ room }) => ({
-				room,
-				error: asError(error)
-			})) }));
-			if (!isCurrent()) return;
-			for (const [i, update] of (page.rooms ?? []).entries()) if (update.error?.retryable) failure = this.#postpone(update);
-			else if (this.#saved.get(update.room) === before[i]) this.#apply(update, rooms[i]?.limit);
-			this.#host.windowsSynced(page.profiles ?? []);
-		}
-		if (this.#busyOn === conn) this.#busyOn = void 0;
-		if (failure) this.#host.retry(conn, failure, () => this.check([]));
-	}
-	#postpone({ room, error }) {
-		this.#due.delete(room);
-		this.#due.add(room);
-		return error;
-	}
-	#apply(update, limit) {
-		const { room, error, epoch, head = 0, to = 0 } = update;
-		const window = error ? void 0 : updated(this.#saved.get(room), update, limit);
-		const c = this.#host.confirmed(room);
-		const known = Math.max(head, c?.epoch === epoch ? c?.head ?? 0 : 0);
-		if (!this.#host.isOpen(room)) this.#saved.replace(room, window, known);
-		if (!this.#saved.has(room) || to >= this.#saved.headOf(room)) this.#due.delete(room);
-	}
-};
 // src/conversations.ts
 const UNKNOWN_TARGET$1 = 102;
 const REFETCH_MS = 1e3;
@@ -2966,6 +2449,7 @@ function titleOf(document) {
 	const { title } = document ?? {};
 	return typeof title === "string" ? title : void 0;
 }
+const isSilenced = ({ hidden, muted_until }) => hidden || muted_until > Date.now();
 const inListOrder = (a, b) => b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
 var Conversations = class {
 	#host;
@@ -3370,10 +2854,12 @@ var Conversations = class {
 			...replyCounts(unsure && shown || c),
 			read: Math.max(read, known),
 			...counts,
-			...withDefaults(),
-			...members && { members }
+			...withDefaults()
 		};
-		this.#show(row, next, source === "reply" || pushed);
+		this.#show(row, members ? {
+			...next,
+			members
+		} : next, source === "reply" || pushed);
 		if (read < known || unsure) this.#sync.noteEdit(room);
 	}
 	trim({ room = "", first }) {
@@ -3813,6 +3299,412 @@ function uploadFailed(name, { status, stalled }, retryable) {
 		retryable
 	});
 }
+// src/filter.ts
+const isFiltered = ({ top_level, thread }) => !!(top_level || thread);
+const queryOf = ({ top_level, thread }) => ({
+	top_level,
+	thread
+});
+function lists(filter, entry) {
+	if (!isFiltered(filter)) return isListed(entry);
+	const reply_to = entry.reply_number ? entry.reply_to : void 0;
+	return isMessage(entry) && (entry.offset === filter.thread || listsMessage(filter, {
+		...entry,
+		reply_to
+	}));
+}
+function listsMessage(filter, { reply_to, in_room }) {
+	if (filter.thread) return reply_to === filter.thread;
+	return !filter.top_level || filter.threads === false || !reply_to || !!in_room;
+}
+// src/window.ts
+const CAPACITY = 500;
+const MAX_JOINED = 1e3;
+const MAX_FOLLOWED = 5e3;
+const PAGE$2 = 50;
+const MAX_PAGE = 100;
+const MAX_SAVED$1 = 100;
+const ENOUGH = 25;
+const MAX_HELD = 3e3;
+const MAX_PAGES = 40;
+function newestOf(saved) {
+	if (saved.messages.length <= MAX_SAVED$1) return saved;
+	const messages = saved.messages.slice(-100);
+	return {
+		...saved,
+		messages,
+		first: messages[0]?.offset ?? 0,
+		more: true
+	};
+}
+var MessageWindow = class {
+	#host;
+	#items = [];
+	#first = 0;
+	#floor = 0;
+	#joined = 0;
+	#minHead = 0;
+	#sparse = false;
+	#needsOlder = false;
+	#restored;
+	#stale = /* @__PURE__ */ new Set();
+	#reloading = [];
+	#refreshing = false;
+	#replay;
+	#version = 0;
+	#tasks = Promise.resolve();
+	#older;
+	#newer;
+	last;
+	more = false;
+	inside = false;
+	stopped = false;
+	outdated = false;
+	verifying = false;
+	anchor;
+	constructor(host) {
+		this.#host = host;
+	}
+	get version() {
+		return this.#version;
+	}
+	get messages() {
+		return this.#items.map((item) => item.message);
+	}
+	#itemOf(entry, asOf) {
+		return {
+			message: {
+				...entry,
+				key: this.#host.keyOf(entry),
+				state: "sent"
+			},
+			asOf
+		};
+	}
+	#itemsOf({ messages = [], head }) {
+		return messages.filter(this.#lists).map((entry) => this.#itemOf(entry, head));
+	}
+	#lists = (entry) => lists(this.#host.filter(), entry);
+	#isSparse({ messages = [] }) {
+		return isFiltered(this.#host.filter()) || messages.some(this.#host.hides) ? messages.filter(this.#lists).filter(this.#shows).length < ENOUGH : isSparse(messages);
+	}
+	#shows = (entry) => isMessage(entry) && !this.#host.hides(entry);
+	get filling() {
+		return this.#needsOlder && this.more && this.messages.some(this.#host.hides) && !this.messages.some(this.#shows);
+	}
+	blocksChanged() {
+		const { messages } = this;
+		if (this.outdated || !this.more || !messages.some(this.#host.hides)) return;
+		if (messages.filter(this.#shows).length >= ENOUGH) return;
+		this.#needsOlder = this.#sparse = true;
+		this.refresh();
+	}
+	applyFilter() {
+		this.#items = this.#items.filter((item) => this.#lists(item.message));
+	}
+	clear(after) {
+		this.outdate();
+		this.#items = [];
+		this.outdated = false;
+		this.#restored = void 0;
+		[this.#first, this.last, this.more] = [
+			(after ?? 0) + 1,
+			after,
+			!!after
+		];
+	}
+	outdate() {
+		this.#version++;
+		this.#stale.clear();
+		this.#floor = this.#minHead = 0;
+		this.#needsOlder = this.#sparse = this.inside = this.stopped = this.verifying = false;
+		this.outdated = true;
+		this.anchor = void 0;
+	}
+	restore({ first, last, stopsAt, more, messages }) {
+		this.outdate();
+		this.#items = messages.filter(this.#lists).map((entry) => this.#itemOf(entry, last));
+		[this.#first, this.last, this.more] = [
+			first,
+			stopsAt ?? last,
+			more
+		];
+		this.#restored = {
+			last,
+			stopsAt
+		};
+	}
+	save(epoch, end) {
+		const current = ({ offset }) => !this.#stale.has(offset) && !this.#reloading.includes(offset);
+		const messages = this.messages.filter((message) => current(message) && !this.#host.hides(message));
+		const filter = this.#host.filter();
+		const range = this.#restored ?? (end ? {
+			last: end,
+			stopsAt: this.last
+		} : { last: this.last ?? 0 });
+		return newestOf({
+			epoch,
+			first: this.#first,
+			...range,
+			more: this.more,
+			messages,
+			filter
+		});
+	}
+	#mustFollow(end) {
+		return this.inside && !this.#host.pagesForward() && (this.last ?? 0) >= end;
+	}
+	maxGap(end) {
+		return this.#mustFollow(end) ? MAX_FOLLOWED : 500;
+	}
+	skipGap(end, head) {
+		if (this.last === void 0) return;
+		if (!this.inside || this.#mustFollow(end)) return this.outdate();
+		this.#minHead = head;
+		this.stopped = this.verifying = true;
+		this.invalidate(() => true);
+	}
+	open(page, more = !!page.more) {
+		this.#items = this.#itemsOf(page);
+		this.#joined = 0;
+		this.outdated = this.stopped = this.verifying = false;
+		this.#restored = this.anchor = void 0;
+		[this.#first, this.last, this.more] = [
+			page.from,
+			page.to ?? 0,
+			more
+		];
+		this.#needsOlder = this.#sparse = more && this.#isSparse(page);
+	}
+	apply(batch) {
+		this.#replay?.push(() => this.apply(batch));
+		const { after, to, entries, page } = batch;
+		const { last } = this;
+		if (last === void 0 || this.outdated) return;
+		const pushed = ({ offset }) => offset > (page?.to ?? 0);
+		if (after <= last && to > last) {
+			const added = entries.filter((e) => e.offset > last && this.#lists(e));
+			this.#join(added.map((e) => this.#itemOf(e, pushed(e) ? e.offset : page?.head ?? 0)), to);
+		}
+		for (const entry of entries) {
+			const { from = 0, to = 0 } = outdatedBy(entry) ?? {};
+			if (entry.members?.some((m) => m.erased)) this.#stale.add(entry.offset);
+			if (!to && !entry.edits && !entry.reacted && !entry.reply_to) continue;
+			for (const item of this.#items) {
+				const { message } = item;
+				if (item.asOf >= entry.offset) continue;
+				if (message.offset >= from && message.offset <= to) this.#stale.add(message.offset);
+				item.message = amended(message, entry, pushed(entry));
+				if (item.message !== message) item.asOf = entry.offset;
+			}
+		}
+	}
+	#join(items, to) {
+		const mayStop = this.inside && this.#host.pagesForward();
+		const [excess] = mayStop ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
+		this.#items = [...this.#items, ...items];
+		this.#joined += items.length;
+		this.last = excess ? excess.message.offset - 1 : to;
+		if (excess) this.stopped = true;
+		if (!mayStop && this.#joined > MAX_FOLLOWED) this.inside = false;
+		if (!this.inside && items.length) this.keepNewest(CAPACITY);
+	}
+	keepNewest(count = PAGE$2) {
+		if (this.#items.length <= count) return;
+		const shown = this.#items.flatMap((item, i) => this.#host.hides(item.message) ? [] : i);
+		const start = Math.max(shown.at(-count) ?? 0, this.#items.length - MAX_HELD);
+		if (!start) return;
+		this.#items = this.#items.slice(start);
+		[this.#first, this.more] = [this.#items[0]?.message.offset ?? 0, true];
+	}
+	applyReactions({ offset, reactions }, pageInFlight) {
+		const item = this.#find(offset);
+		if (item) item.message = withFields(item.message, { reactions });
+		if (!item || pageInFlight || this.#replay) this.#stale.add(offset);
+	}
+	applyChunk(chunk) {
+		this.#replay?.push(() => this.applyChunk(chunk));
+		const item = this.#find(chunk.offset);
+		if (item && !item.message.open) return;
+		const text = item && appended(item.message.text ?? "", chunk);
+		if (item && text) item.message = {
+			...item.message,
+			text,
+			body: chunk.body ?? item.message.body
+		};
+		else this.#stale.add(chunk.offset);
+	}
+	trim(floor = 0) {
+		this.#floor = Math.max(this.#floor, floor);
+		const [count, more] = [this.#items.length, this.more];
+		if (this.last === void 0 || this.#first > this.#floor) return false;
+		this.#items = this.#items.filter((item) => item.message.offset >= this.#floor);
+		[this.#first, this.more] = [this.#floor, false];
+		return more || count !== this.#items.length;
+	}
+	invalidate(test) {
+		for (const { message, asOf } of this.#items) if (test(message, asOf)) this.#stale.add(message.offset);
+	}
+	#find(offset) {
+		return this.#items.find((item) => item.message.offset === offset);
+	}
+	refresh() {
+		if (this.#refreshing || this.outdated || !this.#stale.size && !this.#needsOlder && !this.verifying) return;
+		this.#refreshing = true;
+		this.#enqueue(async () => {
+			try {
+				while (!this.outdated && (this.#needsOlder || this.#staleHeld().length)) {
+					const version = this.#version;
+					if (this.#needsOlder) await this.#loadOlder(true);
+					else if (!await this.#reloadStale() && version === this.#version) break;
+				}
+				if (this.verifying) {
+					this.verifying = false;
+					this.#host.changed();
+				}
+			} catch (error) {
+				this.#host.failed(error);
+			} finally {
+				this.#refreshing = false;
+			}
+		});
+	}
+	#staleHeld() {
+		const held = this.#items.map((item) => item.message.offset).filter((offset) => this.#stale.has(offset));
+		const ahead = [...this.#stale].filter((offset) => offset > (this.last ?? 0));
+		this.#stale = /* @__PURE__ */ new Set([...held, ...ahead.slice(-100)]);
+		return held;
+	}
+	async #reloadStale() {
+		const held = this.#staleHeld();
+		const before = (held.at(-1) ?? 0) + 1;
+		const earlier = this.messages.filter(({ offset }) => offset < before);
+		const filtered = isFiltered(this.#host.filter());
+		const span = (offset) => filtered ? earlier.filter((m) => m.offset >= offset).length : before - offset;
+		const offsets = held.slice(-100).filter((offset) => span(offset) <= MAX_PAGE);
+		let missing = this.#reloading = offsets;
+		for (const offset of offsets) this.#stale.delete(offset);
+		try {
+			return await this.#load({
+				before,
+				limit: span(offsets[0] ?? 0)
+			}, true, (page) => {
+				const from = page.more ? page.from : 0;
+				const fresh = new Map(this.#itemsOf(page).map((item) => [item.message.offset, item]));
+				const covered = (offset) => offset >= from && offset < before;
+				this.#items = this.#items.flatMap((i) => covered(i.message.offset) ? fresh.get(i.message.offset) ?? [] : i);
+				missing = offsets.filter((offset) => !covered(offset));
+			});
+		} finally {
+			this.#reloading = [];
+			for (const offset of missing) this.#stale.add(offset);
+		}
+	}
+	older() {
+		const failed = this.#readInside();
+		this.#older ??= this.#enqueue(() => this.#loadOlder(false).catch(failed)).finally(() => {
+			this.#older = void 0;
+		});
+		return this.#older;
+	}
+	#readInside() {
+		const [first, inside, joined] = [
+			this.#first,
+			this.inside,
+			this.#joined
+		];
+		[this.inside, this.#joined] = [true, 0];
+		return (error) => {
+			if (first === this.#first && !this.stopped) {
+				this.inside &&= inside;
+				this.#joined += joined;
+			}
+			throw error;
+		};
+	}
+	async #loadOlder(background) {
+		for (let pages = 0, found = 0; this.more && found < ENOUGH && pages < MAX_PAGES; pages++) {
+			const before = this.#first;
+			if (!await this.#load({
+				before,
+				messages_only: this.#sparse || void 0
+			}, background, (page) => {
+				if (this.#first !== before) return;
+				const items = this.#itemsOf(page);
+				this.#items = [...items, ...this.#items];
+				[this.#first, this.more, this.#sparse] = [
+					page.from,
+					!!page.more,
+					this.#isSparse(page)
+				];
+				found += this.#sparse ? items.filter((item) => this.#shows(item.message)).length : ENOUGH;
+			})) return;
+		}
+		const { filling } = this;
+		this.#needsOlder = false;
+		if (filling) this.#host.changed();
+	}
+	newer(behind) {
+		this.#newer ??= this.#enqueue(async () => {
+			for (let pages = 0, found = false; behind() && !found && pages < MAX_PAGES; pages++) {
+				const after = this.last ?? 0;
+				if (!await this.#load({
+					after,
+					limit: pages ? MAX_PAGE : void 0
+				}, false, (page) => {
+					const items = this.#itemsOf(page).filter((item) => item.message.offset > (this.last ?? 0));
+					this.#items = [...this.#items, ...items];
+					this.#joined = 0;
+					this.last = Math.max(this.last ?? 0, page.to ?? 0);
+					found = items.some((item) => this.#shows(item.message));
+				})) return;
+			}
+			if (!behind()) this.inside = this.stopped = false;
+		}).finally(() => {
+			this.#newer = void 0;
+		});
+		return this.#newer;
+	}
+	moveTo(offset) {
+		return this.#enqueue(async () => {
+			const latest = (page) => {
+				this.open(page);
+				this.inside = false;
+			};
+			if (offset === void 0) return this.#load({}, false, latest);
+			const failed = this.#readInside();
+			if (offset >= this.#first && offset <= (this.last ?? 0)) return;
+			const open = (page) => this.open(page, page.from > (page.first ?? 1));
+			if (!await this.#load({ after: Math.max(offset - 1, 0) }, false, open).catch(failed)) return;
+			this.#sparse = false;
+			await this.#loadOlder(false);
+		});
+	}
+	#enqueue(task) {
+		const done = this.#tasks.then(task);
+		this.#tasks = done.catch(() => {});
+		return done;
+	}
+	async #load(query, background, merge) {
+		const [version, replay] = [this.#version, []];
+		this.#replay = replay;
+		let page;
+		try {
+			do
+				page = await this.#host.fetch(query, background);
+			while (page.head < this.#minHead && version === this.#version && this.#host.accepts(page));
+		} finally {
+			this.#replay = void 0;
+		}
+		if (version !== this.#version || !this.#host.accepts(page)) return false;
+		merge(page);
+		for (const change of replay) change();
+		this.trim(page.first);
+		this.#host.changed();
+		this.refresh();
+		return true;
+	}
+};
 // src/log.ts
 const MAX_AHEAD = 100;
 const notEntered = (room) => new MusterError({
@@ -4467,6 +4359,116 @@ var Receipts = class {
 	clear() {
 		this.end();
 		for (const room of [...this.#rooms.keys()]) this.remove(room);
+	}
+};
+// src/windowsync.ts
+const ROOMS = 10;
+const LIMIT = 100;
+const MUTED_LIMIT = 20;
+function updated(saved, u, limit = 0) {
+	const { epoch = "", first: floor = 1, from = 1, to: last = 0, changed = [], messages: added = [] } = u;
+	const filter = saved?.filter ?? {};
+	const connects = !!saved && from <= saved.last + 1 && !saved.stopsAt;
+	const kept = !u.discard && (connects || !limit) ? saved : void 0;
+	const stopsAt = kept && !connects ? kept.stopsAt ?? kept.last : void 0;
+	const first = Math.max(kept?.first ?? from, floor);
+	const messages = [...new Map((kept ? [
+		...kept.messages,
+		...changed,
+		...added
+	] : added).map((m) => [m.offset, m])).values()].filter((m) => m.offset >= first && m.offset <= (stopsAt ?? last) && lists(filter, m)).sort((a, b) => a.offset - b.offset);
+	if (!messages.length && !kept) return void 0;
+	return newestOf({
+		epoch,
+		first,
+		last,
+		stopsAt,
+		more: first > Math.max(floor, 1),
+		messages,
+		filter
+	});
+}
+var WindowSync = class {
+	#host;
+	#saved;
+	#due = /* @__PURE__ */ new Set();
+	#busyOn;
+	constructor(host, saved) {
+		this.#host = host;
+		this.#saved = saved;
+	}
+	isDue(room) {
+		return this.#due.has(room) && !!this.#requestFor(room);
+	}
+	check(rooms) {
+		for (const room of rooms) this.#due.add(room);
+		const { conn } = this.#host.session;
+		if (!conn || this.#busyOn === conn || !this.#due.size) return;
+		this.#busyOn = conn;
+		queueMicrotask(() => void this.#run(conn));
+	}
+	clear() {
+		this.#due.clear();
+		this.#busyOn = void 0;
+	}
+	#requestFor(room) {
+		const [saved, c] = [this.#saved.get(room), this.#host.confirmed(room)];
+		if (!saved) return c && c.unread_visible > 0 && !isSilenced(c) && !this.#host.isOpen(room) && this.#saved.hasSpaceFor(c.at) ? {
+			room,
+			after: c.read,
+			limit: LIMIT
+		} : void 0;
+		const behind = Math.max(c?.head ?? 0, this.#saved.headOf(room)) - saved.last;
+		if (c?.epoch === saved.epoch && behind <= 0) return void 0;
+		const changesOnly = saved.stopsAt || c && isSilenced(c) && behind > MUTED_LIMIT;
+		return {
+			room,
+			epoch: saved.epoch,
+			from: saved.first,
+			after: saved.last,
+			limit: changesOnly ? void 0 : LIMIT
+		};
+	}
+	#nextRequests() {
+		const requests = [];
+		for (const room of this.#due) {
+			const request = this.#requestFor(room);
+			if (!request) this.#due.delete(room);
+			else if (requests.push(request) === ROOMS) break;
+		}
+		return requests;
+	}
+	async #run(conn) {
+		const isCurrent = () => this.#busyOn === conn && conn === this.#host.session.conn;
+		let failure;
+		while (isCurrent() && !this.#host.listSyncing && !failure) {
+			const rooms = this.#nextRequests();
+			if (!rooms.length) break;
+			const before = rooms.map(({ room }) => this.#saved.get(room));
+			const page = await conn.call("sync", { rooms }, void 0, { background: true }).catch((error) => ({ rooms: rooms.map(({ room }) => ({
+				room,
+				error: asError(error)
+			})) }));
+			if (!isCurrent()) return;
+			for (const [i, update] of (page.rooms ?? []).entries()) if (update.error?.retryable) failure = this.#postpone(update);
+			else if (this.#saved.get(update.room) === before[i]) this.#apply(update, rooms[i]?.limit);
+			this.#host.windowsSynced(page.profiles ?? []);
+		}
+		if (this.#busyOn === conn) this.#busyOn = void 0;
+		if (failure) this.#host.retry(conn, failure, () => this.check([]));
+	}
+	#postpone({ room, error }) {
+		this.#due.delete(room);
+		this.#due.add(room);
+		return error;
+	}
+	#apply(update, limit) {
+		const { room, error, epoch, head = 0, to = 0 } = update;
+		const window = error ? void 0 : updated(this.#saved.get(room), update, limit);
+		const c = this.#host.confirmed(room);
+		const known = Math.max(head, c?.epoch === epoch ? c?.head ?? 0 : 0);
+		if (!this.#host.isOpen(room)) this.#saved.replace(room, window, known);
+		if (!this.#saved.get(room) || to >= this.#saved.headOf(room)) this.#due.delete(room);
 	}
 };
 // src/savedwindows.ts

@@ -12,7 +12,6 @@ import { patched } from "./seats.js";
 import type { Session } from "./session.js";
 import type { Progress } from "./statuses.js";
 import type { SafeStore } from "./storage.js";
-import { isSilenced } from "./windowsync.js";
 import type * as wire from "./wire.js";
 import type { WriteData } from "./writes.js";
 
@@ -116,6 +115,8 @@ function titleOf(document: unknown): string | undefined {
   const { title } = (document ?? {}) as { title?: unknown };
   return typeof title === "string" ? title : undefined;
 }
+/** @internal Returns whether a conversation is muted or archived. */
+export const isSilenced = ({ hidden, muted_until }: Conversation): boolean => hidden || muted_until > Date.now();
 const inListOrder = (a: Conversation, b: Conversation) =>
   b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
 
@@ -480,8 +481,8 @@ export class Conversations {
     if (pushed || unsure) row.repliesPushed = pushed;
     if (unsure) this.#invalidate(room);
     const described = { room, user, epoch, head, at, last, public: c.public, ...replyCounts((unsure && shown) || c) };
-    const next = { ...described, read: Math.max(read, known), ...counts, ...withDefaults(), ...(members && { members }) };
-    this.#show(row, next, source === "reply" || pushed);
+    const next = { ...described, read: Math.max(read, known), ...counts, ...withDefaults() };
+    this.#show(row, members ? { ...next, members } : next, source === "reply" || pushed);
     if (read < known || unsure) this.#sync.noteEdit(room);
   }
   /** Applies the new lowest readable offset of a room. */

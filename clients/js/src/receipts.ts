@@ -23,7 +23,11 @@ export class Receipts {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** @param awaited Returns whether a room's messages have yet to reach the device. Its acknowledgement then waits. */
-  constructor(conn: () => Conn | null, changed: (room: string, ticks: Ticks) => void, awaited: (room: string) => boolean) {
+  constructor(
+    conn: () => Conn | null,
+    changed: (room: string, ticks: Ticks) => void,
+    awaited: (room: string) => boolean,
+  ) {
     this.#conn = conn;
     this.#awaited = awaited;
     this.#changed = changed;

@@ -1,8 +1,7 @@
 import type { Conn } from "./conn.js";
-import type { Conversation } from "./conversations.js";
+import { type Conversation, isSilenced } from "./conversations.js";
 import { type MusterError, asError } from "./error.js";
 import { lists } from "./filter.js";
-import type { SavedWindows } from "./savedwindows.js";
 import type { Session } from "./session.js";
 import { type SavedWindow, newestOf } from "./window.js";
 import type * as wire from "./wire.js";
@@ -24,8 +23,13 @@ export interface WindowSyncHost {
   retry(conn: Conn, error: MusterError, again: () => void): void;
 }
 
-/** @internal Returns whether a conversation is muted or archived. */
-export const isSilenced = ({ hidden, muted_until }: Conversation): boolean => hidden || muted_until > Date.now();
+/** The saved windows; see `SavedWindows`. */
+interface Windows {
+  get(room: string): SavedWindow | undefined;
+  headOf(room: string): number;
+  hasSpaceFor(at: number): boolean;
+  replace(room: string, window: SavedWindow | undefined, head: number): void;
+}
 
 /** Returns a window after an update, or undefined if nothing is left to show. */
 function updated(saved: SavedWindow | undefined, u: wire.SyncedRoom, limit = 0): SavedWindow | undefined {
@@ -50,11 +54,11 @@ function updated(saved: SavedWindow | undefined, u: wire.SyncedRoom, limit = 0):
  */
 export class WindowSync {
   #host: WindowSyncHost;
-  #saved: SavedWindows;
+  #saved: Windows;
   #due = new Set<string>();
   #busyOn: Conn | undefined;
 
-  constructor(host: WindowSyncHost, saved: SavedWindows) {
+  constructor(host: WindowSyncHost, saved: Windows) {
     this.#host = host;
     this.#saved = saved;
   }
@@ -128,6 +132,6 @@ export class WindowSync {
     const c = this.#host.confirmed(room);
     const known = Math.max(head, c?.epoch === epoch ? (c?.head ?? 0) : 0);
     if (!this.#host.isOpen(room)) this.#saved.replace(room, window, known);
-    if (!this.#saved.has(room) || to >= this.#saved.headOf(room)) this.#due.delete(room);
+    if (!this.#saved.get(room) || to >= this.#saved.headOf(room)) this.#due.delete(room);
   }
 }

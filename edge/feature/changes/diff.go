@@ -136,7 +136,7 @@ func (s *snapshot) compare(old *token, named []string) *diff {
 	return d
 }
 
-// changedSegments returns the segments from which a room may have gone. It keeps the old sums of those that are missing.
+// changedSegments returns the segments from which a room may have gone. Missing ones keep their old sums.
 func (s *snapshot) changedSegments(old, next *token, rows []*row) (changed [link.Shards]bool) {
 	for n := range changed {
 		if s.Missing&(1<<n) != 0 {

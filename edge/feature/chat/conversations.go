@@ -15,9 +15,6 @@ import (
 // followsConversations marks a socket that follows all conversations of its user.
 var followsConversations = conn.NewFlag()
 
-// syncs marks a socket that has used the command sync. Its conversations have their numbers of members.
-var syncs = conn.NewFlag()
-
 // NoTickets marks a socket whose token does not allow it to see its user's matchmaking tickets.
 var NoTickets = conn.NewFlag()
 
@@ -103,7 +100,13 @@ type List struct {
 
 // FollowForSync is FollowConversations for the command sync. It calls then in the socket's home hub.
 func (sv *Service) FollowForSync(s *conn.Socket, then func(List, *wire.Error)) {
-	s.Set(syncs, true)
+	for i, peer := range sv.peers {
+		sv.hub.Pass(uint32(i), func() {
+			if !s.Closing() {
+				peer.syncing[s] = true
+			}
+		})
+	}
 	g := &hub.Gather{Socket: s}
 	g.Add()
 	list := sv.FollowConversations(g, true)

@@ -128,6 +128,7 @@ func (sv *Service) unfollow(f *followedRoom, s *conn.Socket) {
 func (sv *Service) unfollowAll(s *conn.Socket) {
 	sv.unfollowRooms(s)
 	delete(sv.missed, s)
+	delete(sv.syncing, s)
 }
 
 // unfollowRooms removes a socket from all rooms that it follows in this hub.
@@ -169,7 +170,7 @@ func (sv *Service) requestFollow(shard uint32, s *conn.Socket, ids []string, lis
 			call = sv.hub.CallNow
 		}
 	}
-	m := &link.Follow{App: s.User.Key.App, User: s.User.Key.ID, Rooms: ids, Members: s.Is(syncs)}
+	m := &link.Follow{App: s.User.Key.App, User: s.User.Key.ID, Rooms: ids, Members: sv.syncing[s]}
 	call(shard, &link.Up{Body: &link.Up_Follow{Follow: m}}, nil, func(d *link.Down) {
 		states := d.GetFollowing().GetPush().GetConversations()
 		sv.admitFollower(shard, s, states)
@@ -219,7 +220,7 @@ func (sv *Service) announceFollowers(a *hub.Announcement) {
 				m = &link.Follow{App: key.App, User: user.ID}
 				byUser[user] = m
 			}
-			m.Members = m.Members || f.followers[i].socket.Is(syncs)
+			m.Members = m.Members || sv.syncing[f.followers[i].socket]
 			if n := len(m.Rooms); n == 0 || m.Rooms[n-1] != key.ID { // the user may have several sockets
 				m.Rooms = append(m.Rooms, key.ID)
 			}
@@ -279,7 +280,7 @@ func (sv *Service) recountSoon(f *followedRoom) {
 		f.recounting = false
 		sv.flushBatch(f.key)
 		for _, who := range slices.Clone(f.followers) {
-			if who.socket.Is(syncs) {
+			if sv.syncing[who.socket] {
 				sv.markMissed(f.key, who.socket)
 			}
 		}

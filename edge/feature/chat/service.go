@@ -31,6 +31,7 @@ type Service struct {
 
 	followed  [link.Shards]map[rooms.Key]*followedRoom
 	following map[*conn.Socket][]*followedRoom
+	syncing   map[*conn.Socket]bool // they have used the command sync, so their conversations have member counts
 
 	batches map[rooms.Key]batch
 	missed  map[*conn.Socket][]rooms.Key // the rooms in which a socket has missed entries
@@ -44,8 +45,8 @@ func New(cfg Config, g *hub.Group, r hub.PerHub[*rooms.Service], w hub.PerHub[*w
 	return hub.NewPerHub(g, func(h *hub.Hub, peers hub.PerHub[*Service]) *Service {
 		sv := &Service{
 			cfg: cfg, hub: h, peers: peers, rooms: r[h.Index], watch: w[h.Index],
-			following: map[*conn.Socket][]*followedRoom{},
-			batches:   map[rooms.Key]batch{}, missed: map[*conn.Socket][]rooms.Key{},
+			following: map[*conn.Socket][]*followedRoom{}, syncing: map[*conn.Socket]bool{},
+			batches: map[rooms.Key]batch{}, missed: map[*conn.Socket][]rooms.Key{},
 			lateCasts: map[*conn.Socket][]*wire.CastPush{}, largeCasts: map[*rooms.Room][]*wire.CastPush{},
 		}
 		sv.rooms.SetObserver(sv)

@@ -17,8 +17,8 @@ func (sv *Service) Lookup(s *conn.Socket, users []string, then func(found Found,
 	sv.withVisible(s, users, then, func(visible []string) { sv.fetchNow(s, visible, then) })
 }
 
-// WatchListed is Lookup for the users whom a socket's conversations name. It also watches them, in place of those of the
-// previous call. The number of conversations bounds these watches, so they don't count towards the limit.
+// WatchListed is Lookup for the users whom a socket's conversations name. It also watches them, in place of those of
+// the previous call. The number of conversations bounds these watches, so they don't count towards the limit.
 func (sv *Service) WatchListed(s *conn.Socket, users []string, then func(found Found, complete bool)) {
 	sv.withVisible(s, users, then, func(visible []string) {
 		sv.setListed(s, visible)

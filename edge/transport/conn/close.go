@@ -135,7 +135,7 @@ func (s *Socket) releaseTransport() (first bool) {
 
 // disconnect closes the descriptor, once.
 func (s *Socket) disconnect() error {
-	if Flag(s.flags.Or(uint64(disconnected)))&disconnected != 0 {
+	if Flag(s.flags.Or(uint32(disconnected)))&disconnected != 0 {
 		return net.ErrClosed
 	}
 	if s.Is(polled) {

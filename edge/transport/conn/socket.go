@@ -23,7 +23,7 @@ const (
 )
 
 // Flag is a property of a socket that any goroutine may read or change.
-type Flag uint64
+type Flag uint32
 
 const (
 	Attached    Flag = 1 << iota // the user's core node has confirmed the session
@@ -75,7 +75,7 @@ type Socket struct {
 	speaker Speaker // nil if the socket speaks Muster's protocol
 
 	in    netpoll.Source
-	flags atomic.Uint64
+	flags atomic.Uint32
 	holds atomic.Int32 // see HoldUpdates
 	refs  atomic.Int32 // one for the transport, and one for each Retain
 
@@ -180,9 +180,9 @@ func (s *Socket) Is(f Flag) bool { return Flag(s.flags.Load())&f != 0 }
 // Set sets or clears a flag.
 func (s *Socket) Set(f Flag, on bool) {
 	if on {
-		s.flags.Or(uint64(f))
+		s.flags.Or(uint32(f))
 	} else {
-		s.flags.And(^uint64(f))
+		s.flags.And(^uint32(f))
 	}
 }
 
