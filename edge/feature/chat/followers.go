@@ -108,20 +108,28 @@ func (sv *Service) addFollower(shard uint32, key rooms.Key, s *conn.Socket) bool
 	return true
 }
 
-// removeFollower removes a socket from a room, but not the room from sv.following. After the last follower, it tells
-// the leader that this edge node is no longer interested.
-func (sv *Service) removeFollower(f *followedRoom, s *conn.Socket) {
-	f.remove(s)
-	if len(f.followers) == 0 {
-		delete(sv.followed[f.shard], f.key)
-		end := &link.Follow{App: f.key.App, Rooms: []string{f.key.ID}}
-		sv.hub.Notify(f.shard, &link.Up{Body: &link.Up_Follow{Follow: end}})
+// removeFollower removes a socket from some rooms, but not the rooms from sv.following. It tells each leader in one
+// message which of them this edge node is no longer interested in.
+func (sv *Service) removeFollower(s *conn.Socket, from ...*followedRoom) {
+	var ended [link.Shards][]string
+	for _, f := range from {
+		f.remove(s)
+		if len(f.followers) == 0 {
+			delete(sv.followed[f.shard], f.key)
+			ended[f.shard] = append(ended[f.shard], f.key.ID)
+		}
+	}
+	for shard, ids := range ended {
+		if ids != nil {
+			end := &link.Follow{App: s.User.Key.App, Rooms: ids}
+			sv.hub.Notify(uint32(shard), &link.Up{Body: &link.Up_Follow{Follow: end}})
+		}
 	}
 }
 
 func (sv *Service) unfollow(f *followedRoom, s *conn.Socket) {
 	sv.following[s] = slices.DeleteFunc(sv.following[s], func(other *followedRoom) bool { return other == f })
-	sv.removeFollower(f, s)
+	sv.removeFollower(s, f)
 }
 
 // unfollowAll forgets a socket whose session has ended.
@@ -133,9 +141,7 @@ func (sv *Service) unfollowAll(s *conn.Socket) {
 
 // unfollowRooms removes a socket from all rooms that it follows in this hub.
 func (sv *Service) unfollowRooms(s *conn.Socket) {
-	for _, f := range sv.following[s] {
-		sv.removeFollower(f, s)
-	}
+	sv.removeFollower(s, sv.following[s]...)
 	delete(sv.following, s)
 }
 
