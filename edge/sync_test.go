@@ -10,6 +10,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge"
+	"muster/edge/request"
 	"muster/internal/release"
 )
 
@@ -37,6 +38,41 @@ func TestSyncSubscribesToRowsNamesAndMemberCounts(t *testing.T) {
 		w.backend(`"room.add":{"room":"team:a","users":["cat"]}`)
 		ann.heard(2*time.Second, "Robert", `"members":3`)
 		released.heard(0, `!"members":3`)
+	})
+}
+
+func TestSyncReturnsNoOutdatedOrPrivateName(t *testing.T) {
+	seeking(t, func(t *testing.T, c *cluster) {
+		w := &c.world
+		w.rename("bob", "Bob")
+		w.backend(`"room.create":{"room":"team:a","members":["ann","bob","cat"]}`)
+		bob := user(w, "bob")
+		bob.asks(`"send":{"room":"team:a",$id,"body":1}`)
+		want := func(viewer, text string) {
+			t.Helper()
+			_, page := syncing(w, viewer, "")
+			has(t, syncText(page), text)
+		}
+		want("ann", "Bob")
+		w.rename("bob", "Robert")
+		want("ann", "Robert")
+
+		shard := link.ShardOf(app, link.KindUser, "bob")
+		leader := c.home[shard]
+		leader.sync(true)
+		rename, from := commandOf(t, `"profile.set":{"name":"Unheard"}`), request.Caller{App: app, User: "bob"}
+		go c.edge.Call(t.Context(), request.Of(rename).Messages(from, rename)[0])
+		synctest.Wait()
+		leader.link.Cut()
+		leader.sync(false)
+		synctest.Wait()
+		c.move(shard, c.other(shard))
+		time.Sleep(5 * time.Second)
+		want("ann", "Unheard")
+
+		bob.asks(`"audience":{"profile":{"rule":"only","users":["ann"]}}`)
+		want("ann", "Unheard")
+		want("cat", "!Unheard")
 	})
 }
 

@@ -277,7 +277,7 @@ var rules = map[string]rule{
 	"edge/feature/members":  edgeFeature("actors/chat/search/query"),
 	"edge/feature/catalog":  edgeFeature(),
 	"edge/feature/archive":  edgeFeature("actors/chat/archive"),
-	"edge/feature/profiles": edgeFeature("edge/feature/rooms", "actors/tracing"),
+	"edge/feature/profiles": edgeFeature("edge/feature/rooms"),
 	"edge/feature/changes": {
 		module:     edgeFeature("edge/feature/chat", "edge/feature/profiles").module,
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/cespare/xxhash"},

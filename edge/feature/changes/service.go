@@ -86,10 +86,13 @@ func (sv *Service) Sync(from Caller, m *wire.Sync, then func(*wire.SyncReply, *w
 	}
 }
 
-func usersOf(list chat.List) (users []string) {
+// usersOf returns the users whom a list names, each once.
+func usersOf(list chat.List) []string {
+	users, seen := make([]string, 0, len(list.ByRoom)), make(map[string]bool, len(list.ByRoom))
 	for _, c := range list.ByRoom {
 		for _, user := range namedBy(c) {
-			if user != "" {
+			if user != "" && !seen[user] {
+				seen[user] = true
 				users = append(users, user)
 			}
 		}

@@ -25,6 +25,7 @@ func (sv *Service) receive(m *link.Down) bool {
 	if change.GetProfile() == nil {
 		return false
 	}
+	sv.public[m.Shard].forget(conn.UserKey{App: change.App, ID: change.Profile.User})
 	for i, peer := range sv.peers {
 		sv.hub.Pass(uint32(i), func() { peer.update(change.App, change.Profile, change.Private) })
 	}
@@ -155,6 +156,7 @@ func (sv *Service) announce(a *hub.Announcement) {
 	if !a.Whole() {
 		return
 	}
+	sv.public[a.Shard] = publicProfiles{}
 	for _, peer := range sv.peers {
 		peer.hub.Send(func() {
 			peer.reloads[a.Shard]++

@@ -9,6 +9,7 @@
 //	service.go     one hub's share of the feature; the command
 //	changes.go     pushing changes; recovery
 //	listed.go      the profiles that come with a sync
+//	cache.go       the public ones among those
 //	restricted.go  whose profiles a restricted token may see
 //	token.go       the profile in a token
 package profiles

@@ -1,17 +1,15 @@
 package profiles
 
 import (
-	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/hub"
-	"muster/edge/request"
 	"muster/edge/transport/conn"
 )
 
 // Found holds profiles by user. A user without a profile has one with only their ID.
 type Found map[string]*wire.Profile
 
-// Lookup reads the profiles that a socket may see of some users. It does not wait for a shard that has no leader, and
+// Lookup reads the profiles that a socket may see of distinct users. It does not wait for a shard that has no leader, and
 // complete is false if one has not answered.
 func (sv *Service) Lookup(s *conn.Socket, users []string, then func(found Found, complete bool)) {
 	sv.withVisible(s, users, then, func(visible []string) { sv.fetchNow(s, visible, then) })
@@ -30,6 +28,10 @@ func (sv *Service) WatchListed(s *conn.Socket, users []string, then func(found F
 func (sv *Service) withVisible(s *conn.Socket, users []string, then func(Found, bool), next func(visible []string)) {
 	if s.Is(Denied) {
 		then(nil, true)
+		return
+	}
+	if sv.allowedRooms(s) == nil && !s.Closing() { // filter would only sort them
+		next(users)
 		return
 	}
 	sv.filter(s, users, func(visible []string, err *wire.Error) {
@@ -64,15 +66,30 @@ func (sv *Service) setListed(s *conn.Socket, users []string) {
 	}
 }
 
+// fetchNow reads the profiles of distinct users, and updates those that the socket watches.
 func (sv *Service) fetchNow(s *conn.Socket, users []string, then func(Found, bool)) {
-	found := make(Found, len(users))
-	queries := request.ProfileQueries(s.User.Key.App, s.User.Key.ID, users)
-	sv.callWith((*hub.Hub).CallNow, queries, func(_ *link.Up, d *link.Down) {
-		for _, p := range d.GetAnswer().GetProfiles() {
+	found, complete := make(Found, len(users)), true
+	collect := func(profiles []*wire.Profile) {
+		complete = complete && profiles != nil
+		for _, p := range profiles {
 			sv.show(s, p)
 			found[p.User] = p
 		}
-	}, func(err *wire.Error) { then(found, err == nil) })
+	}
+	byHub := make([][]string, len(sv.peers))
+	for _, user := range users {
+		i := sv.peers.Of(conn.UserKey{App: s.User.Key.App, ID: user}.Shard()).hub.Index
+		byHub[i] = append(byHub[i], user)
+	}
+	g := &hub.Gather{Socket: s, Then: func() { then(found, complete) }}
+	g.Add()
+	for i, part := range byHub {
+		if part != nil {
+			g.Add()
+			sv.hub.Pass(uint32(i), func() { sv.peers[i].readCached(g, part, collect) })
+		}
+	}
+	g.Done(sv.hub)
 }
 
 // Latest returns the profile that a socket may see now of a user whom it watches, or nil.

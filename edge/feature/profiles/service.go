@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"muster/actors/link"
-	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/edge/hub"
 	"muster/edge/request"
@@ -25,7 +24,8 @@ type Service struct {
 
 	watched  [link.Shards]map[conn.UserKey]*watched
 	watchers map[*conn.Socket]*watcher
-	reloads  [link.Shards]uint64 // counts the reloads that have begun, so that a newer one replaces an older one
+	public   [link.Shards]publicProfiles // of this hub's shards
+	reloads  [link.Shards]uint64         // counts the reloads that have begun, so that a newer one replaces an older one
 }
 
 // watched is a user whose profile sockets of this hub watch.
@@ -227,13 +227,6 @@ func (sv *Service) fetch(s *conn.Socket, users []string, then func([]*wire.Profi
 // call sends requests to their shards. In turns of this hub, it passes each successful response to each, in order with
 // the other messages of its shard. Finally it calls then, with an error if any request has failed.
 func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), then func(*wire.Error)) {
-	sv.callWith((*hub.Hub).Call, requests, each, then)
-}
-
-// caller is hub.Hub.Call or one of its variants.
-type caller func(h *hub.Hub, shard uint32, up *link.Up, parent *tracing.Span, answer hub.Answer)
-
-func (sv *Service) callWith(send caller, requests []*link.Up, each func(*link.Up, *link.Down), then func(*wire.Error)) {
 	left := len(requests)
 	if left == 0 {
 		then(nil)
@@ -254,7 +247,7 @@ func (sv *Service) callWith(send caller, requests []*link.Up, each func(*link.Up
 			}
 		}
 		sv.hub.Pass(up.Shard, func() {
-			send(owner, up.Shard, up, nil, func(d *link.Down) {
+			owner.Call(up.Shard, up, nil, func(d *link.Down) {
 				owner.Pass(uint32(sv.hub.Index), func() { receive(d) })
 			})
 		})
