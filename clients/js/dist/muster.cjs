@@ -7559,6 +7559,7 @@ var Lifecycle = class {
 	#timer;
 	#deadline = 0;
 	#unfinished = /* @__PURE__ */ new WeakSet();
+	#owesAway = false;
 	enabled = false;
 	constructor(host) {
 		this.#host = host;
@@ -7572,10 +7573,19 @@ var Lifecycle = class {
 		}
 		if (session.suspended) return;
 		this.#deadline ||= Date.now() + FINISH_MS;
+		this.#owesAway ||= writes.list.length > 0;
 		this.#timer = setTimeout(() => {
-			if (!writes.list.length && !session.busy || Date.now() >= this.#deadline) this.#suspend();
+			const isLate = Date.now() >= this.#deadline;
+			if (isLate || !writes.list.length) this.#reportAway();
+			if (isLate || !writes.list.length && !session.busy) this.#suspend();
 			else this.check();
 		}, CHECK_MS$1);
+	}
+	#reportAway() {
+		const { conn } = this.#host.session;
+		if (!this.#owesAway || !conn) return;
+		this.#owesAway = false;
+		conn.call("activity", { away: true }).catch(() => {});
 	}
 	#suspend() {
 		this.#deadline = 0;
@@ -7583,7 +7593,8 @@ var Lifecycle = class {
 		this.#host.session.suspend();
 	}
 	queueChanged() {
-		const { session, writes } = this.#host;
+		const { session, hidden, writes } = this.#host;
+		this.#owesAway = hidden;
 		if (session.suspended && writes.list.some((write) => !this.#unfinished.has(write))) session.wake();
 	}
 };
@@ -8202,6 +8213,7 @@ var Outbox = class {
 		this.#newDevice = this.#anyOffset = true;
 	}
 	declare() {
+		this.#unacked = 0;
 		this.#declared = this.#newDevice ? 0 : this.#done;
 		if (this.#newDevice) return {};
 		return this.#done ? {

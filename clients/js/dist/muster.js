@@ -8344,6 +8344,7 @@ var Lifecycle = class {
 	#timer;
 	#deadline = 0;
 	#unfinished = /* @__PURE__ */ new WeakSet();
+	#owesAway = false;
 	enabled = false;
 	constructor(host) {
 		this.#host = host;
@@ -8358,10 +8359,20 @@ var Lifecycle = class {
 		}
 		if (session.suspended) return;
 		this.#deadline ||= Date.now() + FINISH_MS;
+		this.#owesAway ||= writes.list.length > 0;
 		this.#timer = setTimeout(() => {
-			if (!writes.list.length && !session.busy || Date.now() >= this.#deadline) this.#suspend();
+			const isLate = Date.now() >= this.#deadline;
+			if (isLate || !writes.list.length) this.#reportAway();
+			if (isLate || !writes.list.length && !session.busy) this.#suspend();
 			else this.check();
 		}, CHECK_MS$1);
+	}
+	/** This is a call, which keeps the session busy, because the server can drop a command that a close follows. */
+	#reportAway() {
+		const { conn } = this.#host.session;
+		if (!this.#owesAway || !conn) return;
+		this.#owesAway = false;
+		conn.call("activity", { away: true }).catch(() => {});
 	}
 	#suspend() {
 		this.#deadline = 0;
@@ -8370,7 +8381,8 @@ var Lifecycle = class {
 	}
 	/** Connects if the queue has a new write. */
 	queueChanged() {
-		const { session, writes } = this.#host;
+		const { session, hidden, writes } = this.#host;
+		this.#owesAway = hidden;
 		if (session.suspended && writes.list.some((write) => !this.#unfinished.has(write))) session.wake();
 	}
 };
@@ -9059,6 +9071,7 @@ var Outbox = class {
 	}
 	/** Returns the position to send in `connect`, which also acknowledges it. */
 	declare() {
+		this.#unacked = 0;
 		this.#declared = this.#newDevice ? 0 : this.#done;
 		if (this.#newDevice) return {};
 		return this.#done ? {

@@ -20,6 +20,7 @@ export class Lifecycle {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #deadline = 0; // for the work in progress; 0 if there is none
   #unfinished = new WeakSet<Write>(); // these wait for the foreground, or for a later write
+  #owesAway = false; // the server counts a write as input, so the device is no longer away
   enabled = false;
 
   constructor(host: LifecycleHost) {
@@ -36,12 +37,21 @@ export class Lifecycle {
     }
     if (session.suspended) return;
     this.#deadline ||= Date.now() + FINISH_MS;
+    this.#owesAway ||= writes.list.length > 0;
     // The caller may be in the middle of a change, so decide later.
     this.#timer = setTimeout(() => {
-      const isIdle = !writes.list.length && !session.busy;
-      if (isIdle || Date.now() >= this.#deadline) this.#suspend();
+      const isLate = Date.now() >= this.#deadline;
+      if (isLate || !writes.list.length) this.#reportAway();
+      if (isLate || (!writes.list.length && !session.busy)) this.#suspend();
       else this.check();
     }, CHECK_MS);
+  }
+  /** This is a call, which keeps the session busy, because the server can drop a command that a close follows. */
+  #reportAway(): void {
+    const { conn } = this.#host.session;
+    if (!this.#owesAway || !conn) return;
+    this.#owesAway = false;
+    conn.call("activity", { away: true }).catch(() => {});
   }
   #suspend(): void {
     this.#deadline = 0;
@@ -50,7 +60,8 @@ export class Lifecycle {
   }
   /** Connects if the queue has a new write. */
   queueChanged(): void {
-    const { session, writes } = this.#host;
+    const { session, hidden, writes } = this.#host;
+    this.#owesAway = hidden;
     if (session.suspended && writes.list.some((write) => !this.#unfinished.has(write))) session.wake();
   }
 }

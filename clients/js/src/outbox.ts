@@ -142,6 +142,7 @@ export class Outbox {
 
   /** Returns the position to send in `connect`, which also acknowledges it. */
   declare(): wire.OutboxPosition {
+    this.#unacked = 0;
     this.#declared = this.#newDevice ? 0 : this.#done;
     if (this.#newDevice) return {}; // `take` drops the entries that were already queued
     return this.#done

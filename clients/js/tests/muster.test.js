@@ -867,6 +867,16 @@ test("outbox: each entry once, in order; acks once a second, after 64, or in pla
   assert.equal(s.of("ack").length, 3, "and no more");
 });
 
+test("outbox: acks continue after one was due during an outage", async () => {
+  const m = reader();
+  const s = await up(m, { outbox: { epoch: "e1", entries: entries(1, 1) } });
+  s.break();
+  await pass(1_000);
+  const t = await welcome(Socket.all.at(-1), { resumed: true, outbox: { epoch: "e1", entries: entries(2, 2) } });
+  await pass(1_000);
+  assert.deepEqual(t.of("ack"), [{ ack: { outbox: 2, epoch: "e1" } }]);
+});
+
 test("outbox: a resume goes on after what was processed; gaps are told once", async () => {
   const store = new Store();
   const m = reader({ storage: store });

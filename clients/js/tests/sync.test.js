@@ -221,6 +221,10 @@ test("in the background, the client becomes away, finishes its writes, and then 
   assert.deepEqual([socket.of("activity").at(-1).activity, socket.closedWith], [{ away: true }, null]);
   socket.say({ id: socket.of("send")[0].id, send: { offset: 6 } });
   await sent;
+  await pass(300);
+  const again = socket.of("activity").at(-1); // the server counted the message as input
+  assert.deepEqual([again.activity, again.id > 0, socket.closedWith], [{ away: true }, true, null]);
+  socket.say({ id: again.id, activity: {} });
   await pass(100);
   assert.deepEqual([socket.closedWith, socket.of("bye")], [{ code: undefined }, []]);
 
