@@ -1,6 +1,7 @@
 package bucket
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -10,6 +11,11 @@ import (
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/smithy-go/logging"
+)
+
+const (
+	hashHeader      = "X-Amz-Content-Sha256"
+	unsignedPayload = "UNSIGNED-PAYLOAD"
 )
 
 // awsSigner signs with AWS Signature Version 4.
@@ -46,12 +52,13 @@ func (s *awsSigner) fetchFromChain(ctx context.Context) (key aws.Credentials, ex
 	return key, expires, err
 }
 
-func (s *awsSigner) authorize(r *http.Request, bodyHash string) error {
+func (s *awsSigner) authorize(r *http.Request) error {
 	key, _, err := s.key(r.Context())
 	if err != nil {
 		return err
 	}
-	r.Header.Set("X-Amz-Content-Sha256", bodyHash)
+	bodyHash := cmp.Or(r.Header.Get(hashHeader), unsignedPayload)
+	r.Header.Set(hashHeader, bodyHash)
 	return s.v4.SignHTTP(r.Context(), key, r, bodyHash, "s3", s.region, time.Now())
 }
 
@@ -67,6 +74,6 @@ func (s *awsSigner) presign(r *http.Request, from time.Time, lasts time.Duration
 	query := r.URL.Query()
 	query.Set("X-Amz-Expires", strconv.Itoa(int(lasts.Seconds())))
 	r.URL.RawQuery = encodeQuery(query)
-	signed, _, err := s.v4.PresignHTTP(r.Context(), key, r, "UNSIGNED-PAYLOAD", "s3", s.region, from)
+	signed, _, err := s.v4.PresignHTTP(r.Context(), key, r, unsignedPayload, "s3", s.region, from)
 	return signed, from.Add(lasts), err
 }

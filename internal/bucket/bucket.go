@@ -1,18 +1,10 @@
 package bucket
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"crypto/md5"
-	"crypto/sha256"
-	"encoding/base64"
-	"encoding/hex"
-	"encoding/xml"
 	"errors"
-	"fmt"
 	"io"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -20,12 +12,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
-const (
-	stallTimeout = 2 * time.Minute // for a connection that moves no bytes
-	maxDocument  = 16 << 20        // the largest XML response
-)
+const stallTimeout = 2 * time.Minute // for a connection that moves no bytes
 
 // Config is how to reach a bucket.
 type Config struct {
@@ -45,6 +36,7 @@ type Config struct {
 // it uses no proxy and follows no redirect. It is safe for concurrent use.
 type Bucket struct {
 	url    string
+	sdk    *s3.Client
 	signer signer
 	client *http.Client
 	root   atomic.Pointer[root] // known after the first listing
@@ -69,7 +61,7 @@ func CheckURL(text string) error {
 
 // New returns a bucket whose URL has passed CheckURL. It sends no request.
 func New(cfg Config) *Bucket {
-	return &Bucket{
+	b := &Bucket{
 		url: strings.TrimSuffix(cfg.URL, "/"), signer: newSigner(cfg), guard: cfg.Guard,
 		client: &http.Client{
 			Transport: &http.Transport{
@@ -79,6 +71,8 @@ func New(cfg Config) *Bucket {
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
 	}
+	b.sdk = newSDK(b)
+	return b
 }
 
 // URL returns the bucket's URL, without a final slash.
@@ -122,37 +116,6 @@ func escape(text string) string { return strings.ReplaceAll(url.QueryEscape(text
 
 func encodeQuery(query url.Values) string { return strings.ReplaceAll(query.Encode(), "+", "%20") }
 
-// request is a request to the store. Its body is in memory, so that it can be signed and repeated.
-type request struct {
-	method, url string
-	query       url.Values
-	header      http.Header
-	body        []byte
-}
-
-func (b *Bucket) object(method, key string, query url.Values) request {
-	return request{method: method, url: ObjectURL(b.url, key), query: query}
-}
-
-// send sends a request once. It returns an *Error unless the status is 2xx.
-func (b *Bucket) send(ctx context.Context, q request) (*http.Response, error) {
-	r, err := http.NewRequestWithContext(ctx, q.method, q.url, bytes.NewReader(q.body))
-	if err != nil {
-		return nil, err
-	}
-	r.URL.RawQuery = encodeQuery(q.query)
-	maps.Copy(r.Header, q.header)
-	if len(q.body) > 0 && q.method == http.MethodPut { // not every store checks the SHA-256
-		sum := md5.Sum(q.body)
-		r.Header.Set("Content-MD5", base64.StdEncoding.EncodeToString(sum[:]))
-	}
-	sum := sha256.Sum256(q.body)
-	if err := b.signer.authorize(r, hex.EncodeToString(sum[:])); err != nil {
-		return nil, &Error{Method: q.method, URL: b.url, Cause: NoCredentials, Err: err}
-	}
-	return b.Do(r)
-}
-
 // Do sends a request that is already signed, as a client would. It returns an *Error unless the status is 2xx.
 func (b *Bucket) Do(r *http.Request) (*http.Response, error) {
 	if err := b.CheckMethod(r.Method); err != nil {
@@ -177,42 +140,4 @@ func (b *Bucket) CheckMethod(method string) error {
 		return nil
 	}
 	return b.guard()
-}
-
-// call sends a request with retries, and decodes its XML response into result.
-func (b *Bucket) call(ctx context.Context, q request, result any) error {
-	return b.retry(ctx, func() error { return b.callOnce(ctx, q, result) })
-}
-
-func (b *Bucket) callOnce(ctx context.Context, q request, result any) error {
-	resp, err := b.send(ctx, q)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxDocument))
-	if err != nil {
-		return &Error{Method: q.method, URL: b.url, Cause: Unreachable, Err: err}
-	}
-	if failed := b.responseError(q.method, resp, body); failed.Code != "" { // a slow operation fails after status 200
-		return failed
-	}
-	b.skew.Store(int64(Skew(resp)))
-	err = xml.Unmarshal(body, result)
-	if err == io.EOF && q.method == http.MethodPost { // only the whitespace that keeps the connection alive
-		return &Error{Method: q.method, URL: b.url, Cause: Unavailable, Err: io.ErrUnexpectedEOF}
-	}
-	if err != nil {
-		return &Error{Method: q.method, URL: b.url, Cause: NotS3, Err: fmt.Errorf("unexpected response: %w", err)}
-	}
-	return nil
-}
-
-// discard closes a response of which only the status matters.
-func discard(resp *http.Response, err error) error {
-	if err == nil {
-		_, _ = io.CopyN(io.Discard, resp.Body, 4<<10) // so that the connection is reused
-		resp.Body.Close()
-	}
-	return err
 }

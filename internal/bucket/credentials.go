@@ -42,8 +42,8 @@ type Grant struct {
 
 // signer authenticates requests with one kind of credentials.
 type signer interface {
-	// authorize adds credentials to a request whose body has the given SHA-256.
-	authorize(r *http.Request, bodyHash string) error
+	// authorize adds credentials to a request of the SDK.
+	authorize(r *http.Request) error
 	// presign returns the URL for a request, and when it stops working.
 	presign(r *http.Request, from time.Time, lasts time.Duration) (string, time.Time, error)
 }

@@ -1,6 +1,7 @@
-// Package bucket is a small client for an S3-compatible bucket. Attachments and backups each have their own.
+// Package bucket reaches an S3-compatible bucket through the AWS SDK. Attachments and backups each have their own.
 //
-//	bucket.go       the configuration, and sending a request
+//	bucket.go       the configuration, and the connections
+//	sdk.go          the SDK's client, adapted to stores other than Amazon's
 //	credentials.go  signing requests and URLs
 //	aws.go          a static key, and the AWS SDK's credential chain
 //	google.go       Google's default credentials

@@ -7,8 +7,11 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
 )
 
 // Cause is the likely reason for a failure. Its values appear in metrics.
@@ -51,8 +54,27 @@ var causeOfCode = map[string]Cause{
 	"SignatureDoesNotMatch": WrongSecret, "NoSuchBucket": MissingBucket, "RequestTimeTooSkewed": ClockSkew,
 	"PermanentRedirect": WrongRegion, "TemporaryRedirect": WrongRegion, "InvalidRegion": WrongRegion,
 	"InvalidRegionName": WrongRegion, "IllegalLocationConstraintException": WrongRegion,
-	"RequestTimeout": Unavailable, "InternalError": Unavailable, "SlowDown": Unavailable,
-	"ServiceUnavailable": Unavailable, "OperationAborted": Unavailable,
+}
+
+// temporaryCodes lists the errors after which the same request may succeed, besides the SDK's codes for throttling.
+// Some have status 400, and any of them can follow status 200.
+var temporaryCodes = []string{
+	"InternalError", "ServiceUnavailable", "OperationAborted", "ConditionalRequestConflict", "TooManyRequests",
+	"RequestTimeout", "ClientDisconnect", "IncompleteBody", "BadDigest", // the request was cut off or damaged
+}
+
+const statusClientClosed = 499 // a proxy has lost its connection to the client
+
+// isTemporary reports whether the same request may succeed later.
+func isTemporary(status int, code string) bool {
+	if _, throttled := retry.DefaultThrottleErrorCodes[code]; throttled || slices.Contains(temporaryCodes, code) {
+		return true
+	}
+	switch status {
+	case http.StatusRequestTimeout, http.StatusTooManyRequests, statusClientClosed:
+		return true
+	}
+	return status >= 500 && status != http.StatusNotImplemented
 }
 
 // MaxSkew is the largest difference between clocks that S3 accepts.
@@ -116,6 +138,8 @@ func (b *Bucket) responseError(method string, resp *http.Response, body []byte) 
 	}
 	switch status := resp.StatusCode; {
 	case e.Cause != "":
+	case isTemporary(status, doc.Code):
+		e.Cause = Unavailable
 	case strings.HasPrefix(doc.Code, "Authorization") && strings.Contains(strings.ToLower(doc.Message), "region"),
 		status == http.StatusMovedPermanently && resp.Header.Get("X-Amz-Bucket-Region") != "":
 		e.Cause = WrongRegion
@@ -127,8 +151,6 @@ func (b *Bucket) responseError(method string, resp *http.Response, body []byte) 
 		e.Cause = Denied
 	case status == http.StatusNotImplemented:
 		e.Cause = Unsupported
-	case status >= 500 || status == http.StatusTooManyRequests:
-		e.Cause = Unavailable
 	case doc.Code == "" && method != http.MethodHead:
 		e.Cause = NotS3
 	default:

@@ -86,7 +86,11 @@ func (s *googleSigner) fetchIdentity(ctx context.Context) (id googleIdentity, ex
 	return id, token.Expiry, err
 }
 
-func (s *googleSigner) authorize(r *http.Request, _ string) error {
+func (s *googleSigner) authorize(r *http.Request) error {
+	if source := r.Header.Get("X-Amz-Copy-Source"); source != "" { // a request with a token takes Google's headers
+		r.Header.Set("X-Goog-Copy-Source", source)
+	}
+	maps.DeleteFunc(r.Header, func(name string, _ []string) bool { return strings.HasPrefix(name, "X-Amz-") })
 	id, _, err := s.identity.get(r.Context())
 	r.Header.Set("Authorization", "Bearer "+id.token)
 	r.Header.Set("Date", time.Now().UTC().Format(http.TimeFormat))
@@ -120,7 +124,7 @@ func (s *googleSigner) presign(r *http.Request, from time.Time, lasts time.Durat
 	for _, name := range names {
 		canonical = append(canonical, name+":"+headers[name])
 	}
-	canonical = append(canonical, "", strings.Join(names, ";"), "UNSIGNED-PAYLOAD")
+	canonical = append(canonical, "", strings.Join(names, ";"), unsignedPayload)
 	hash := sha256.Sum256([]byte(strings.Join(canonical, "\n")))
 	signature, err := s.sign(r.Context(), id, fmt.Sprintf("%s\n%s\n%s\n%x", googleAlgorithm, date, scope, hash))
 	return r.URL.String() + "&X-Goog-Signature=" + hex.EncodeToString(signature), from.Add(lasts), err

@@ -2,30 +2,23 @@ package bucket
 
 import (
 	"context"
-	"encoding/xml"
 	"errors"
 	"io/fs"
 	"iter"
-	"net/http"
 	"net/url"
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
 // Object is an entry of a listing.
 type Object struct {
 	Key      string // relative to the bucket's URL
 	Size     int64
-	Modified time.Time `xml:"LastModified"`
-}
-
-type page struct {
-	XMLName               xml.Name `xml:"ListBucketResult"`
-	Name                  string   // of the bucket
-	Contents              []Object
-	IsTruncated           bool
-	NextContinuationToken string
+	Modified time.Time
 }
 
 // List yields the objects whose keys start with prefix, in the store's order, which on S3 is that of their keys. It
@@ -33,34 +26,27 @@ type page struct {
 func (b *Bucket) List(ctx context.Context, prefix string) iter.Seq2[Object, error] {
 	return func(yield func(Object, error) bool) {
 		root, err := b.findRoot(ctx)
-		for query := (url.Values{}); err == nil; {
-			var p page
-			if p, err = b.listPage(ctx, root, prefix, query); err != nil {
+		for token := (*string)(nil); err == nil; {
+			in := &s3.ListObjectsV2Input{Bucket: &root.url, Prefix: new(root.prefix + prefix), ContinuationToken: token}
+			var page *s3.ListObjectsV2Output
+			if page, err = call(ctx, b, b.sdk.ListObjectsV2, in); err != nil {
 				break
 			}
-			for _, o := range p.Contents {
-				o.Key = strings.TrimPrefix(o.Key, root.prefix)
-				if !yield(o, nil) {
+			for _, o := range page.Contents {
+				key := strings.TrimPrefix(aws.ToString(o.Key), root.prefix)
+				if !yield(Object{Key: key, Size: aws.ToInt64(o.Size), Modified: aws.ToTime(o.LastModified)}, nil) {
 					return
 				}
 			}
-			if !p.IsTruncated {
+			if !aws.ToBool(page.IsTruncated) {
 				return
 			}
-			if p.NextContinuationToken == "" {
+			if token = page.NextContinuationToken; aws.ToString(token) == "" {
 				err = &Error{Method: "GET", URL: b.url, Cause: NotS3, Err: errors.New("the listing is incomplete")}
 			}
-			query.Set("continuation-token", p.NextContinuationToken)
 		}
 		yield(Object{}, err)
 	}
-}
-
-func (b *Bucket) listPage(ctx context.Context, r *root, prefix string, query url.Values) (p page, err error) {
-	query.Set("list-type", "2")
-	query.Set("prefix", r.prefix+prefix)
-	err = b.call(ctx, request{method: http.MethodGet, url: r.url, query: query}, &p)
-	return p, err
 }
 
 // root splits a bucket's URL into the URL of the whole bucket, which listings need, and the prefix of all keys.
@@ -92,9 +78,10 @@ func (b *Bucket) findRoot(ctx context.Context) (*root, error) {
 	}
 	var first error
 	for _, r := range candidates {
-		p, err := b.listPage(ctx, r, "", url.Values{"max-keys": {"1"}})
+		in := &s3.ListObjectsV2Input{Bucket: &r.url, Prefix: &r.prefix, MaxKeys: aws.Int32(1)}
+		page, err := call(ctx, b, b.sdk.ListObjectsV2, in)
 		if err == nil {
-			r.name = p.Name
+			r.name = aws.ToString(page.Name)
 			b.root.Store(r)
 			return r, nil
 		}

@@ -3,11 +3,15 @@ package bucket
 import (
 	"bytes"
 	"context"
+	"crypto/md5"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"net/http"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
 // An object has at most 10,000 parts. Cloudflare R2 requires parts of equal size, so the size changes only after
@@ -30,9 +34,7 @@ func (b *Bucket) put(ctx context.Context, key string, body io.Reader, size int) 
 		return err
 	}
 	if len(buffer) < size {
-		q := b.object(http.MethodPut, key, nil)
-		q.body = buffer
-		return discard(b.sendRetrying(ctx, q))
+		return b.putWhole(ctx, key, buffer)
 	}
 	upload, err := b.CreateUpload(ctx, key, "application/octet-stream")
 	if err != nil {
@@ -62,6 +64,21 @@ func (b *Bucket) put(ctx context.Context, key string, body io.Reader, size int) 
 	return err
 }
 
+func (b *Bucket) putWhole(ctx context.Context, key string, body []byte) error {
+	in := &s3.PutObjectInput{Bucket: &b.url, Key: &key, ContentMD5: contentMD5(body)}
+	return b.retry(ctx, func() error {
+		in.Body = bytes.NewReader(body)
+		_, err := b.sdk.PutObject(ctx, in)
+		return b.convertError(err)
+	})
+}
+
+// contentMD5 returns the only checksum that every store verifies.
+func contentMD5(body []byte) *string {
+	sum := md5.Sum(body)
+	return new(base64.StdEncoding.EncodeToString(sum[:]))
+}
+
 // complete is CompleteUpload that also succeeds if an attempt whose response was lost has completed the upload.
 func (b *Bucket) complete(ctx context.Context, u Upload, parts []Part, size int64) error {
 	err := b.CompleteUpload(ctx, u, parts)
@@ -69,7 +86,7 @@ func (b *Bucket) complete(ctx context.Context, u Upload, parts []Part, size int6
 		return err
 	}
 	return b.retry(ctx, func() error {
-		stored, sizeErr := b.Size(ctx, u.Key)
+		stored, sizeErr := b.sizeOnce(ctx, u.Key)
 		if sizeErr == nil && stored != size {
 			return err
 		}
@@ -100,13 +117,9 @@ func (b *Bucket) Copy(ctx context.Context, from, to string) error {
 	if err != nil {
 		return err
 	}
-	header := "X-Amz-Copy-Source"
-	if _, isGoogle := b.signer.(*googleSigner); isGoogle {
-		header = "X-Goog-Copy-Source"
-	}
-	q := b.object(http.MethodPut, to, nil)
-	q.header = http.Header{header: {ObjectURL("/"+root.name, root.prefix+from)}}
-	return b.call(ctx, q, &struct{}{})
+	source := ObjectURL("/"+root.name, root.prefix+from)
+	_, err = call(ctx, b, b.sdk.CopyObject, &s3.CopyObjectInput{Bucket: &b.url, Key: &to, CopySource: &source})
+	return err
 }
 
 // Get opens an object. The error matches fs.ErrNotExist if the bucket exists and the object does not.
@@ -124,43 +137,54 @@ func (b *Bucket) GetFrom(ctx context.Context, key string, offset int64) (io.Read
 }
 
 func (b *Bucket) open(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
-	q := b.object(http.MethodGet, key, nil)
+	in := &s3.GetObjectInput{Bucket: &b.url, Key: &key}
 	if offset > 0 {
-		q.header = http.Header{"Range": {fmt.Sprintf("bytes=%d-", offset)}}
+		in.Range = new(fmt.Sprintf("bytes=%d-", offset))
 	}
-	resp, err := b.send(ctx, q)
+	out, err := b.sdk.GetObject(ctx, in)
 	if err != nil {
-		return nil, err
+		return nil, b.convertError(err)
 	}
-	if offset > 0 && resp.StatusCode != http.StatusPartialContent {
-		resp.Body.Close()
-		return nil, &Error{Method: q.method, URL: b.url, Cause: Unsupported, Err: errors.New("it ignores Range")}
+	if offset > 0 && out.ContentRange == nil {
+		out.Body.Close()
+		return nil, &Error{Method: "GET", URL: b.url, Cause: Unsupported, Err: errors.New("it ignores Range")}
 	}
-	return resp.Body, nil
+	return out.Body, nil
 }
 
-// Size returns the size of an object, without retries. The error matches fs.ErrNotExist if there is none, which for
-// this request includes a missing bucket.
-func (b *Bucket) Size(ctx context.Context, key string) (int64, error) {
-	resp, err := b.send(ctx, b.object(http.MethodHead, key, nil))
-	if discard(resp, err) != nil {
-		return 0, err
+// Size returns the size of an object. It retries only in a context from WithPatience. The error matches fs.ErrNotExist
+// if there is no object, which for this request includes a missing bucket.
+func (b *Bucket) Size(ctx context.Context, key string) (size int64, err error) {
+	if ctx.Value(patienceKey{}) == nil {
+		return b.sizeOnce(ctx, key)
 	}
-	if resp.ContentLength < 0 {
+	err = b.retry(ctx, func() error {
+		size, err = b.sizeOnce(ctx, key)
+		return err
+	})
+	return size, err
+}
+
+func (b *Bucket) sizeOnce(ctx context.Context, key string) (int64, error) {
+	out, err := b.sdk.HeadObject(ctx, &s3.HeadObjectInput{Bucket: &b.url, Key: &key})
+	if err != nil {
+		return 0, b.convertError(err)
+	}
+	if out.ContentLength == nil {
 		return 0, fmt.Errorf("HEAD %s: the response has no Content-Length", b.url)
 	}
-	return resp.ContentLength, nil
+	return *out.ContentLength, nil
 }
 
 // Delete deletes an object, without retries. It succeeds if there is none, but not if the bucket is missing: the
 // object may still exist in the right one.
 func (b *Bucket) Delete(ctx context.Context, key string) error {
-	resp, err := b.send(ctx, b.object(http.MethodDelete, key, nil))
-	if discard(resp, err) == nil {
-		b.leftMarker.Store(resp.Header.Get("X-Amz-Delete-Marker") == "true")
+	out, err := b.sdk.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &b.url, Key: &key})
+	if err == nil {
+		b.leftMarker.Store(aws.ToBool(out.DeleteMarker))
 	}
-	if !errors.Is(err, fs.ErrNotExist) {
-		return err
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
 	}
-	return nil
+	return b.convertError(err)
 }

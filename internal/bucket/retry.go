@@ -53,14 +53,6 @@ func (b *Bucket) retry(ctx context.Context, try func() error) error {
 	}
 }
 
-func (b *Bucket) sendRetrying(ctx context.Context, q request) (resp *http.Response, err error) {
-	err = b.retry(ctx, func() error {
-		resp, err = b.send(ctx, q)
-		return err
-	})
-	return resp, err
-}
-
 // resumingBody is a download that continues at its offset after a lost connection. The object must not change.
 type resumingBody struct {
 	ctx    context.Context

@@ -29,7 +29,7 @@ var rules = map[string]rule{
 	"internal/bucket": {
 		thirdParty: []string{
 			"github.com/aws/aws-sdk-go-v2/aws", "github.com/aws/aws-sdk-go-v2/config",
-			"github.com/aws/smithy-go/logging",
+			"github.com/aws/aws-sdk-go-v2/service/s3", "github.com/aws/smithy-go",
 			"golang.org/x/oauth2", "cloud.google.com/go/compute/metadata", "github.com/golang-jwt/jwt",
 		},
 	},
