@@ -73,7 +73,7 @@ func (f *Founder) findBackup(ctx context.Context) (backups.Chain, error) {
 	defer location.Close()
 	catalog, err := location.List(ctx)
 	switch {
-	case bucket.CauseOf(err) == bucket.MissingBucket:
+	case bucket.CauseOf(err) == bucket.MissingBucket && !f.Restores: // for a restore, its name is probably mistyped
 		return nil, nil
 	case err != nil || len(catalog.Backups) == 0:
 		return nil, err
@@ -104,6 +104,9 @@ func (f *Founder) Restore(ctx context.Context, id persistence.Identity) (restore
 		return false, explainEmpty(err)
 	}
 	if chain == nil {
+		if f.Restores { // a mistyped prefix or directory looks the same as a new one
+			f.Log.Warn("backup-location holds no backup to restore; starting an empty cluster")
+		}
 		return false, nil
 	}
 	ids, err := backups.ReadIdentities(f.Identity)
