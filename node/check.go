@@ -15,6 +15,7 @@ import (
 	"muster/actors/match"
 	"muster/clients/wire"
 	"muster/edge"
+	"muster/edge/auth"
 	"muster/edge/pass"
 	"muster/edge/request"
 	"muster/edge/secret"
@@ -107,6 +108,9 @@ func (c *Config) checkValues() error {
 	}
 	if _, err := parseAPIKeys(*c); err != nil {
 		return err
+	}
+	if _, err := auth.ParseProfileClaims(c.ProfileClaims); err != nil {
+		return fmt.Errorf("profile-claims: %w", err)
 	}
 	if _, err := listen.ParseProxies(c.TrustedProxy); err != nil {
 		return fmt.Errorf("trusted-proxy: %w", err)

@@ -58,7 +58,8 @@ type Config struct {
 	Pools        []string `name:"pools" topic:"rooms" default:"" reload:"true" agree:"core" help:"Matchmaking rules, by pool, such as duel:max=2."`
 	Origin       []string `name:"origin" topic:"network" default:"" agree:"edge" help:"Origins that browsers may connect from (CORS), such as https://app.example. A host name may contain the wildcard *."`
 
-	TokenProfiles bool `name:"token-profiles" topic:"auth" default:"false" agree:"edge" help:"Copy name, picture and data from the info claim of client tokens to the user's public profile."`
+	TokenProfiles bool     `name:"token-profiles" topic:"auth" default:"false" agree:"edge" help:"Copy name, picture and data from the info claim of client tokens to the user's public profile."`
+	ProfileClaims []string `name:"profile-claims" topic:"auth" default:"" since:"6" agree:"edge" help:"Fields of the user's public profile to copy from the standard claims of client tokens: name, picture or both. FIELD=CLAIM reads another claim, such as name=nickname."`
 
 	TLSCert      string   `name:"tls-cert" topic:"network" default:"" path:"true" agree:"no" help:"PEM file with the TLS certificate for client connections. Reloaded when it changes."`
 	TLSKey       string   `name:"tls-key" topic:"network" default:"" path:"true" agree:"no" help:"PEM file with the private key of --tls-cert."`

@@ -347,9 +347,10 @@ func (n *Node) startVerifier(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	profileClaims, _ := auth.ParseProfileClaims(n.cfg.ProfileClaims) // Check has validated them
 	n.verifier, err = auth.New(ctx, auth.Config{
 		Keys: list, JWKSURLs: n.cfg.JWKSURL, UserClaim: n.cfg.UserClaim, Issuer: n.cfg.Issuer, Audience: n.cfg.Audience,
-		AllowShortSecret: n.cfg.Dev, Now: n.clock.Now, Log: n.log,
+		ProfileClaims: profileClaims, AllowShortSecret: n.cfg.Dev, Now: n.clock.Now, Log: n.log,
 	})
 	return err
 }

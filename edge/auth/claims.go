@@ -53,6 +53,8 @@ type Claims struct {
 	Guest time.Duration   // guest_ms: the user is erased after being offline for this long
 
 	Attributes json.RawMessage // attributes: strings and numbers for matchmaking, nil if absent
+
+	Profile map[string]json.RawMessage // the values of Config.ProfileClaims by profile field, not validated
 }
 
 const wantID = "must be 1 to 128 characters from A-Z a-z 0-9 . _ @ + = -"
@@ -65,7 +67,10 @@ var claimBits = map[string]uint16{
 }
 
 // payload adapts Claims to the interfaces through which golang-jwt decodes and validates them.
-type payload struct{ Claims }
+type payload struct {
+	Claims
+	profileClaims ProfileClaims
+}
 
 func (p *payload) UnmarshalJSON(data []byte) error {
 	p.Claims = Claims{App: DefaultApp, UserClaim: p.UserClaim}
@@ -80,6 +85,7 @@ func (p *payload) UnmarshalJSON(data []byte) error {
 				return reject(BadClaim, "token: claim %s: %v", name, err)
 			}
 		}
+		p.readProfileClaim(name, raw)
 		bit, ok := claimBits[name]
 		if !ok {
 			return nil

@@ -51,7 +51,7 @@ func Sign(key Key, c Claims) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("auth: %w", err)
 	}
-	p := payload{Claims{UserClaim: c.UserClaim}}
+	p := payload{Claims: Claims{UserClaim: c.UserClaim}}
 	if err := cmp.Or(json.Unmarshal(data, &p), p.Validate()); err != nil {
 		return "", err
 	}

@@ -28,6 +28,8 @@ type Config struct {
 
 	UserClaim string // the claim that holds the user ID; default sub
 
+	ProfileClaims ProfileClaims // the claims to copy to Claims.Profile
+
 	Issuer   string // the required iss; empty accepts any
 	Audience string // aud must include this; if empty, tokens that name an audience are rejected
 
@@ -140,7 +142,7 @@ func (v *Verifier) Verify(ctx context.Context, token string) (Claims, error) {
 
 // parse verifies a token with the keys that the keys function returns for its algorithm and kid.
 func (v *Verifier) parse(token string, keys func(alg, kid string) (jwt.VerificationKeySet, error)) (Claims, *Error) {
-	p := payload{Claims{UserClaim: v.cfg.UserClaim}}
+	p := v.newPayload()
 	t, err := v.parser.ParseWithClaims(token, &p, func(t *jwt.Token) (any, error) {
 		kid, err := v.checkHeader(t)
 		if err != nil {
@@ -177,12 +179,16 @@ func (v *Verifier) verifyWithCachedHeader(token string) (Claims, bool) {
 	}) {
 		return Claims{}, false
 	}
-	p := payload{Claims{UserClaim: v.cfg.UserClaim}}
+	p := v.newPayload()
 	data, err := v.parser.DecodeSegment(body)
 	if err != nil || p.UnmarshalJSON(data) != nil || v.validator.Validate(&p) != nil || !v.audienceFits(&p) {
 		return Claims{}, false
 	}
 	return p.Claims, true
+}
+
+func (v *Verifier) newPayload() payload {
+	return payload{Claims: Claims{UserClaim: v.cfg.UserClaim}, profileClaims: v.cfg.ProfileClaims}
 }
 
 // audienceFits returns false if the token names an audience and the server has none configured.

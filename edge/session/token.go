@@ -93,12 +93,16 @@ func (d *Dispatcher) setToken(s *conn.Socket, claims *auth.Claims) {
 // profileOf returns the profile in a token, if the operator has enabled that. An invalid one does not make the token
 // invalid, because the claim is older than profiles.
 func (d *Dispatcher) profileOf(claims *auth.Claims) *wire.Profile {
-	if !d.cfg.TokenProfiles || claims.Info == nil {
+	var info []byte
+	if d.cfg.TokenProfiles {
+		info = claims.Info
+	}
+	if info == nil && claims.Profile == nil {
 		return nil
 	}
-	p, err := profiles.ParseInfo(claims.User, claims.Info)
+	p, err := profiles.FromToken(claims.User, info, claims.Profile)
 	if err != nil {
-		d.cfg.Log.Warn("ignoring the profile in a token's info claim", "user", claims.User, "error", err)
+		d.cfg.Log.Warn("ignoring the profile in a token", "user", claims.User, "error", err)
 	}
 	return p
 }

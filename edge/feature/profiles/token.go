@@ -13,12 +13,17 @@ import (
 	"muster/edge/transport/conn"
 )
 
-// ParseInfo returns the profile in a token's info claim, or nil if the claim has none of its fields. All other fields
-// of the claim stay private. A null value counts as absent.
-func ParseInfo(user string, info []byte) (*wire.Profile, error) {
+// FromToken returns the profile in a token, or nil if it has none. Each field comes from the info claim, or else from
+// claims, which is keyed by field. All other fields of info stay private. A null value counts as absent.
+func FromToken(user string, info []byte, claims map[string]json.RawMessage) (*wire.Profile, error) {
 	var fields map[string]json.RawMessage
-	if json.Unmarshal(info, &fields) != nil {
-		return nil, nil
+	if json.Unmarshal(info, &fields) != nil || fields == nil { // info can be any JSON value
+		fields = map[string]json.RawMessage{}
+	}
+	for name, value := range claims {
+		if own := fields[name]; own == nil || string(own) == "null" {
+			fields[name] = value
+		}
 	}
 	m := &wire.ProfileSet{}
 	for name, into := range map[string]*string{"name": &m.Name, "picture": &m.Picture} {
