@@ -39,6 +39,9 @@ func loadConfig(flags *pflag.FlagSet, environ []string) (Config, sources, error)
 	if err != nil {
 		return Config{}, nil, err
 	}
+	if isFixture, _ := flags.GetBool(fixtureFlag); isFixture { // other commands lack the flag
+		restrictToFixture(given)
+	}
 	return parseSettings(given)
 }
 

@@ -30,6 +30,9 @@ func (s setting) describesApp() bool {
 	return slices.Contains(appTopics, s.Topic) || slices.Contains(appSettings, s.Name)
 }
 
+// isHook reports whether a setting is the URL of a receiver in the user's backend.
+func (s setting) isHook() bool { return strings.HasSuffix(s.Name, "hook") }
+
 // addDemoSettings declares the flags of the settings that the demo accepts. The help of `muster serve` lists them.
 func addDemoSettings(flags *pflag.FlagSet) {
 	for _, s := range settings() {
@@ -51,7 +54,7 @@ func loadDemoApp(flags *pflag.FlagSet, environ []string, out io.Writer) (*cluste
 		return nil, err
 	}
 	// This precedes parsing, which would look for files that exist only in production.
-	if ignored := dropDeploymentSettings(given); len(ignored) > 0 {
+	if ignored := dropSettings(given, setting.describesApp); len(ignored) > 0 {
 		fmt.Fprintln(out, "ignoring the settings of your deployment:", strings.Join(ignored, ", "))
 	}
 	cfg, from, err := parseSettings(given)
@@ -81,12 +84,12 @@ func loadDemoApp(flags *pflag.FlagSet, environ []string, out io.Writer) (*cluste
 	return app, err
 }
 
-// dropDeploymentSettings deletes the settings that the demo must not use, and returns their names.
-func dropDeploymentSettings(given map[string]typed) (names []string) {
+// dropSettings deletes the settings that are neither allowed nor given as flags, and returns their names.
+func dropSettings(given map[string]typed, allowed func(setting) bool) (names []string) {
 	for _, s := range settings() {
 		v, set := given[s.Name]
 		isFlag := v.source == "--"+s.Name
-		if set && !isFlag && !s.describesApp() {
+		if set && !isFlag && !allowed(s) {
 			delete(given, s.Name)
 			names = append(names, s.Name)
 		}
@@ -97,7 +100,7 @@ func dropDeploymentSettings(given map[string]typed) (names []string) {
 // reportHooks prints the host of each hook. The rest of a URL can hold a secret.
 func reportHooks(out io.Writer, cfg Config) {
 	for _, s := range settings() {
-		if !strings.HasSuffix(s.Name, "hook") {
+		if !s.isHook() {
 			continue
 		}
 		if hook, err := url.Parse(s.In(cfg).String()); err == nil && hook.Host != "" {

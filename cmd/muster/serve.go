@@ -72,6 +72,7 @@ need a restart. With --dev, SIGHUP stops the server instead, so that closing the
 	}
 	addFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&printOnly, "print-config", false, "Print every setting with its source, then exit.")
+	addFixtureFlag(cmd.Flags())
 	ignoreUnusedSettings(cmd)
 	cmd.Annotations = map[string]string{flagsByTopic: ""}
 	return cmd

@@ -1,7 +1,10 @@
 export interface NodeOptions {
   /** The program to run. Default: the variable TEST_MUSTER_BINARY, or else `muster` on the PATH. */
   binary?: string;
-  /** More flags for `muster serve --dev`, such as `["--bots", "helper"]`. */
+  /**
+   * More flags for `muster serve --dev`, such as `["--bots", "helper"]`. From a `--config` file, the node takes only
+   * the settings that describe your app, and no keys, directories, buckets or receivers.
+   */
   flags?: string[];
 }
 export interface TestNode {

@@ -17,7 +17,9 @@ const SERVE = [
 async function startNode(options = {}) {
 	const binary = options.binary ?? process.env.TEST_MUSTER_BINARY ?? "muster";
 	const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("MUSTER_")));
-	const child = spawn(binary, [...SERVE, ...options.flags ?? []], {
+	const args = [...SERVE, ...options.flags ?? []];
+	if (args.some((arg) => /^--config(=|$)/.test(arg))) args.push("--fixture");
+	const child = spawn(binary, args, {
 		env,
 		stdio: [
 			"ignore",

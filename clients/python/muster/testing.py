@@ -57,9 +57,12 @@ class Node:
 def start_node(*flags: str, binary: str | None = None) -> Iterator[Node]:
     """Runs `muster serve --dev` with more flags, on free ports and with a temporary data directory.
 
-    The default `binary` is the variable TEST_MUSTER_BINARY, or else `muster` on the PATH.
+    From a `--config` file, the node takes only the settings that describe your app, and no keys, directories, buckets
+    or receivers. The default `binary` is the variable TEST_MUSTER_BINARY, or else `muster` on the PATH.
     """
     command = [binary or os.environ.get("TEST_MUSTER_BINARY", "muster"), *_SERVE, *flags]
+    if any(str(flag).partition("=")[0] == "--config" for flag in flags):
+        command.append("--fixture")  # only then, because servers before 0.6 reject it
     # MUSTER_ variables are settings, which could point the node at real data or a real webhook.
     env = {name: value for name, value in os.environ.items() if not name.startswith("MUSTER_")}
     try:

@@ -17,7 +17,10 @@ const SERVE = ["serve", "--dev", "--listen", "127.0.0.1:0", "--api-listen", "127
 export interface NodeOptions {
   /** The program to run. Default: the variable TEST_MUSTER_BINARY, or else `muster` on the PATH. */
   binary?: string;
-  /** More flags for `muster serve --dev`, such as `["--bots", "helper"]`. */
+  /**
+   * More flags for `muster serve --dev`, such as `["--bots", "helper"]`. From a `--config` file, the node takes only
+   * the settings that describe your app, and no keys, directories, buckets or receivers.
+   */
   flags?: string[];
 }
 
@@ -44,7 +47,9 @@ export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
   const binary = options.binary ?? process.env.TEST_MUSTER_BINARY ?? "muster";
   // MUSTER_ variables are settings, which could point the node at real data or a real webhook.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("MUSTER_")));
-  const child = spawn(binary, [...SERVE, ...(options.flags ?? [])], { env, stdio: ["ignore", "ignore", "pipe"] });
+  const args = [...SERVE, ...(options.flags ?? [])];
+  if (args.some((arg) => /^--config(=|$)/.test(arg))) args.push("--fixture"); // servers before 0.6 reject it
+  const child = spawn(binary, args, { env, stdio: ["ignore", "ignore", "pipe"] });
   const kill = () => child.kill();
   process.once("exit", kill);
   const closed = new Promise((resolve) => child.once("close", resolve)).then(() => process.off("exit", kill));

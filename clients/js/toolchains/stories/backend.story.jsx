@@ -1,4 +1,7 @@
 // A backend's tests.
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Muster } from "muster-client";
 import { Backend } from "muster-client/server";
 import { startNode } from "muster-client/testing";
@@ -13,6 +16,20 @@ test("apps share no rooms", async () => {
     await expect(second.history("team:general")).rejects.toMatchObject({ name: "UNKNOWN_TARGET" });
   } finally {
     await node.stop();
+  }
+});
+
+test("a configuration describes only the app", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "muster-config-"));
+  const file = join(dir, "muster.yaml");
+  writeFileSync(file, `data: ${dir}/data\napi-key: the-key-of-the-production-backend\n`);
+  const node = await startNode({ flags: ["--config", file] });
+  try {
+    await new Backend(node.createApp().backend).createRoom({ room: "team:general" });
+    expect(readdirSync(dir)).toEqual(["muster.yaml"]);
+  } finally {
+    await node.stop();
+    rmSync(dir, { recursive: true });
   }
 });
 
