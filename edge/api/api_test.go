@@ -279,7 +279,6 @@ func TestBadRequests(t *testing.T) {
 		{"POST", "/v1/presence", "[]", 400, wire.CodeBadRequest},
 		{"POST", "/v1/presence", `{}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/presence", `{"users":null}`, 400, wire.CodeBadRequest},
-		{"POST", "/v1/presence", `{"users":[]}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/presence", `{"users":1}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/presence", `{"users":["a"],"x":1}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/presence", `{"users":["a"` + strings.Repeat(`,"a"`, 1000) + `]}`, 400, wire.CodeBadRequest},

@@ -50,7 +50,7 @@ type Subscription struct {
 type setContactsRequest struct {
 	UserPath
 	Body struct {
-		Contacts []Item[Subscription] `json:"contacts" minItems:"1" maxItems:"1000" nullable:"false" doc:"The relationships to set."`
+		Contacts []Item[Subscription] `json:"contacts" maxItems:"1000" nullable:"false" doc:"The relationships to set."`
 	}
 }
 
@@ -63,7 +63,7 @@ type ImportRow struct {
 
 type importRequest struct {
 	Body struct {
-		Rows []Item[ImportRow] `json:"rows" minItems:"1" maxItems:"1000" nullable:"false" doc:"The relationships to import, in the order in which they are applied."`
+		Rows []Item[ImportRow] `json:"rows" maxItems:"1000" nullable:"false" doc:"The relationships to import, in the order in which they are applied."`
 	}
 }
 

@@ -25,7 +25,7 @@ type publishRequest struct {
 }
 
 type publishRequestBody struct {
-	Users       []Item[string] `json:"users" minItems:"1" maxItems:"1000" doc:"The recipients." nullable:"false"`
+	Users       []Item[string] `json:"users" maxItems:"1000" doc:"The recipients." nullable:"false"`
 	ClientID    string         `json:"client_id,omitempty" doc:"An idempotency key: a UUIDv7 or ULID. Repeating it within 24 hours does not create a second entry for any recipient who already has one." example:"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55"`
 	Body        Document       `json:"body" doc:"The entry's content: any JSON value of at most 16 KiB and 26 levels of nesting."`
 	Class       string         `json:"class,omitempty" enum:"critical,normal,presence" default:"normal" doc:"The entry's class."`

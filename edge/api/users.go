@@ -38,7 +38,7 @@ type presenceRequest struct {
 	AsUser
 	Freshness
 	Body struct {
-		Users []Item[string] `json:"users" minItems:"1" maxItems:"1000" doc:"The users to look up. A repeated ID is returned once." nullable:"false"`
+		Users []Item[string] `json:"users" maxItems:"1000" doc:"The users to look up. A repeated ID is returned once." nullable:"false"`
 	}
 }
 
@@ -181,6 +181,9 @@ func (a *API) presences(ctx context.Context, in *presenceRequest) (presenceReply
 func (a *API) fillVisiblePresences(ctx context.Context, in *presenceRequest, items []Presence) error {
 	if in.Linearizable {
 		return badRequest("query: linearizable cannot be combined with user")
+	}
+	if len(items) == 0 {
+		return nil
 	}
 	query, byUser := new(wire.Query), map[string]*Presence{}
 	for i := range items {

@@ -89,6 +89,7 @@ func (k call) encode() ([]byte, error) {
 	if k.body == nil {
 		return nil, nil
 	}
+	replaceNilLists(k.body)
 	var text bytes.Buffer
 	to := json.NewEncoder(&text)
 	to.SetEscapeHTML(false) // size limits count the bytes that are sent
@@ -96,6 +97,21 @@ func (k call) encode() ([]byte, error) {
 		return nil, ErrBadRequest.withMessage("%w", err)
 	}
 	return text.Bytes(), nil
+}
+
+// replaceNilLists makes the required lists of a request empty instead of nil, because the server rejects null.
+func replaceNilLists(body any) {
+	request := reflect.Indirect(reflect.ValueOf(body))
+	if request.Kind() != reflect.Struct {
+		return
+	}
+	for field, value := range request.Fields() {
+		tag := field.Tag.Get("json")
+		isRequired := tag != "-" && !strings.Contains(tag, ",omit")
+		if isRequired && value.Kind() == reflect.Slice && value.IsNil() && value.CanSet() {
+			value.Set(reflect.MakeSlice(field.Type, 0, 0))
+		}
+	}
 }
 
 // shouldRetry reports whether to retry after e. An operation that is not idempotent is retried only if it certainly had

@@ -77,6 +77,7 @@ func TestTries(t *testing.T) {
 		{answers: []string{limited, done}, hosts: "aa", least: 5 * time.Second},
 		{answers: []string{strings.Replace(limited, "5000", "50000", 1), done}, hosts: "a", err: ErrRateLimited},
 		{answers: []string{`409{"code":130,"name":"FULL"}`, done}, hosts: "a", err: ErrFull},
+		{answers: []string{"408", done}, hosts: "ab"},
 		{answers: []string{"404<html>", done}, hosts: "a", err: ErrUnreachable},
 		{answers: []string{"307", done}, hosts: "a", err: ErrUnreachable},
 		{answers: []string{"200<html>", done}, hosts: "a", err: ErrUnreachable},

@@ -58,7 +58,8 @@ func readError(resp *http.Response) *Error {
 		return e
 	}
 	e = ErrUnreachable.withMessage("%s returned %s", resp.Request.URL.Host, resp.Status)
-	e.Retryable = resp.StatusCode >= 500 || resp.StatusCode == http.StatusTooManyRequests
+	e.Retryable = resp.StatusCode >= 500 || resp.StatusCode == http.StatusTooManyRequests ||
+		resp.StatusCode == http.StatusRequestTimeout
 	seconds, _ := strconv.ParseUint(resp.Header.Get("Retry-After"), 10, 16)
 	e.RetryAfterMs = int64(seconds) * 1000
 	return e

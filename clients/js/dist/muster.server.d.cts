@@ -48,6 +48,8 @@ interface Call {
   keyed?: boolean;
   /** Whether the response is a stream, which is not JSON and has no timeout. */
   stream?: boolean;
+  /** The shape of the response. */
+  reply?: string;
 }
 interface CallOptions {
   /** Aborts the call, which then rejects with the signal's reason. The request may still have been applied. */
@@ -5155,6 +5157,8 @@ interface BackendOptions {
   noRetry?: boolean;
   /** Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields. */
   strict?: boolean;
+  /** Adds the fields that the server omits from a response, as `[]`, `{}`, `0`, `false` or `""`. */
+  fillDefaults?: boolean;
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 /** Runs API operations. It retries temporary failures on the next address, with the same `client_id`. */

@@ -84,7 +84,7 @@ async function decode(response) {
 		code: 0,
 		name: "UNREACHABLE",
 		message: `${response.url} returned status ${response.status}, but not a Muster response`,
-		retryable: response.status >= 500 || response.status === 429,
+		retryable: response.status >= 500 || [408, 429].includes(response.status),
 		retry_after_ms: Number(response.headers.get("retry-after")) * 1e3 || 0
 	});
 }
@@ -96,7 +96,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/actions",
-			query: ["before", "limit"]
+			query: ["before", "limit"],
+			reply: "ActionPage"
 		}, request, options);
 	}
 	backup(options) {
@@ -111,21 +112,24 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/bots/{bot}/claim",
 			args: [bot],
-			body: true
+			body: true,
+			reply: "BotClaimReply"
 		}, request, options);
 	}
 	cluster(request, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/cluster",
-			query: ["counters"]
+			query: ["counters"],
+			reply: "ClusterDoc"
 		}, request, options);
 	}
 	clusterActions(request, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/cluster/actions",
-			query: ["before", "limit"]
+			query: ["before", "limit"],
+			reply: "ActionPage"
 		}, request, options);
 	}
 	setCopies(request, options) {
@@ -139,7 +143,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/cluster/replicas",
-			query: ["shard"]
+			query: ["shard"],
+			reply: "ReplicasDoc"
 		}, request, options);
 	}
 	importContacts(request, options) {
@@ -147,13 +152,15 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/contacts/import",
 			body: true,
-			keyed: true
+			keyed: true,
+			reply: "ImportReply"
 		}, request, options);
 	}
 	counts(options) {
 		return this.call({
 			method: "GET",
-			path: "/v1/counts"
+			path: "/v1/counts",
+			reply: "CountsReply"
 		}, void 0, options);
 	}
 	events(request, options) {
@@ -164,21 +171,24 @@ var Operations = class {
 				"cursor",
 				"limit",
 				"types"
-			]
+			],
+			reply: "EventsReply"
 		}, request, options);
 	}
 	deadEvents(request, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/events/dead",
-			query: ["cursor", "limit"]
+			query: ["cursor", "limit"],
+			reply: "DeadReply"
 		}, request, options);
 	}
 	replayEvents(request, options) {
 		return this.call({
 			method: "POST",
 			path: "/v1/events/replay",
-			body: true
+			body: true,
+			reply: "ReplayReply"
 		}, request, options);
 	}
 	explain(user, request, options) {
@@ -186,32 +196,37 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/explain/{user}",
 			args: [user],
-			query: ["watcher"]
+			query: ["watcher"],
+			reply: ""
 		}, request, options);
 	}
 	checkFileStore(request, options) {
 		return this.call({
 			method: "POST",
 			path: "/v1/file-store/check",
-			query: ["origin"]
+			query: ["origin"],
+			reply: "FileStoreCheck"
 		}, request, options);
 	}
 	restoreFileStore(options) {
 		return this.call({
 			method: "POST",
-			path: "/v1/file-store/restore"
+			path: "/v1/file-store/restore",
+			reply: "FileRestoreDoc"
 		}, void 0, options);
 	}
 	ghosts(options) {
 		return this.call({
 			method: "GET",
-			path: "/v1/ghosts"
+			path: "/v1/ghosts",
+			reply: "GhostAudit"
 		}, void 0, options);
 	}
 	key(options) {
 		return this.call({
 			method: "GET",
-			path: "/v1/key"
+			path: "/v1/key",
+			reply: "KeyReply"
 		}, void 0, options);
 	}
 	findLobby(request, options) {
@@ -220,14 +235,16 @@ var Operations = class {
 			path: "/v1/lobbies/join",
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	listLobbies(request, options) {
 		return this.call({
 			method: "POST",
 			path: "/v1/lobbies/list",
-			body: true
+			body: true,
+			reply: "LobbyPage"
 		}, request, options);
 	}
 	lobbyMove(room, request, options) {
@@ -237,7 +254,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "LobbyMoveReply"
 		}, request, options);
 	}
 	lobbyOwner(room, request, options) {
@@ -247,7 +265,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	lobbyReady(room, request, options) {
@@ -257,7 +276,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	lobbyServer(room, request, options) {
@@ -267,7 +287,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	lobbyStart(room, request, options) {
@@ -277,7 +298,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	lobbyToken(room, options) {
@@ -285,7 +307,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/lobbies/{room}/token",
 			args: [room],
-			asUser: true
+			asUser: true,
+			reply: "JoinToken"
 		}, void 0, options);
 	}
 	drainNode(name, request, options) {
@@ -308,7 +331,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/nodes/{name}/safe-to-stop",
 			args: [name],
-			query: ["wait_ms"]
+			query: ["wait_ms"],
+			reply: "StopCheckDoc"
 		}, request, options);
 	}
 	undrainNode(name, options) {
@@ -326,13 +350,15 @@ var Operations = class {
 				"prefix",
 				"cursor",
 				"limit"
-			]
+			],
+			reply: "OnlineReply"
 		}, request, options);
 	}
 	listPools(options) {
 		return this.call({
 			method: "GET",
-			path: "/v1/pools"
+			path: "/v1/pools",
+			reply: "PoolList"
 		}, void 0, options);
 	}
 	poolStatus(pool, options) {
@@ -340,7 +366,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/pools/{pool}",
 			args: [pool],
-			asUser: true
+			asUser: true,
+			reply: "PoolStatus"
 		}, void 0, options);
 	}
 	claimTickets(pool, request, options) {
@@ -349,7 +376,8 @@ var Operations = class {
 			path: "/v1/pools/{pool}/claim",
 			args: [pool],
 			body: true,
-			id: true
+			id: true,
+			reply: "QueueClaimReply"
 		}, request, options);
 	}
 	commitMatch(pool, request, options) {
@@ -357,7 +385,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/pools/{pool}/commit",
 			args: [pool],
-			body: true
+			body: true,
+			reply: "QueueCommitReply"
 		}, request, options);
 	}
 	releaseTickets(pool, request, options) {
@@ -385,7 +414,8 @@ var Operations = class {
 			args: [pool],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "Ticket"
 		}, request, options);
 	}
 	presence(request, options) {
@@ -394,7 +424,8 @@ var Operations = class {
 			path: "/v1/presence",
 			query: ["linearizable"],
 			body: true,
-			asUser: true
+			asUser: true,
+			reply: "PresenceReply"
 		}, request, options);
 	}
 	profiles(request, options) {
@@ -402,7 +433,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/profiles",
 			body: true,
-			asUser: true
+			asUser: true,
+			reply: "ProfilesReply"
 		}, request, options);
 	}
 	promote(request, options) {
@@ -417,13 +449,15 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/publish",
 			body: true,
-			id: true
+			id: true,
+			reply: "PublishReply"
 		}, request, options);
 	}
 	purge(options) {
 		return this.call({
 			method: "POST",
-			path: "/v1/purge"
+			path: "/v1/purge",
+			reply: "PurgeDoc"
 		}, void 0, options);
 	}
 	listReports(request, options) {
@@ -435,7 +469,8 @@ var Operations = class {
 				"limit",
 				"reported",
 				"room"
-			]
+			],
+			reply: "ReportListReply"
 		}, request, options);
 	}
 	report(request, options) {
@@ -444,21 +479,24 @@ var Operations = class {
 			path: "/v1/reports",
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "ReportReply"
 		}, request, options);
 	}
 	getReport(report, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/reports/{report}",
-			args: [report]
+			args: [report],
+			reply: "OpenReport"
 		}, void 0, options);
 	}
 	reportFiles(report, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/reports/{report}/files",
-			args: [report]
+			args: [report],
+			reply: "DownloadReply"
 		}, void 0, options);
 	}
 	resolveReports(request, options) {
@@ -481,7 +519,8 @@ var Operations = class {
 				"after",
 				"limit"
 			],
-			asUser: true
+			asUser: true,
+			reply: "RoomListReply"
 		}, request, options);
 	}
 	createRoom(request, options) {
@@ -490,7 +529,8 @@ var Operations = class {
 			path: "/v1/rooms",
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	occupants(room, request, options) {
@@ -499,7 +539,8 @@ var Operations = class {
 			path: "/v1/rooms/{id}/occupants",
 			args: [room],
 			query: ["after", "limit"],
-			asUser: true
+			asUser: true,
+			reply: "OccupantsReply"
 		}, request, options);
 	}
 	endRoom(room, options) {
@@ -516,7 +557,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/rooms/{room}",
 			args: [room],
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, void 0, options);
 	}
 	setRoom(room, request, options) {
@@ -526,7 +568,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	endBotLease(room, request, options) {
@@ -544,7 +587,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/bot/renew",
 			args: [room],
 			body: true,
-			asUser: true
+			asUser: true,
+			reply: "BotRenewReply"
 		}, request, options);
 	}
 	cast(room, request, options) {
@@ -564,14 +608,16 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "Conversation"
 		}, request, options);
 	}
 	explainLobby(room, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/rooms/{room}/explain",
-			args: [room]
+			args: [room],
+			reply: ""
 		}, void 0, options);
 	}
 	invite(room, request, options) {
@@ -591,7 +637,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	members(room, request, options) {
@@ -607,7 +654,8 @@ var Operations = class {
 				"query",
 				"users"
 			],
-			asUser: true
+			asUser: true,
+			reply: "RoomMembersReply"
 		}, request, options);
 	}
 	addMembers(room, request, options) {
@@ -617,7 +665,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "AddMembersReply"
 		}, request, options);
 	}
 	muteMembers(room, request, options) {
@@ -627,7 +676,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "Results"
 		}, request, options);
 	}
 	removeMembers(room, request, options) {
@@ -637,7 +687,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RemoveMembersReply"
 		}, request, options);
 	}
 	history(room, request, options) {
@@ -656,7 +707,8 @@ var Operations = class {
 				"top_level",
 				"thread"
 			],
-			asUser: true
+			asUser: true,
+			reply: "HistoryReply"
 		}, request, options);
 	}
 	send(room, request, options) {
@@ -666,7 +718,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "SendReply"
 		}, request, options);
 	}
 	deleteAll(room, request, options) {
@@ -676,7 +729,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "DeleteAllReply"
 		}, request, options);
 	}
 	delete(room, offset, options) {
@@ -685,7 +739,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/messages/{offset}",
 			args: [room, offset],
 			asUser: true,
-			queryId: true
+			queryId: true,
+			reply: "SendReply"
 		}, void 0, options);
 	}
 	edit(room, offset, request, options) {
@@ -695,7 +750,8 @@ var Operations = class {
 			args: [room, offset],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "SendReply"
 		}, request, options);
 	}
 	append(room, offset, request, options) {
@@ -704,7 +760,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/messages/{offset}/append",
 			args: [room, offset],
 			body: true,
-			asUser: true
+			asUser: true,
+			reply: "AppendReply"
 		}, request, options);
 	}
 	messageFiles(room, offset, options) {
@@ -712,7 +769,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/rooms/{room}/messages/{offset}/files",
 			args: [room, offset],
-			asUser: true
+			asUser: true,
+			reply: "DownloadReply"
 		}, void 0, options);
 	}
 	unpinMessage(room, offset, options) {
@@ -741,7 +799,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/messages/{offset}/reactions",
 			args: [room, offset],
 			query: ["key", "after"],
-			asUser: true
+			asUser: true,
+			reply: "ReactionsReply"
 		}, request, options);
 	}
 	react(room, offset, request, options) {
@@ -751,7 +810,8 @@ var Operations = class {
 			args: [room, offset],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "Reacted"
 		}, request, options);
 	}
 	receipts(room, offset, options) {
@@ -759,7 +819,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/rooms/{room}/messages/{offset}/receipts",
 			args: [room, offset],
-			asUser: true
+			asUser: true,
+			reply: "ReceiptsReply"
 		}, void 0, options);
 	}
 	pins(room, request, options) {
@@ -768,7 +829,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/pins",
 			args: [room],
 			query: ["skip"],
-			asUser: true
+			asUser: true,
+			reply: "PinsReply"
 		}, request, options);
 	}
 	quitRoom(room, options) {
@@ -787,7 +849,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/read",
 			args: [room],
 			body: true,
-			asUser: true
+			asUser: true,
+			reply: "Conversation"
 		}, request, options);
 	}
 	reserve(room, request, options) {
@@ -797,7 +860,8 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	searchRoom(room, request, options) {
@@ -815,7 +879,8 @@ var Operations = class {
 				"min_at",
 				"max_at"
 			],
-			asUser: true
+			asUser: true,
+			reply: "SearchReply"
 		}, request, options);
 	}
 	seat(room, request, options) {
@@ -844,7 +909,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/threads",
 			args: [room],
 			query: ["before", "unread"],
-			asUser: true
+			asUser: true,
+			reply: "ThreadsReply"
 		}, request, options);
 	}
 	followThread(room, reply_to, request, options) {
@@ -854,7 +920,8 @@ var Operations = class {
 			args: [room, reply_to],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomThread"
 		}, request, options);
 	}
 	readThread(room, reply_to, request, options) {
@@ -863,7 +930,8 @@ var Operations = class {
 			path: "/v1/rooms/{room}/threads/{reply_to}/read",
 			args: [room, reply_to],
 			body: true,
-			asUser: true
+			asUser: true,
+			reply: "RoomThread"
 		}, request, options);
 	}
 	createUpload(room, request, options) {
@@ -873,14 +941,16 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
-			asUser: true
+			asUser: true,
+			reply: "UploadReply"
 		}, request, options);
 	}
 	usage(request, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/usage",
-			query: ["only_app", "limit"]
+			query: ["only_app", "limit"],
+			reply: "DiskUsage"
 		}, request, options);
 	}
 	eraseUser(user, request, options) {
@@ -897,7 +967,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}",
 			args: [user],
-			query: ["linearizable"]
+			query: ["linearizable"],
+			reply: "User"
 		}, request, options);
 	}
 	reportActivity(user, request, options) {
@@ -940,7 +1011,8 @@ var Operations = class {
 			path: "/v1/users/{id}/blocks",
 			args: [user],
 			body: true,
-			id: true
+			id: true,
+			reply: "Results"
 		}, request, options);
 	}
 	setClaim(user, request, options) {
@@ -970,7 +1042,8 @@ var Operations = class {
 				"linearizable",
 				"cursor",
 				"limit"
-			]
+			],
+			reply: "ContactsReply"
 		}, request, options);
 	}
 	setContacts(user, request, options) {
@@ -979,7 +1052,8 @@ var Operations = class {
 			path: "/v1/users/{id}/contacts",
 			args: [user],
 			body: true,
-			keyed: true
+			keyed: true,
+			reply: "Results"
 		}, request, options);
 	}
 	removeContact(user, contact, options) {
@@ -996,7 +1070,8 @@ var Operations = class {
 			path: "/v1/users/{id}/contacts/{contact}",
 			args: [user, contact],
 			body: true,
-			id: true
+			id: true,
+			reply: "HandshakeReply"
 		}, request, options);
 	}
 	removeContent(user, request, options) {
@@ -1005,7 +1080,8 @@ var Operations = class {
 			path: "/v1/users/{id}/content",
 			args: [user],
 			query: ["room"],
-			keyed: true
+			keyed: true,
+			reply: "Removal"
 		}, request, options);
 	}
 	contentRemoval(user, request, options) {
@@ -1013,7 +1089,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/content/removal",
 			args: [user],
-			query: ["room"]
+			query: ["room"],
+			reply: "Removal"
 		}, request, options);
 	}
 	conversations(user, request, options) {
@@ -1026,7 +1103,8 @@ var Operations = class {
 				"limit",
 				"hidden",
 				"partial"
-			]
+			],
+			reply: "ConversationsReply"
 		}, request, options);
 	}
 	conversation(user, room, request, options) {
@@ -1053,7 +1131,8 @@ var Operations = class {
 			path: "/v1/users/{id}/direct",
 			args: [user],
 			body: true,
-			id: true
+			id: true,
+			reply: "RoomState"
 		}, request, options);
 	}
 	disconnect(user, request, options) {
@@ -1093,7 +1172,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/users/{id}/notifications",
-			args: [user]
+			args: [user],
+			reply: "NotificationSettings"
 		}, void 0, options);
 	}
 	setNotificationSettings(user, request, options) {
@@ -1102,7 +1182,8 @@ var Operations = class {
 			path: "/v1/users/{id}/notifications",
 			args: [user],
 			body: true,
-			id: true
+			id: true,
+			reply: "NotificationSettings"
 		}, request, options);
 	}
 	notifyWhen(user, request, options) {
@@ -1119,7 +1200,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/outbox",
 			args: [user],
-			query: ["linearizable"]
+			query: ["linearizable"],
+			reply: ""
 		}, request, options);
 	}
 	purgeOutbox(user, options) {
@@ -1127,7 +1209,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/outbox/purge",
 			args: [user],
-			keyed: true
+			keyed: true,
+			reply: "PurgeReply"
 		}, void 0, options);
 	}
 	setProfile(user, request, options) {
@@ -1136,14 +1219,16 @@ var Operations = class {
 			path: "/v1/users/{id}/profile",
 			args: [user],
 			body: true,
-			id: true
+			id: true,
+			reply: "Profile"
 		}, request, options);
 	}
 	testPush(user, options) {
 		return this.call({
 			method: "POST",
 			path: "/v1/users/{id}/push/test",
-			args: [user]
+			args: [user],
+			reply: ""
 		}, void 0, options);
 	}
 	restrictions(user, request, options) {
@@ -1151,7 +1236,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/restrictions",
 			args: [user],
-			query: ["linearizable"]
+			query: ["linearizable"],
+			reply: "Restrictions"
 		}, request, options);
 	}
 	revoke(user, request, options) {
@@ -1167,7 +1253,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/users/{id}/scheduled",
-			args: [user]
+			args: [user],
+			reply: "ScheduledReply"
 		}, void 0, options);
 	}
 	scheduled(user, request, options) {
@@ -1176,7 +1263,8 @@ var Operations = class {
 			path: "/v1/users/{id}/scheduled",
 			args: [user],
 			body: true,
-			keyed: true
+			keyed: true,
+			reply: "ScheduledReply"
 		}, request, options);
 	}
 	searchConversations(user, request, options) {
@@ -1184,14 +1272,16 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/search",
 			args: [user],
-			body: true
+			body: true,
+			reply: "SearchReply"
 		}, request, options);
 	}
 	userSeats(user, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/users/{id}/seats",
-			args: [user]
+			args: [user],
+			reply: "LobbyMineReply"
 		}, void 0, options);
 	}
 	setStatus(user, request, options) {
@@ -1217,7 +1307,8 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/threads",
 			args: [user],
-			query: ["after"]
+			query: ["after"],
+			reply: "UnreadThreadsReply"
 		}, request, options);
 	}
 	userTurns(user, request, options) {
@@ -1225,16 +1316,805 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/turns",
 			args: [user],
-			query: ["all", "finished"]
+			query: ["all", "finished"],
+			reply: "LobbyTurnsReply"
 		}, request, options);
 	}
 	webpushKey(options) {
 		return this.call({
 			method: "GET",
-			path: "/v1/webpush/key"
+			path: "/v1/webpush/key",
+			reply: "WebpushKeyReply"
 		}, void 0, options);
 	}
 };
+// src/server/shapes.ts
+const shapes = {
+	"Action": {
+		"detail": "string",
+		"offset": "number"
+	},
+	"ActionPage": {
+		"actions": "[]Action",
+		"before": "number"
+	},
+	"AddMembersReply": {
+		"asking": "boolean",
+		"began": "number",
+		"closed_final": "boolean",
+		"count": "number",
+		"document": "RoomDocument",
+		"epoch": "string",
+		"existed": "boolean",
+		"game": "Game",
+		"head": "number",
+		"lobby": "Lobby",
+		"match": "MatchDetails",
+		"members": "number",
+		"muted_until": "number",
+		"place": "number",
+		"questions": "[]number",
+		"results": "[]Result",
+		"settings": "RoomSettings",
+		"ver": "number",
+		"working": "[]string"
+	},
+	"AppUsage": {
+		"file_bytes": "number",
+		"files": "number"
+	},
+	"AppendReply": { "length": "number" },
+	"BackupDoc": {
+		"age_ms": "number",
+		"error": "string",
+		"files_waiting": "number",
+		"last_at": "number",
+		"node": "string",
+		"overdue": "boolean",
+		"retention_error": "string"
+	},
+	"BotClaimReply": { "leases": "[]BotLease" },
+	"BotLease": {
+		"checkpoints": "boolean",
+		"context": "[]RoomMessage",
+		"first": "number",
+		"last": "number",
+		"messages": "[]RoomMessage",
+		"thread": "number",
+		"wake_at": "number"
+	},
+	"BotResult": {
+		"release": "boolean",
+		"retry": "boolean",
+		"wake_at": "number"
+	},
+	"ClusterDoc": {
+		"backup": "BackupDoc",
+		"copies": "number",
+		"copies_problem": "string",
+		"copy": "boolean",
+		"differences": "[]DifferenceDoc",
+		"level": "string",
+		"level_held_by": "[]string",
+		"meta": "string",
+		"nodes": "[]NodeDoc",
+		"progress": "ProgressDoc",
+		"shards": "[]ShardDoc",
+		"survives": "SurvivalDoc",
+		"webhook": "WebhookDoc"
+	},
+	"ContactRow": {
+		"approved": "boolean",
+		"blocked": "boolean",
+		"pending_in": "boolean",
+		"pending_out": "boolean"
+	},
+	"ContactsReply": {
+		"contacts": "[]ContactRow",
+		"cursor": "string"
+	},
+	"Conversation": {
+		"acked": "number",
+		"at": "number",
+		"epoch": "string",
+		"first": "number",
+		"gone": "boolean",
+		"head": "number",
+		"large": "boolean",
+		"last": "RoomMessage",
+		"mentions": "number",
+		"read": "number",
+		"reply_mentions": "number",
+		"settings": "ConversationSettings",
+		"ticks": "Ticks",
+		"unread": "number",
+		"unread_replies": "number",
+		"unread_visible": "number",
+		"user": "string"
+	},
+	"ConversationSettings": {
+		"hidden": "boolean",
+		"marked": "boolean",
+		"marked_from": "number",
+		"muted_until": "number",
+		"pinned_at": "number"
+	},
+	"ConversationsReply": {
+		"conversations": "[]Conversation",
+		"more": "boolean",
+		"partial": "boolean",
+		"pinned": "[]Conversation"
+	},
+	"CountersDoc": {
+		"answer_bounds_ms": "[]number",
+		"answers": "[]number",
+		"pushes_failed": "number",
+		"pushes_sent": "number",
+		"sync_bounds_ms": "[]number",
+		"syncs": "[]number",
+		"traffic": "Traffic",
+		"webhook": "WebhookDoc"
+	},
+	"CountsReply": {
+		"cluster": "{}number",
+		"nodes": "{}{}number",
+		"totals": "{}number"
+	},
+	"DeadReply": {
+		"events": "[]Event",
+		"more": "boolean",
+		"replay": "string"
+	},
+	"DeleteAllReply": { "pending": "boolean" },
+	"DifferenceDoc": { "values": "[]ValueDoc" },
+	"DiskUsage": {
+		"apps": "[]AppUsage",
+		"file_rooms": "[]RoomUsage",
+		"missing_shards": "[]number",
+		"nodes": "[]NodeUsage",
+		"rooms": "[]RoomUsage",
+		"shards": "[]ShardUsage",
+		"total": "UsageTotals"
+	},
+	"DownloadLink": { "file": "Attachment" },
+	"DownloadReply": { "files": "[]DownloadLink" },
+	"Draw": {
+		"count": "number",
+		"open": "boolean",
+		"to": "number"
+	},
+	"EventsReply": {
+		"events": "[]Event",
+		"missed": "boolean",
+		"more": "boolean"
+	},
+	"FileStoreCheck": {
+		"conditional_writes": "string",
+		"problems": "[]FileStoreProblem"
+	},
+	"Forward": {
+		"epoch": "string",
+		"room": "string",
+		"user": "string"
+	},
+	"FreeSeats": { "free": "number" },
+	"Game": {
+		"agreed": "[]number",
+		"allies": "[]number",
+		"cause": "string",
+		"claims": "[]GameClaim",
+		"hand": "[]GameItem",
+		"moved": "[]number",
+		"piles": "[]number",
+		"players": "[]GamePlayer",
+		"proposal": "GameResult",
+		"proposal_kind": "string",
+		"result": "GameResult",
+		"reversed": "boolean",
+		"revision": "number",
+		"sealed": "GameMove",
+		"sealed_turn": "boolean",
+		"seen": "[]SeenItem",
+		"since": "number",
+		"until": "number",
+		"waiting": "[]number",
+		"zones": "[]GameZone"
+	},
+	"GameClaim": {
+		"result": "GameResult",
+		"seats": "[]number"
+	},
+	"GameMove": {
+		"admit": "[]number",
+		"call": "boolean",
+		"deleted": "boolean",
+		"draw": "[]Draw",
+		"drawn": "[]GameItem",
+		"missed": "string",
+		"next": "[]number",
+		"proposal_kind": "string",
+		"result": "GameResult",
+		"reverse": "boolean",
+		"show": "[]GameItem",
+		"transfer": "[]ItemTransfer"
+	},
+	"GamePlayer": {
+		"clock_ms": "number",
+		"hand_size": "number",
+		"hand_ver": "number",
+		"out": "string",
+		"revealed": "[]GameItem",
+		"user": "string"
+	},
+	"GameResult": { "winners": "[]number" },
+	"GameZone": {
+		"items": "[]GameItem",
+		"open": "boolean",
+		"size": "number"
+	},
+	"GhostAudit": {
+		"findings": "[]Finding",
+		"unchecked": "[]number"
+	},
+	"HandshakeReply": { "contact": "ContactRow" },
+	"HistoryReply": {
+		"began": "number",
+		"error": "Error",
+		"first": "number",
+		"messages": "[]RoomMessage",
+		"more": "boolean",
+		"thread": "RoomThread",
+		"threads": "boolean",
+		"ticks": "Ticks",
+		"to": "number"
+	},
+	"ImportReply": { "results": "[]ImportResult" },
+	"ImportResult": { "error": "Error" },
+	"ItemTransfer": {
+		"count": "number",
+		"from_seat": "number",
+		"holder": "string",
+		"items": "[]GameItem",
+		"show_to": "[]number",
+		"to": "string",
+		"to_seat": "number"
+	},
+	"JoinToken": {
+		"address": "string",
+		"type": "string"
+	},
+	"KeyReply": {
+		"app": "string",
+		"operations": "[]string",
+		"read_only": "boolean",
+		"scope": "string"
+	},
+	"ListedLobby": {
+		"ask": "boolean",
+		"build": "string",
+		"custom": "boolean",
+		"free": "number",
+		"locked": "boolean",
+		"phase": "string",
+		"running": "boolean",
+		"taken": "number",
+		"types": "[]FreeSeats",
+		"unattended": "boolean"
+	},
+	"Lobby": {
+		"address": "string",
+		"backfill": "number",
+		"by": "number",
+		"cause": "string",
+		"code": "string",
+		"launch": "string",
+		"match": "LobbyMatch",
+		"missing": "number",
+		"owner_cause": "string",
+		"phase": "string",
+		"ringing": "number",
+		"seats": "[]Seat",
+		"term": "number",
+		"until": "number",
+		"waiting_for": "string",
+		"went": "string",
+		"went_at": "number"
+	},
+	"LobbyMatch": {
+		"complete": "boolean",
+		"region": "string"
+	},
+	"LobbyMineReply": {
+		"cooldowns": "[]Cooldown",
+		"ended": "[]Ticket",
+		"seats": "[]OwnSeat",
+		"tickets": "[]Ticket"
+	},
+	"LobbyMoveReply": {
+		"hand": "[]GameItem",
+		"hand_ver": "number",
+		"seen": "[]SeenItem"
+	},
+	"LobbyPage": {
+		"lobbies": "[]ListedLobby",
+		"next": "string",
+		"partial": "boolean",
+		"total": "number",
+		"watch": "string"
+	},
+	"LobbySettings": {
+		"build": "string",
+		"group": "string",
+		"on_timeout": "string",
+		"owner": "string",
+		"piles": "[]Pile",
+		"server": "string",
+		"start": "string",
+		"transfers": "[]TransferRule",
+		"turn_order": "string",
+		"types": "[]SeatType",
+		"zones": "[]SharedZone"
+	},
+	"LobbyTurnsReply": { "games": "[]OwnGame" },
+	"MatchDetails": {
+		"players": "[]MatchPlayer",
+		"region": "string"
+	},
+	"MatchPlayer": {
+		"party": "string",
+		"role": "string",
+		"type": "string"
+	},
+	"MemberChange": {
+		"joined": "boolean",
+		"muted_until": "number",
+		"reason": "string",
+		"seat": "Seat"
+	},
+	"NodeDoc": {
+		"address": "string",
+		"counters": "CountersDoc",
+		"meta": "boolean",
+		"problem": "string",
+		"sick": "SickDoc",
+		"since_at": "number",
+		"version": "string",
+		"waits": "string",
+		"zone": "string"
+	},
+	"NodeUsage": {
+		"error": "string",
+		"file_bytes": "number",
+		"files": "number",
+		"free_bytes": "number",
+		"low": "boolean",
+		"used_bytes": "number"
+	},
+	"NotificationSettings": { "quiet_hours": "QuietHours" },
+	"Occupant": { "entered_at": "number" },
+	"OccupantsReply": {
+		"more": "boolean",
+		"occupants": "[]Occupant",
+		"ver": "[]number"
+	},
+	"OnlineReply": {
+		"cursor": "string",
+		"presences": "[]Presence"
+	},
+	"OpenReport": {
+		"additions": "[]ReportAddition",
+		"comment": "string",
+		"content": "ReportedContent",
+		"from": "string",
+		"from_erased": "boolean",
+		"message": "RoomMessage",
+		"reason": "string",
+		"room": "string",
+		"user": "string"
+	},
+	"OwnGame": {
+		"cause": "string",
+		"opponents": "[]string",
+		"result": "GameResult",
+		"start": "number",
+		"won": "boolean",
+		"your_turn": "boolean"
+	},
+	"Pile": {
+		"allies": "[]string",
+		"deal": "number",
+		"items": "[]string",
+		"reveal": "boolean"
+	},
+	"PinsReply": {
+		"messages": "[]RoomMessage",
+		"next": "number"
+	},
+	"PoolList": { "pools": "[]string" },
+	"PoolStatus": {
+		"oldest_ms": "number",
+		"players": "number",
+		"tickets": "number",
+		"vacancies": "number"
+	},
+	"Presence": {
+		"devices": "{}",
+		"emoji": "string",
+		"error": "Error",
+		"joinable": "boolean",
+		"last_seen_at": "number",
+		"since_at": "number",
+		"text": "string",
+		"ver": "[]number"
+	},
+	"PresenceReply": { "presences": "[]Presence" },
+	"Profile": {
+		"name": "string",
+		"picture": "string"
+	},
+	"ProfilesReply": { "profiles": "[]Profile" },
+	"ProgressDoc": { "remaining_ms": "number" },
+	"PublishReply": { "results": "[]Published" },
+	"Published": {
+		"at": "number",
+		"duplicate": "boolean",
+		"epoch": "string",
+		"error": "Error",
+		"offset": "number"
+	},
+	"PurgeDoc": {
+		"lost": "[]string",
+		"nodes": "[]string"
+	},
+	"QueueClaimReply": {
+		"claim": "number",
+		"tickets": "[]Ticket",
+		"until": "number",
+		"vacancies": "[]Vacancy"
+	},
+	"QuietHours": {
+		"friday": "QuietPeriod",
+		"monday": "QuietPeriod",
+		"saturday": "QuietPeriod",
+		"sunday": "QuietPeriod",
+		"thursday": "QuietPeriod",
+		"tuesday": "QuietPeriod",
+		"wednesday": "QuietPeriod"
+	},
+	"QuietPeriod": {
+		"end": "string",
+		"start": "string"
+	},
+	"Reacted": {
+		"reactions": "[]Reaction",
+		"room": "string"
+	},
+	"Reaction": { "mine": "boolean" },
+	"ReactionsReply": {
+		"next": "number",
+		"reactors": "[]Reactor"
+	},
+	"Reactor": { "keys": "[]string" },
+	"ReceiptsReply": {
+		"delivered": "[]string",
+		"read": "[]string"
+	},
+	"Recipients": {
+		"owner": "boolean",
+		"type": "string",
+		"users": "[]string"
+	},
+	"Reload": {
+		"from": "number",
+		"to": "number"
+	},
+	"RemoveMembersReply": {
+		"asking": "boolean",
+		"began": "number",
+		"closed_final": "boolean",
+		"count": "number",
+		"document": "RoomDocument",
+		"epoch": "string",
+		"existed": "boolean",
+		"game": "Game",
+		"head": "number",
+		"lobby": "Lobby",
+		"match": "MatchDetails",
+		"members": "number",
+		"muted_until": "number",
+		"place": "number",
+		"questions": "[]number",
+		"results": "[]Result",
+		"settings": "RoomSettings",
+		"ver": "number",
+		"working": "[]string"
+	},
+	"ReplicaDoc": {
+		"learners": "[]number",
+		"voters": "[]number"
+	},
+	"ReplicasDoc": { "replicas": "[]ReplicaDoc" },
+	"ReportAddition": {
+		"comment": "string",
+		"content": "ReportedContent",
+		"message": "RoomMessage",
+		"reason": "string"
+	},
+	"ReportListReply": {
+		"next": "number",
+		"reports": "[]OpenReport"
+	},
+	"ReportedContent": {
+		"build": "string",
+		"document": "RoomDocument",
+		"emoji": "string",
+		"offset": "number",
+		"profile": "Profile",
+		"reaction": "string",
+		"seat_types": "[]string",
+		"text": "string"
+	},
+	"Restrictions": {
+		"banned_until": "number",
+		"muted_until": "number"
+	},
+	"Result": { "error": "Error" },
+	"Results": { "results": "[]Result" },
+	"RoomChange": {
+		"document": "RoomDocument",
+		"settings": "RoomSettings"
+	},
+	"RoomListReply": {
+		"next": "string",
+		"rooms": "[]RoomSummary"
+	},
+	"RoomMember": {
+		"ban_final": "boolean",
+		"banned_until": "number",
+		"mute_final": "boolean",
+		"muted_until": "number",
+		"since": "number"
+	},
+	"RoomMembersReply": {
+		"members": "[]RoomMember",
+		"next": "string",
+		"version": "string"
+	},
+	"RoomMessage": {
+		"asks": "boolean",
+		"changed": "RoomChange",
+		"client_id": "string",
+		"count": "number",
+		"deleted": "boolean",
+		"deleted_replies": "number",
+		"edited_at": "number",
+		"edits": "number",
+		"ended": "boolean",
+		"erased": "boolean",
+		"files": "[]Attachment",
+		"from": "string",
+		"from_erased": "boolean",
+		"game": "Game",
+		"in_room": "boolean",
+		"last_reply_at": "number",
+		"lobby": "Lobby",
+		"members": "[]MemberChange",
+		"mentions": "[]string",
+		"move": "GameMove",
+		"only": "Recipients",
+		"open": "boolean",
+		"participants": "[]string",
+		"pins_changed": "boolean",
+		"preview": "string",
+		"reacted": "[]Reacted",
+		"reactions": "[]Reaction",
+		"reload": "Reload",
+		"replies": "number",
+		"reply_number": "number",
+		"reply_to": "number",
+		"text": "string",
+		"thread_only": "boolean"
+	},
+	"RoomSettings": { "lobby": "LobbySettings" },
+	"RoomState": {
+		"asking": "boolean",
+		"began": "number",
+		"closed_final": "boolean",
+		"count": "number",
+		"document": "RoomDocument",
+		"epoch": "string",
+		"existed": "boolean",
+		"game": "Game",
+		"head": "number",
+		"lobby": "Lobby",
+		"match": "MatchDetails",
+		"members": "number",
+		"muted_until": "number",
+		"place": "number",
+		"questions": "[]number",
+		"settings": "RoomSettings",
+		"ver": "number",
+		"working": "[]string"
+	},
+	"RoomSummary": {
+		"asking": "boolean",
+		"at": "number",
+		"count": "number",
+		"members": "number",
+		"owner": "string",
+		"settings": "RoomSettings"
+	},
+	"RoomThread": {
+		"deleted_replies": "number",
+		"following": "boolean",
+		"last": "RoomMessage",
+		"mentions": "number",
+		"message": "RoomMessage",
+		"read": "number",
+		"replies": "number",
+		"unread": "number"
+	},
+	"RoomUsage": {
+		"file_bytes": "number",
+		"files": "number"
+	},
+	"ScheduledMessage": {
+		"failed": "string",
+		"reason": "string",
+		"send": "Send"
+	},
+	"ScheduledReply": {
+		"messages": "[]ScheduledMessage",
+		"next": "string"
+	},
+	"SearchReply": {
+		"messages": "[]RoomMessage",
+		"next": "string",
+		"skipped": "number"
+	},
+	"Seat": {
+		"owner": "boolean",
+		"ready": "boolean",
+		"ready_by": "number",
+		"role": "string",
+		"successor": "number",
+		"type": "string",
+		"until": "number",
+		"user": "string"
+	},
+	"SeatAssignment": {
+		"role": "string",
+		"type": "string"
+	},
+	"SeatType": { "min": "number" },
+	"SeenItem": { "seat": "number" },
+	"Send": {
+		"done": "BotResult",
+		"due": "number",
+		"files": "[]string",
+		"forward": "Forward",
+		"in_room": "boolean",
+		"mentions": "[]string",
+		"only": "Recipients",
+		"open": "boolean",
+		"preview": "string",
+		"read": "number",
+		"reply_to": "number",
+		"term": "number",
+		"user": "string",
+		"writer": "string"
+	},
+	"SendReply": {
+		"client_id": "string",
+		"epoch": "string",
+		"offset": "number"
+	},
+	"Session": {
+		"away": "boolean",
+		"client": "string",
+		"detach_cause": "string",
+		"detached_at": "number",
+		"grace_ends_at": "number",
+		"last_active_at": "number",
+		"node": "string",
+		"resumable_until_at": "number"
+	},
+	"ShardDoc": {
+		"copied": "number",
+		"leader": "string",
+		"learners": "[]string",
+		"live": "[]string",
+		"moving": "boolean",
+		"voters": "[]string"
+	},
+	"ShardUsage": {
+		"file_bytes": "number",
+		"files": "number"
+	},
+	"SharedZone": { "open": "boolean" },
+	"SickDoc": { "remaining_ms": "number" },
+	"ThreadsReply": {
+		"next": "number",
+		"threads": "[]RoomThread"
+	},
+	"Ticket": {
+		"avoid": "[]number",
+		"declined_by": "[]string",
+		"existed": "boolean",
+		"members": "[]TicketMember",
+		"party": "string",
+		"paused": "string",
+		"reason": "string",
+		"region": "string",
+		"room": "string",
+		"seats": "[]SeatAssignment",
+		"type": "string",
+		"unmatchable": "string",
+		"users": "[]string"
+	},
+	"TicketMember": { "roles": "[]string" },
+	"Ticks": {
+		"delivered": "number",
+		"read": "number",
+		"room": "string"
+	},
+	"TransferRule": {
+		"holder": "string",
+		"max": "number",
+		"to": "string"
+	},
+	"UnreadThreadsReply": {
+		"next": "string",
+		"threads": "[]RoomThread"
+	},
+	"UploadReply": {
+		"file": "Attachment",
+		"headers": "[]UploadHeader"
+	},
+	"UsageTotals": {
+		"file_bytes": "number",
+		"files": "number"
+	},
+	"User": {
+		"devices": "{}",
+		"emoji": "string",
+		"error": "Error",
+		"joinable": "boolean",
+		"last_seen_at": "number",
+		"sessions": "[]Session",
+		"since_at": "number",
+		"text": "string",
+		"ver": "[]number"
+	},
+	"Vacancy": {
+		"players": "[]TicketMember",
+		"region": "string",
+		"seats": "[]SeatAssignment",
+		"types": "[]FreeSeats"
+	},
+	"ValueDoc": { "nodes": "[]string" }
+};
+// src/server/defaults.ts
+const zeros = {
+	number: () => 0,
+	boolean: () => false,
+	string: () => "",
+	"[]": () => [],
+	"{}": () => ({})
+};
+function fillDefaults(value, shape) {
+	if (typeof value !== "object" || value === null) return;
+	if (shape.startsWith("[]") || shape.startsWith("{}")) {
+		for (const item of Object.values(value)) fillDefaults(item, shape.slice(2));
+		return;
+	}
+	const fields = value;
+	for (const [name, inner] of Object.entries(shapes[shape] ?? {})) {
+		const zero = zeros[inner] ?? zeros[inner.slice(0, 2)];
+		if (name in fields) fillDefaults(fields[name], inner);
+		else if (zero) fields[name] = zero();
+	}
+}
 // src/server/caller.ts
 const firstPause = 50;
 const lastPause = 2e3;
@@ -1352,7 +2232,10 @@ var Caller = class extends Operations {
 				signal,
 				redirect: "manual"
 			});
-			return call.stream && response.ok ? response : await decode(response);
+			if (call.stream && response.ok) return response;
+			const reply = await decode(response);
+			if (this.#options.fillDefaults) fillDefaults(reply, call.reply ?? "");
+			return reply;
 		} finally {
 			clearTimeout(timer);
 			outer?.removeEventListener("abort", abort);

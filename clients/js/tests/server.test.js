@@ -39,6 +39,7 @@ for (const [method, answers, hosts, error, least = 0] of [
   ["send", [limited(5000), done], "aa", undefined, 5000],
   ["send", [limited(50_000), done], "a", "RATE_LIMITED"],
   ["send", ['409{"code":130,"name":"FULL"}', done], "a", "FULL"],
+  ["send", ["408", done], "ab"],
   ["send", ["404<html>", done], "a", "UNREACHABLE"],
   ["send", ["200<html>", done], "a", "UNREACHABLE"],
   ["send", ["frozen"], "aba", "UNREACHABLE", 30_000],
@@ -262,4 +263,13 @@ test("a fetch that names the app of one call does not change that of another", a
   await api.history("team:globex");
   await api.history("team:general");
   assert.deepEqual(apps, ["globex", "acme"]);
+});
+
+test("fillDefaults adds what the server omits, and only on request", async () => {
+  const fetch = async () => Response.json({ conversations: [{ room: "team:1", unread: 2 }] });
+  const options = { urls: ["http://a"], key: "k", fetch };
+  assert.equal((await new Backend(options).conversations("ann")).pinned, undefined);
+  const { conversations, pinned, more } = await new Backend({ ...options, fillDefaults: true }).conversations("ann");
+  assert.deepEqual([pinned, more, conversations[0].unread, conversations[0].mentions], [[], false, 2, 0]);
+  assert.equal(conversations[0].last, undefined);
 });

@@ -13,6 +13,7 @@ from uuid import UUID
 import httpx
 
 from muster._call import ApiError, Call, decode, id_text, new_client_id
+from muster._defaults import with_defaults
 from muster._operations import AsyncOperations, Operations
 from muster._pools import LIMITS, LoopPools, PerProcess
 from muster._supplied import Http, Supplied
@@ -161,7 +162,7 @@ class Backend(_Client[httpx.Client], Operations):
         http = self._http.current()
         while True:
             try:
-                return decode(http.send(attempts.next_request(http)))
+                return with_defaults(decode(http.send(attempts.next_request(http))), call.reply)
             except (ApiError, httpx.RequestError) as error:
                 time.sleep(attempts.pause_after(error))
 
@@ -188,7 +189,7 @@ class AsyncBackend(_Client[httpx.AsyncClient], AsyncOperations):
         http = self._http.current() if self._http else await self._pools.current().for_running_loop()
         while True:
             try:
-                return decode(await http.send(attempts.next_request(http)))
+                return with_defaults(decode(await http.send(attempts.next_request(http))), call.reply)
             except (ApiError, httpx.RequestError) as error:
                 await asyncio.sleep(attempts.pause_after(error))
 

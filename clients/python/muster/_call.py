@@ -87,6 +87,8 @@ class Call:
     """A retry could apply the operation twice."""
     keyed: bool = False
     """Only an idempotency key makes a retry safe, so one is generated if the caller has none."""
+    reply: str = ""
+    """The shape of the response."""
 
     def ensure_client_id(self, key: str | None) -> str | None:
         fields = self.query if self.body is None or "client_id" in self.query else self.body
@@ -121,5 +123,5 @@ def decode(response: httpx.Response) -> Any:
     if isinstance(parsed, dict) and "code" in parsed and "name" in parsed:
         raise ApiError(parsed)
     message = f"{response.url} returned status {status}, but not a Muster response"
-    retryable = response.is_server_error or status == httpx.codes.TOO_MANY_REQUESTS
+    retryable = response.is_server_error or status in (httpx.codes.REQUEST_TIMEOUT, httpx.codes.TOO_MANY_REQUESTS)
     raise ApiError({"name": "UNREACHABLE", "message": message, "retryable": retryable})

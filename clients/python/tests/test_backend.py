@@ -1,4 +1,5 @@
 import asyncio
+import pickle
 import uuid
 
 import httpx
@@ -99,3 +100,31 @@ def test_a_retry_with_the_errors_key_does_not_lift_a_newer_ban(settings, api):
     api.with_idempotency_key(lost.value.idempotency_key).unban_user("ann")
     with pytest.raises(ApiError, match="BANNED"):
         api.as_user("ann").with_user_rights().send("team:1", body=1)
+
+
+def test_omitted_fields_can_be_read(settings, api):
+    page = api.conversations(7)
+    assert (page["conversations"], page["more"]) == ([], False)
+    assert page == {} and page.get("conversations") is None
+    assert pickle.loads(pickle.dumps(page))["pinned"] == []
+    assert asyncio.run(AsyncBackend(**settings).conversations(7))["conversations"] == []
+    with pytest.raises(KeyError):
+        page["converstions"]
+
+    api.create_room(room="team:1", members=["7"])
+    api.send("team:1", body={"text": "Hello"})
+    message = api.history("team:1", messages_only=True)["messages"][0]
+    assert (message["files"], message["edited_at"]) == ([], 0)
+    assert type(message["body"]) is dict
+
+
+def test_an_empty_batch_has_an_empty_result(api):
+    assert api.presence(users=[]) == {"presences": []}
+    assert api.publish(users=[], body=1) == {"results": []}
+    assert api.profiles(users=[])["profiles"] == []
+
+
+def test_a_proxys_timeout_is_retried():
+    responses = [httpx.Response(408), httpx.Response(200, json={"offset": 2})]
+    http = httpx.Client(transport=httpx.MockTransport(lambda _: responses.pop(0)))
+    assert Backend("http://proxy.test", "key", http=http).send("team:1", body=1)["offset"] == 2

@@ -57,7 +57,7 @@ export abstract class Operations {
    * move data in bulk. Their operations have x-action in this document.
    */
   actions(request?: ActionsRequest, options?: CallOptions): Promise<ActionPage> {
-    return this.call({ method: "GET", path: "/v1/actions", query: ["before", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/actions", query: ["before", "limit"], reply: "ActionPage" }, request, options);
   }
 
   /**
@@ -74,12 +74,12 @@ export abstract class Operations {
    * passed. Any number of workers can wait at the same time, and only one gets each lease.
    */
   claimBotWork(bot: string, request?: ClaimBotWorkRequest, options?: CallOptions): Promise<BotClaimReply> {
-    return this.call({ method: "POST", path: "/v1/bots/{bot}/claim", args: [bot], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/bots/{bot}/claim", args: [bot], body: true, reply: "BotClaimReply" }, request, options);
   }
 
   /** Get the cluster's nodes and shards. */
   cluster(request?: ClusterRequest, options?: CallOptions): Promise<ClusterDoc> {
-    return this.call({ method: "GET", path: "/v1/cluster", query: ["counters"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/cluster", query: ["counters"], reply: "ClusterDoc" }, request, options);
   }
 
   /**
@@ -87,7 +87,7 @@ export abstract class Operations {
    * took a backup.
    */
   clusterActions(request?: ClusterActionsRequest, options?: CallOptions): Promise<ActionPage> {
-    return this.call({ method: "GET", path: "/v1/cluster/actions", query: ["before", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/cluster/actions", query: ["before", "limit"], reply: "ActionPage" }, request, options);
   }
 
   /**
@@ -104,7 +104,7 @@ export abstract class Operations {
    * same generation and applied index. The request reads every row of the selected groups.
    */
   replicas(request?: ReplicasRequest, options?: CallOptions): Promise<ReplicasDoc> {
-    return this.call({ method: "GET", path: "/v1/cluster/replicas", query: ["shard"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/cluster/replicas", query: ["shard"], reply: "ReplicasDoc" }, request, options);
   }
 
   /**
@@ -113,12 +113,12 @@ export abstract class Operations {
    * over any number of requests. The operation is idempotent.
    */
   importContacts(request: ImportContactsRequest, options?: CallOptions): Promise<ImportReply> {
-    return this.call({ method: "POST", path: "/v1/contacts/import", body: true, keyed: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/contacts/import", body: true, keyed: true, reply: "ImportReply" }, request, options);
   }
 
   /** Count users by state and by node. */
   counts(options?: CallOptions): Promise<CountsReply> {
-    return this.call({ method: "GET", path: "/v1/counts" }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/counts", reply: "CountsReply" }, undefined, options);
   }
 
   /**
@@ -130,12 +130,12 @@ export abstract class Operations {
    * missed has the same meaning as the missed field.
    */
   events(request?: EventsRequest, options?: CallOptions): Promise<EventsReply> {
-    return this.call({ method: "GET", path: "/v1/events", query: ["cursor", "limit", "types"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/events", query: ["cursor", "limit", "types"], reply: "EventsReply" }, request, options);
   }
 
   /** List events that webhook delivery gave up on. */
   deadEvents(request?: DeadEventsRequest, options?: CallOptions): Promise<DeadReply> {
-    return this.call({ method: "GET", path: "/v1/events/dead", query: ["cursor", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/events/dead", query: ["cursor", "limit"], reply: "DeadReply" }, request, options);
   }
 
   /**
@@ -144,7 +144,7 @@ export abstract class Operations {
    * requires a key that is not bound to an app.
    */
   replayEvents(request: ReplayEventsRequest, options?: CallOptions): Promise<ReplayReply> {
-    return this.call({ method: "POST", path: "/v1/events/replay", body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/events/replay", body: true, reply: "ReplayReply" }, request, options);
   }
 
   /**
@@ -153,7 +153,7 @@ export abstract class Operations {
    * hide which fields. The response is for debugging, and its fields can change.
    */
   explain(user: string, request?: ExplainRequest, options?: CallOptions): Promise<unknown> {
-    return this.call({ method: "GET", path: "/v1/explain/{user}", args: [user], query: ["watcher"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/explain/{user}", args: [user], query: ["watcher"], reply: "" }, request, options);
   }
 
   /**
@@ -161,7 +161,7 @@ export abstract class Operations {
    * each failure. The request succeeds even if there are problems. It takes at most 40 seconds.
    */
   checkFileStore(request?: CheckFileStoreRequest, options?: CallOptions): Promise<FileStoreCheck> {
-    return this.call({ method: "POST", path: "/v1/file-store/check", query: ["origin"] }, request, options);
+    return this.call({ method: "POST", path: "/v1/file-store/check", query: ["origin"], reply: "FileStoreCheck" }, request, options);
   }
 
   /**
@@ -169,7 +169,7 @@ export abstract class Operations {
    * is done.
    */
   restoreFileStore(options?: CallOptions): Promise<FileRestoreDoc> {
-    return this.call({ method: "POST", path: "/v1/file-store/restore" }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/file-store/restore", reply: "FileRestoreDoc" }, undefined, options);
   }
 
   /**
@@ -177,12 +177,12 @@ export abstract class Operations {
    * exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
    */
   ghosts(options?: CallOptions): Promise<GhostAudit> {
-    return this.call({ method: "GET", path: "/v1/ghosts" }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/ghosts", reply: "GhostAudit" }, undefined, options);
   }
 
   /** Get the name, app and permissions of the API key. Every key may call this operation. */
   key(options?: CallOptions): Promise<KeyReply> {
-    return this.call({ method: "GET", path: "/v1/key" }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/key", reply: "KeyReply" }, undefined, options);
   }
 
   /**
@@ -190,7 +190,7 @@ export abstract class Operations {
    * user. Set client_id to make the request idempotent.
    */
   findLobby(request?: FindLobbyRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/lobbies/join", body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/join", body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /**
@@ -198,7 +198,7 @@ export abstract class Operations {
    * fails with NOT_READY, unless it allows a partial list.
    */
   listLobbies(request?: ListLobbiesRequest, options?: CallOptions): Promise<LobbyPage> {
-    return this.call({ method: "POST", path: "/v1/lobbies/list", body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/list", body: true, reply: "LobbyPage" }, request, options);
   }
 
   /**
@@ -206,17 +206,17 @@ export abstract class Operations {
    * ends the game with result, or corrects it.
    */
   lobbyMove(room: string, request: LobbyMoveRequest, options?: CallOptions): Promise<LobbyMoveReply> {
-    return this.call({ method: "POST", path: "/v1/lobbies/{room}/moves", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/{room}/moves", args: [room], body: true, id: true, asUser: true, reply: "LobbyMoveReply" }, request, options);
   }
 
   /** Transfer a lobby's ownership, or name successors. */
   lobbyOwner(room: string, request?: LobbyOwnerRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/lobbies/{room}/owner", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/{room}/owner", args: [room], body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /** Mark a member as ready or not ready. */
   lobbyReady(room: string, request?: LobbyReadyRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/lobbies/{room}/ready", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/{room}/ready", args: [room], body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /**
@@ -224,7 +224,7 @@ export abstract class Operations {
    * credential, this renews the server's lease.
    */
   lobbyServer(room: string, request?: LobbyServerRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/lobbies/{room}/server", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/{room}/server", args: [room], body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /**
@@ -232,12 +232,12 @@ export abstract class Operations {
    * ready check begins.
    */
   lobbyStart(room: string, request?: LobbyStartRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/lobbies/{room}/start", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/{room}/start", args: [room], body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /** Get a member's join token for the game server. The token is valid for one minute. */
   lobbyToken(room: string, options?: CallOptions): Promise<JoinToken> {
-    return this.call({ method: "POST", path: "/v1/lobbies/{room}/token", args: [room], asUser: true }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/lobbies/{room}/token", args: [room], asUser: true, reply: "JoinToken" }, undefined, options);
   }
 
   /** Drain a core node by moving its shards to other nodes. */
@@ -256,7 +256,7 @@ export abstract class Operations {
    * time.
    */
   safeToStop(name: string, request?: SafeToStopRequest, options?: CallOptions): Promise<StopCheckDoc> {
-    return this.call({ method: "GET", path: "/v1/nodes/{name}/safe-to-stop", args: [name], query: ["wait_ms"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/nodes/{name}/safe-to-stop", args: [name], query: ["wait_ms"], reply: "StopCheckDoc" }, request, options);
   }
 
   /** Cancel a node's drain. */
@@ -269,17 +269,17 @@ export abstract class Operations {
    * user who connects or disconnects in the meantime can be missing.
    */
   online(request?: OnlineRequest, options?: CallOptions): Promise<OnlineReply> {
-    return this.call({ method: "GET", path: "/v1/online", query: ["prefix", "cursor", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/online", query: ["prefix", "cursor", "limit"], reply: "OnlineReply" }, request, options);
   }
 
   /** List the matchmaking pools. */
   listPools(options?: CallOptions): Promise<PoolList> {
-    return this.call({ method: "GET", path: "/v1/pools" }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/pools", reply: "PoolList" }, undefined, options);
   }
 
   /** Get a pool's length and expected wait. */
   poolStatus(pool: string, options?: CallOptions): Promise<PoolStatus> {
-    return this.call({ method: "GET", path: "/v1/pools/{pool}", args: [pool], asUser: true }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/pools/{pool}", args: [pool], asUser: true, reply: "PoolStatus" }, undefined, options);
   }
 
   /**
@@ -287,7 +287,7 @@ export abstract class Operations {
    * 60 seconds.
    */
   claimTickets(pool: string, request?: ClaimTicketsRequest, options?: CallOptions): Promise<QueueClaimReply> {
-    return this.call({ method: "POST", path: "/v1/pools/{pool}/claim", args: [pool], body: true, id: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/pools/{pool}/claim", args: [pool], body: true, id: true, reply: "QueueClaimReply" }, request, options);
   }
 
   /**
@@ -295,7 +295,7 @@ export abstract class Operations {
    * same lobby.
    */
   commitMatch(pool: string, request: CommitMatchRequest, options?: CallOptions): Promise<QueueCommitReply> {
-    return this.call({ method: "POST", path: "/v1/pools/{pool}/commit", args: [pool], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/pools/{pool}/commit", args: [pool], body: true, reply: "QueueCommitReply" }, request, options);
   }
 
   /** Release the unmatched tickets of a lease. */
@@ -316,7 +316,7 @@ export abstract class Operations {
    * operation is idempotent.
    */
   joinQueue(pool: string, request?: JoinQueueRequest, options?: CallOptions): Promise<Ticket> {
-    return this.call({ method: "POST", path: "/v1/pools/{pool}/tickets", args: [pool], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/pools/{pool}/tickets", args: [pool], body: true, id: true, asUser: true, reply: "Ticket" }, request, options);
   }
 
   /**
@@ -324,12 +324,12 @@ export abstract class Operations {
    * offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.
    */
   presence(request: PresenceRequest, options?: CallOptions): Promise<PresenceReply> {
-    return this.call({ method: "POST", path: "/v1/presence", query: ["linearizable"], body: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/presence", query: ["linearizable"], body: true, asUser: true, reply: "PresenceReply" }, request, options);
   }
 
   /** Get the profiles of up to 200 users. Users without a profile are left out. */
   profiles(request?: ProfilesRequest, options?: CallOptions): Promise<ProfilesReply> {
-    return this.call({ method: "POST", path: "/v1/profiles", body: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/profiles", body: true, asUser: true, reply: "ProfilesReply" }, request, options);
   }
 
   /**
@@ -348,7 +348,7 @@ export abstract class Operations {
    * with the same client_id.
    */
   publish(request: PublishRequest, options?: CallOptions): Promise<PublishReply> {
-    return this.call({ method: "POST", path: "/v1/publish", body: true, id: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/publish", body: true, id: true, reply: "PublishReply" }, request, options);
   }
 
   /**
@@ -358,27 +358,27 @@ export abstract class Operations {
    * ?no_files=true.
    */
   purge(options?: CallOptions): Promise<PurgeDoc> {
-    return this.call({ method: "POST", path: "/v1/purge" }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/purge", reply: "PurgeDoc" }, undefined, options);
   }
 
   /** List open reports. Returns the app's review queue, oldest report first. */
   listReports(request?: ListReportsRequest, options?: CallOptions): Promise<ReportListReply> {
-    return this.call({ method: "GET", path: "/v1/reports", query: ["after", "limit", "reported", "room"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/reports", query: ["after", "limit", "reported", "room"], reply: "ReportListReply" }, request, options);
   }
 
   /** Report abuse. The query parameter user names the reporter. Without it, the report comes from your backend. */
   report(request?: ReportRequest, options?: CallOptions): Promise<ReportReply> {
-    return this.call({ method: "POST", path: "/v1/reports", body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/reports", body: true, id: true, asUser: true, reply: "ReportReply" }, request, options);
   }
 
   /** Get an open report. */
   getReport(report: number, options?: CallOptions): Promise<OpenReport> {
-    return this.call({ method: "GET", path: "/v1/reports/{report}", args: [report] }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/reports/{report}", args: [report], reply: "OpenReport" }, undefined, options);
   }
 
   /** Get download URLs for a report's files. */
   reportFiles(report: number, options?: CallOptions): Promise<DownloadReply> {
-    return this.call({ method: "GET", path: "/v1/reports/{report}/files", args: [report] }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/reports/{report}/files", args: [report], reply: "DownloadReply" }, undefined, options);
   }
 
   /**
@@ -395,7 +395,7 @@ export abstract class Operations {
    * until next is absent.
    */
   listRooms(request?: ListRoomsRequest, options?: CallOptions): Promise<RoomListReply> {
-    return this.call({ method: "GET", path: "/v1/rooms", query: ["kind", "prefix", "member", "creator", "after", "limit"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms", query: ["kind", "prefix", "member", "creator", "after", "limit"], asUser: true, reply: "RoomListReply" }, request, options);
   }
 
   /**
@@ -403,7 +403,7 @@ export abstract class Operations {
    * is left unchanged.
    */
   createRoom(request?: CreateRoomRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/rooms", body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms", body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /**
@@ -411,7 +411,7 @@ export abstract class Operations {
    * not have to be created first; an unused room ID returns an empty list.
    */
   occupants(room: string, request?: OccupantsRequest, options?: CallOptions): Promise<OccupantsReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{id}/occupants", args: [room], query: ["after", "limit"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{id}/occupants", args: [room], query: ["after", "limit"], asUser: true, reply: "OccupantsReply" }, request, options);
   }
 
   /**
@@ -424,7 +424,7 @@ export abstract class Operations {
 
   /** Get a persistent room. */
   room(room: string, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}", args: [room], asUser: true }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}", args: [room], asUser: true, reply: "RoomState" }, undefined, options);
   }
 
   /**
@@ -432,7 +432,7 @@ export abstract class Operations {
    * since that version. Otherwise it fails with CONFLICT, and the error has the current state.
    */
   setRoom(room: string, request?: SetRoomRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}", args: [room], body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /** Complete a bot's work, or give it back. */
@@ -445,7 +445,7 @@ export abstract class Operations {
    * as the lease ends, for example because a member has stopped the answer.
    */
   renewBotLease(room: string, request: RenewBotLeaseRequest, options?: CallOptions): Promise<BotRenewReply> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/bot/renew", args: [room], body: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/bot/renew", args: [room], body: true, asUser: true, reply: "BotRenewReply" }, request, options);
   }
 
   /** Send transient data to a room's occupants. A cast is not stored. Each occupant receives it at most once. */
@@ -455,7 +455,7 @@ export abstract class Operations {
 
   /** Clear a room's history for one user. The other members keep their history. */
   clearRoom(room: string, request?: ClearRoomRequest, options?: CallOptions): Promise<Conversation> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/clear", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/clear", args: [room], body: true, id: true, asUser: true, reply: "Conversation" }, request, options);
   }
 
   /**
@@ -463,7 +463,7 @@ export abstract class Operations {
    * with the cause of each. The response is for debugging, and its fields can change.
    */
   explainLobby(room: string, options?: CallOptions): Promise<unknown> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/explain", args: [room] }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/explain", args: [room], reply: "" }, undefined, options);
   }
 
   /** Invite users or revoke invites. Muster notifies the users through their outboxes. */
@@ -473,32 +473,32 @@ export abstract class Operations {
 
   /** Join a room as a user. The room's log records that the user joined, not that they were added. */
   joinRoom(room: string, request?: JoinRoomRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/join", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/join", args: [room], body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /** List a room's members. */
   members(room: string, request?: MembersRequest, options?: CallOptions): Promise<RoomMembersReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/members", args: [room], query: ["after", "limit", "banned", "asking", "query", "users"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/members", args: [room], query: ["after", "limit", "banned", "asking", "query", "users"], asUser: true, reply: "RoomMembersReply" }, request, options);
   }
 
   /** Add members or change their roles. */
   addMembers(room: string, request: AddMembersRequest, options?: CallOptions): Promise<AddMembersReply> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/members", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/members", args: [room], body: true, id: true, asUser: true, reply: "AddMembersReply" }, request, options);
   }
 
   /** Mute or unmute members. */
   muteMembers(room: string, request: MuteMembersRequest, options?: CallOptions): Promise<Results> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/members/mute", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/members/mute", args: [room], body: true, id: true, asUser: true, reply: "Results" }, request, options);
   }
 
   /** Remove or ban members. The users leave the room immediately and can no longer read it. */
   removeMembers(room: string, request: RemoveMembersRequest, options?: CallOptions): Promise<RemoveMembersReply> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/members/remove", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/members/remove", args: [room], body: true, id: true, asUser: true, reply: "RemoveMembersReply" }, request, options);
   }
 
   /** List a room's message history. */
   history(room: string, request?: HistoryRequest, options?: CallOptions): Promise<HistoryReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages", args: [room], query: ["after", "before", "limit", "reply_to", "oldest", "at", "messages_only", "top_level", "thread"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages", args: [room], query: ["after", "before", "limit", "reply_to", "oldest", "at", "messages_only", "top_level", "thread"], asUser: true, reply: "HistoryReply" }, request, options);
   }
 
   /**
@@ -506,7 +506,7 @@ export abstract class Operations {
    * NOT_READY the outcome is unknown, so retry with the same client_id.
    */
   send(room: string, request: SendRequest, options?: CallOptions): Promise<SendReply> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages", args: [room], body: true, id: true, asUser: true, reply: "SendReply" }, request, options);
   }
 
   /**
@@ -514,12 +514,12 @@ export abstract class Operations {
    * background. Repeat the request to find out when it has finished.
    */
   deleteAll(room: string, request: DeleteAllRequest, options?: CallOptions): Promise<DeleteAllReply> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/delete", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/delete", args: [room], body: true, id: true, asUser: true, reply: "DeleteAllReply" }, request, options);
   }
 
   /** Delete a message. The message stays in the log as an entry without a body. The operation is idempotent. */
   delete(room: string, offset: number, options?: CallOptions): Promise<SendReply> {
-    return this.call({ method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}", args: [room, offset], asUser: true, queryId: true }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}", args: [room, offset], asUser: true, queryId: true, reply: "SendReply" }, undefined, options);
   }
 
   /**
@@ -527,17 +527,17 @@ export abstract class Operations {
    * on.
    */
   edit(room: string, offset: number, request: EditRequest, options?: CallOptions): Promise<SendReply> {
-    return this.call({ method: "PUT", path: "/v1/rooms/{room}/messages/{offset}", args: [room, offset], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "PUT", path: "/v1/rooms/{room}/messages/{offset}", args: [room, offset], body: true, id: true, asUser: true, reply: "SendReply" }, request, options);
   }
 
   /** Append text to a streamed message. */
   append(room: string, offset: number, request?: AppendRequest, options?: CallOptions): Promise<AppendReply> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/append", args: [room, offset], body: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/append", args: [room, offset], body: true, asUser: true, reply: "AppendReply" }, request, options);
   }
 
   /** Get download URLs for a message's files. */
   messageFiles(room: string, offset: number, options?: CallOptions): Promise<DownloadReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/files", args: [room, offset], asUser: true }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/files", args: [room, offset], asUser: true, reply: "DownloadReply" }, undefined, options);
   }
 
   /** Unpin a message. Unpinning a message that is not pinned changes nothing. */
@@ -552,22 +552,22 @@ export abstract class Operations {
 
   /** List who reacted to a message. */
   reactions(room: string, offset: number, request?: ReactionsRequest, options?: CallOptions): Promise<ReactionsReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/reactions", args: [room, offset], query: ["key", "after"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/reactions", args: [room, offset], query: ["key", "after"], asUser: true, reply: "ReactionsReply" }, request, options);
   }
 
   /** Add or remove a reaction. */
   react(room: string, offset: number, request: ReactRequest, options?: CallOptions): Promise<Reacted> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/reactions", args: [room, offset], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/reactions", args: [room, offset], body: true, id: true, asUser: true, reply: "Reacted" }, request, options);
   }
 
   /** List a message's receipts. */
   receipts(room: string, offset: number, options?: CallOptions): Promise<ReceiptsReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/receipts", args: [room, offset], asUser: true }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/receipts", args: [room, offset], asUser: true, reply: "ReceiptsReply" }, undefined, options);
   }
 
   /** List a room's pinned messages. Returns the messages with their current content, most recently pinned first. */
   pins(room: string, request?: PinsRequest, options?: CallOptions): Promise<PinsReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/pins", args: [room], query: ["skip"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/pins", args: [room], query: ["skip"], asUser: true, reply: "PinsReply" }, request, options);
   }
 
   /** Quit a room as a user. The room's log records that the user left, not that they were removed. */
@@ -577,12 +577,12 @@ export abstract class Operations {
 
   /** Mark a room as read for a user. */
   read(room: string, request: ReadRequest, options?: CallOptions): Promise<Conversation> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/read", args: [room], body: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/read", args: [room], body: true, asUser: true, reply: "Conversation" }, request, options);
   }
 
   /** Reserve seats or cancel reservations. Reserves seats for all of the users, or fails with FULL. */
   reserve(room: string, request: ReserveRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/reservations", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/reservations", args: [room], body: true, id: true, asUser: true, reply: "RoomState" }, request, options);
   }
 
   /**
@@ -590,7 +590,7 @@ export abstract class Operations {
    * server's setting search must list the room's kind.
    */
   searchRoom(room: string, request?: SearchRoomRequest, options?: CallOptions): Promise<SearchReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/search", args: [room], query: ["query", "limit", "after", "sender", "mentions", "has_files", "min_at", "max_at"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/search", args: [room], query: ["query", "limit", "after", "sender", "mentions", "has_files", "min_at", "max_at"], asUser: true, reply: "SearchReply" }, request, options);
   }
 
   /** Move members between teams or update member data. All changes are applied atomically. */
@@ -608,17 +608,17 @@ export abstract class Operations {
    * count.
    */
   threads(room: string, request?: ThreadsRequest, options?: CallOptions): Promise<ThreadsReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/threads", args: [room], query: ["before", "unread"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/threads", args: [room], query: ["before", "unread"], asUser: true, reply: "ThreadsReply" }, request, options);
   }
 
   /** Follow or unfollow a thread for a user. */
   followThread(room: string, reply_to: number, request?: FollowThreadRequest, options?: CallOptions): Promise<RoomThread> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/threads/{reply_to}/follow", args: [room, reply_to], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/threads/{reply_to}/follow", args: [room, reply_to], body: true, id: true, asUser: true, reply: "RoomThread" }, request, options);
   }
 
   /** Mark a thread as read for a user. */
   readThread(room: string, reply_to: number, request: ReadThreadRequest, options?: CallOptions): Promise<RoomThread> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/threads/{reply_to}/read", args: [room, reply_to], body: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/threads/{reply_to}/read", args: [room, reply_to], body: true, asUser: true, reply: "RoomThread" }, request, options);
   }
 
   /**
@@ -626,7 +626,7 @@ export abstract class Operations {
    * the same user.
    */
   createUpload(room: string, request: CreateUploadRequest, options?: CallOptions): Promise<UploadReply> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/uploads", args: [room], body: true, id: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/uploads", args: [room], body: true, id: true, asUser: true, reply: "UploadReply" }, request, options);
   }
 
   /**
@@ -635,7 +635,7 @@ export abstract class Operations {
    * seconds.
    */
   usage(request?: UsageRequest, options?: CallOptions): Promise<DiskUsage> {
-    return this.call({ method: "GET", path: "/v1/usage", query: ["only_app", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/usage", query: ["only_app", "limit"], reply: "DiskUsage" }, request, options);
   }
 
   /**
@@ -650,7 +650,7 @@ export abstract class Operations {
 
   /** Get a user's presence and sessions. */
   user(user: string, request?: UserRequest, options?: CallOptions): Promise<User> {
-    return this.call({ method: "GET", path: "/v1/users/{id}", args: [user], query: ["linearizable"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}", args: [user], query: ["linearizable"], reply: "User" }, request, options);
   }
 
   /**
@@ -685,7 +685,7 @@ export abstract class Operations {
 
   /** Block or unblock users. A block hides both users from each other and overrides all privacy rules. */
   setBlocks(user: string, request?: SetBlocksRequest, options?: CallOptions): Promise<Results> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/blocks", args: [user], body: true, id: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/blocks", args: [user], body: true, id: true, reply: "Results" }, request, options);
   }
 
   /**
@@ -704,7 +704,7 @@ export abstract class Operations {
 
   /** List a user's contacts, contact requests and blocks. */
   contacts(user: string, request?: ContactsRequest, options?: CallOptions): Promise<ContactsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/contacts", args: [user], query: ["linearizable", "cursor", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/contacts", args: [user], query: ["linearizable", "cursor", "limit"], reply: "ContactsReply" }, request, options);
   }
 
   /**
@@ -712,7 +712,7 @@ export abstract class Operations {
    * Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
    */
   setContacts(user: string, request: SetContactsRequest, options?: CallOptions): Promise<Results> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/contacts", args: [user], body: true, keyed: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/contacts", args: [user], body: true, keyed: true, reply: "Results" }, request, options);
   }
 
   /**
@@ -728,7 +728,7 @@ export abstract class Operations {
    * approve a request.
    */
   contact(user: string, contact: string, request: ContactRequest, options?: CallOptions): Promise<HandshakeReply> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/contacts/{contact}", args: [user, contact], body: true, id: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/contacts/{contact}", args: [user, contact], body: true, id: true, reply: "HandshakeReply" }, request, options);
   }
 
   /**
@@ -738,12 +738,12 @@ export abstract class Operations {
    * response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
    */
   removeContent(user: string, request?: RemoveContentRequest, options?: CallOptions): Promise<Removal> {
-    return this.call({ method: "DELETE", path: "/v1/users/{id}/content", args: [user], query: ["room"], keyed: true }, request, options);
+    return this.call({ method: "DELETE", path: "/v1/users/{id}/content", args: [user], query: ["room"], keyed: true, reply: "Removal" }, request, options);
   }
 
   /** Check whether a user's content is still being removed. */
   contentRemoval(user: string, request?: ContentRemovalRequest, options?: CallOptions): Promise<Removal> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/content/removal", args: [user], query: ["room"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/content/removal", args: [user], query: ["room"], reply: "Removal" }, request, options);
   }
 
   /**
@@ -751,7 +751,7 @@ export abstract class Operations {
    * most recently active first.
    */
   conversations(user: string, request?: ConversationsRequest, options?: CallOptions): Promise<ConversationsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "limit", "hidden", "partial"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "limit", "hidden", "partial"], reply: "ConversationsReply" }, request, options);
   }
 
   /** Change a user's settings for a conversation. */
@@ -769,7 +769,7 @@ export abstract class Operations {
    * conversation lists. If the room exists, it is returned.
    */
   openDirectRoom(user: string, request?: OpenDirectRoomRequest, options?: CallOptions): Promise<RoomState> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/direct", args: [user], body: true, id: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/direct", args: [user], body: true, id: true, reply: "RoomState" }, request, options);
   }
 
   /**
@@ -804,12 +804,12 @@ export abstract class Operations {
 
   /** Get a user's notification level and quiet hours. */
   notificationSettings(user: string, options?: CallOptions): Promise<NotificationSettings> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/notifications", args: [user] }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/notifications", args: [user], reply: "NotificationSettings" }, undefined, options);
   }
 
   /** Set a user's notification level and quiet hours. */
   setNotificationSettings(user: string, request?: SetNotificationSettingsRequest, options?: CallOptions): Promise<NotificationSettings> {
-    return this.call({ method: "PUT", path: "/v1/users/{id}/notifications", args: [user], body: true, id: true }, request, options);
+    return this.call({ method: "PUT", path: "/v1/users/{id}/notifications", args: [user], body: true, id: true, reply: "NotificationSettings" }, request, options);
   }
 
   /**
@@ -825,7 +825,7 @@ export abstract class Operations {
    * position of each registered device. The response is for debugging, and its fields can change.
    */
   outbox(user: string, request?: OutboxRequest, options?: CallOptions): Promise<unknown> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/outbox", args: [user], query: ["linearizable"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/outbox", args: [user], query: ["linearizable"], reply: "" }, request, options);
   }
 
   /**
@@ -833,12 +833,12 @@ export abstract class Operations {
    * tells them that their position is invalid.
    */
   purgeOutbox(user: string, options?: CallOptions): Promise<PurgeReply> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/outbox/purge", args: [user], keyed: true }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/outbox/purge", args: [user], keyed: true, reply: "PurgeReply" }, undefined, options);
   }
 
   /** Set a user's profile. Replaces the whole profile. An empty object removes it. */
   setProfile(user: string, request?: SetProfileRequest, options?: CallOptions): Promise<Profile> {
-    return this.call({ method: "PUT", path: "/v1/users/{id}/profile", args: [user], body: true, id: true }, request, options);
+    return this.call({ method: "PUT", path: "/v1/users/{id}/profile", args: [user], body: true, id: true, reply: "Profile" }, request, options);
   }
 
   /**
@@ -847,12 +847,12 @@ export abstract class Operations {
    * debugging, and its fields can change.
    */
   testPush(user: string, options?: CallOptions): Promise<unknown> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/push/test", args: [user] }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/push/test", args: [user], reply: "" }, undefined, options);
   }
 
   /** Get a user's ban and mute in the whole app. */
   restrictions(user: string, request?: RestrictionsRequest, options?: CallOptions): Promise<Restrictions> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/restrictions", args: [user], query: ["linearizable"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/restrictions", args: [user], query: ["linearizable"], reply: "Restrictions" }, request, options);
   }
 
   /**
@@ -865,12 +865,12 @@ export abstract class Operations {
 
   /** List a user's scheduled messages. */
   listScheduled(user: string, options?: CallOptions): Promise<ScheduledReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/scheduled", args: [user] }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/scheduled", args: [user], reply: "ScheduledReply" }, undefined, options);
   }
 
   /** Update or cancel a scheduled message. */
   scheduled(user: string, request?: ScheduledRequest, options?: CallOptions): Promise<ScheduledReply> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/scheduled", args: [user], body: true, keyed: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/scheduled", args: [user], body: true, keyed: true, reply: "ScheduledReply" }, request, options);
   }
 
   /**
@@ -878,7 +878,7 @@ export abstract class Operations {
    * can read, newest first.
    */
   searchConversations(user: string, request?: SearchConversationsRequest, options?: CallOptions): Promise<SearchReply> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/search", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/search", args: [user], body: true, reply: "SearchReply" }, request, options);
   }
 
   /**
@@ -886,7 +886,7 @@ export abstract class Operations {
    * an exclusive group.
    */
   userSeats(user: string, options?: CallOptions): Promise<LobbyMineReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/seats", args: [user] }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/seats", args: [user], reply: "LobbyMineReply" }, undefined, options);
   }
 
   /**
@@ -910,17 +910,17 @@ export abstract class Operations {
    * latest unread reply first.
    */
   unreadThreads(user: string, request?: UnreadThreadsRequest, options?: CallOptions): Promise<UnreadThreadsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/threads", args: [user], query: ["after"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/threads", args: [user], query: ["after"], reply: "UnreadThreadsReply" }, request, options);
   }
 
   /** List the games in which it is a user's turn. */
   userTurns(user: string, request?: UserTurnsRequest, options?: CallOptions): Promise<LobbyTurnsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/turns", args: [user], query: ["all", "finished"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/turns", args: [user], query: ["all", "finished"], reply: "LobbyTurnsReply" }, request, options);
   }
 
   /** Get the public VAPID key for Web Push subscriptions. */
   webpushKey(options?: CallOptions): Promise<WebpushKeyReply> {
-    return this.call({ method: "GET", path: "/v1/webpush/key" }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/webpush/key", reply: "WebpushKeyReply" }, undefined, options);
   }
 }
 

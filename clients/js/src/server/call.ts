@@ -106,7 +106,7 @@ export async function decode(response: Response): Promise<unknown> {
     code: 0,
     name: "UNREACHABLE",
     message: `${response.url} returned status ${response.status}, but not a Muster response`,
-    retryable: response.status >= 500 || response.status === 429,
+    retryable: response.status >= 500 || [408, 429].includes(response.status),
     retry_after_ms: Number(response.headers.get("retry-after")) * 1000 || 0,
   });
 }

@@ -1,5 +1,6 @@
 import { Operations, type UploadReply } from "./api.js";
 import { ApiError, decode, encode, isTransient, rejectsId, hadNoEffect } from "./call.js";
+import { fillDefaults } from "./defaults.js";
 import type { Acting, Call, CallOptions } from "./operation.js";
 
 /** Options for `new Backend`. */
@@ -16,6 +17,8 @@ export interface BackendOptions {
   noRetry?: boolean;
   /** Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields. */
   strict?: boolean;
+  /** Adds the fields that the server omits from a response, as `[]`, `{}`, `0`, `false` or `""`. */
+  fillDefaults?: boolean;
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 
@@ -147,7 +150,10 @@ export class Caller extends Operations {
       if (key) headers.set("idempotency-key", key);
       const init: RequestInit = { method: call.method, headers, body, signal, redirect: "manual" };
       const response = await send(url, init);
-      return call.stream && response.ok ? response : await decode(response);
+      if (call.stream && response.ok) return response;
+      const reply = await decode(response);
+      if (this.#options.fillDefaults) fillDefaults(reply, call.reply ?? "");
+      return reply;
     } finally {
       clearTimeout(timer);
       outer?.removeEventListener("abort", abort);

@@ -19,6 +19,8 @@ export interface Call {
   keyed?: boolean;
   /** Whether the response is a stream, which is not JSON and has no timeout. */
   stream?: boolean;
+  /** The shape of the response. */
+  reply?: string;
 }
 
 export interface CallOptions {

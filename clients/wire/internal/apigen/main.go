@@ -49,6 +49,8 @@ func generate(root string) (map[string][]byte, error) {
 	files := map[string][]byte{
 		"clients/go/backend/api.go":            code,
 		"clients/js/src/server/api.ts":         a.typescript(),
+		"clients/js/src/server/shapes.ts":      a.typescriptShapes(),
+		"clients/python/muster/_shapes.py":     a.pythonShapes(),
 		"clients/python/muster/types.py":       a.pythonTypes(),
 		"clients/python/muster/_operations.py": a.pythonOperations(),
 	}

@@ -10,7 +10,7 @@ import (
 
 var pythonNotice = "#" + strings.TrimPrefix(notice, "//")
 
-const pythonTypesHead = `"""The objects of the HTTP API. An optional field with its default value is absent."""
+const pythonTypesHead = `"""The objects of the HTTP API. Indexing an omitted empty or zero field returns its value."""
 
 from __future__ import annotations
 
@@ -145,7 +145,8 @@ func (o *operation) python(w *bytes.Buffer, async bool) {
 	}
 	call := fmt.Sprintf("%q, %q, [%s], {%s}", o.method, o.path, strings.Join(args, ", "), strings.Join(query, ", ")) +
 		when(o.body, ", {"+strings.Join(body, ", ")+"}") + when(o.id, ", deduplicated=True") +
-		when(o.asUser, ", as_user=True") + when(o.once, ", once=True") + when(o.keyed, ", keyed=True")
+		when(o.asUser, ", as_user=True") + when(o.once, ", once=True") + when(o.keyed, ", keyed=True") +
+		when(o.response != nil, fmt.Sprintf(", reply=%q", o.response.shape()))
 	run := when(async, "await ") + "self._run(Call(" + call + "))"
 	result := "None"
 	if o.response != nil {

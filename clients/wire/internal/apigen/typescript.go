@@ -84,7 +84,7 @@ func (o *operation) typescript(w *bytes.Buffer) {
 		when(o.query() != nil, ", query: ["+quoted(o.query(), ", ")+"]") +
 		when(o.body, ", body: true") + when(o.id, ", id: true") + when(o.asUser, ", asUser: true") +
 		when(o.once, ", once: true") + when(o.stream, ", stream: true") + when(o.queryID, ", queryId: true") +
-		when(o.keyed, ", keyed: true")
+		when(o.keyed, ", keyed: true") + when(o.response != nil, fmt.Sprintf(", reply: %q", o.response.shape()))
 	fmt.Fprintf(w,
 		"\n%s  %s(%soptions?: CallOptions): Promise<%s> {\n    return this.call({ %s }, %s, options);\n  }\n",
 		jsdoc("  ", o.doc), camel(o.name), params, answer, call, request)
