@@ -13,6 +13,7 @@ import (
 	"muster/actors/chat/search/query"
 	"muster/actors/conversations"
 	"muster/actors/files"
+	"muster/actors/internal/appshost"
 	"muster/actors/internal/archivehost"
 	"muster/actors/internal/botshost"
 	"muster/actors/internal/cataloghost"
@@ -194,6 +195,7 @@ func New(cfg Config) (_ *Node, err error) {
 		conversationshost.Register(s, quotas, cfg.Bots, quotahost.New(s, cfg.UserMessageBytes, rooms), users, occupants)
 		n.notifiers[s.ID] = notifyhost.New(s, notifyConfig, users, profileshost.New(s, users, occupants, chats))
 		matchhost.Register(s, matchConfig, users)
+		appshost.Register(s, users.Erasures())
 		archivehost.Register(s, users.Erasures(), cfg.Bots)
 		attachments := fileshost.Register(s, filesConfig, rooms, users.Erasures())
 		reportshost.Register(s, reportLimits, users.Erasures(),

@@ -351,6 +351,7 @@ func operatorWrites() map[string]keyedWrite {
 		},
 
 		// These have no opposite.
+		"erase-app":          {write: `POST /v1/apps/acme/erase {"confirm":"acme","dry_run":true}`},
 		"promote":            {write: "POST /v1/promote"},
 		"purge":              {write: "POST /v1/purge?no_files=true"},
 		"restore-file-store": {write: "POST /v1/file-store/restore", fails: "NOT_AVAILABLE"},

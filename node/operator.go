@@ -19,6 +19,7 @@ import (
 // OperatorCalls adds the routes for operators to the HTTP API. They concern the whole cluster instead of one app. Start
 // already adds them to the node's own API.
 func (n *Node) OperatorCalls(a *api.API) {
+	api.AddAppRoutes(a)
 	api.Operator(a, access.Reads(access.Cluster), huma.Operation{
 		OperationID: "cluster", Method: http.MethodGet, Path: ClusterPath,
 		Summary:    "Get the cluster's nodes and shards",

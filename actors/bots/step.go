@@ -53,9 +53,10 @@ type GaveUp struct {
 
 // summary is the part of the state whose changes others must learn of.
 type summary struct {
-	ready   bool
-	working []string
-	terms   []uint64 // of the current leases
+	ready     bool
+	working   []string
+	unclaimed []string
+	terms     []uint64 // of the current leases
 }
 
 // Concerns reports whether a step needs a Step. users are the application's bots.
@@ -67,6 +68,7 @@ func Concerns(users []string, room *chat.Room, c *wire.Command) bool {
 func Begin(app string, users []string, room *chat.Room) *Step {
 	w := &Step{app: app, users: users, room: room}
 	w.before.working = room.Head().Bots.Working()
+	w.before.unclaimed = room.Head().Bots.Unclaimed()
 	for _, bot := range w.list() {
 		w.before.ready = w.before.ready || bot.ReadyAt != 0
 		if bot.Until != 0 {
@@ -156,7 +158,7 @@ func (w *Step) Settle(s *chat.Step) {
 		state.DueAt = due
 		s.WriteHead()
 	}
-	if !slices.Equal(state.Working(), w.before.working) {
+	if !slices.Equal(state.Working(), w.before.working) || !slices.Equal(state.Unclaimed(), w.before.unclaimed) {
 		s.PublishStale("room.get", "")
 	}
 }

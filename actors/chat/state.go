@@ -55,6 +55,7 @@ func (s *Step) Snapshot() *wire.RoomState {
 		state.Epoch, state.Began = wire.EpochWord(s.room.Epoch()), h.Began
 		state.Head, state.Count, state.Ver = h.Offset, h.CountFor(me.Number), s.room.version()
 		state.Working = h.Bots.Working()
+		state.Unclaimed = h.Bots.Unclaimed()
 		if s.Env.Bots != nil {
 			state.Questions = s.Env.Bots.QuestionsOf(s, s.In.User)
 		}

@@ -93,6 +93,59 @@ func (x *Tombstone) GetRemovedAt() int64 {
 	return 0
 }
 
+// AppTombstone records in one shard, for good, that an app was erased. Its row is keyed by the app's name.
+type AppTombstone struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	At            int64                  `protobuf:"varint,1,opt,name=at,proto3" json:"at,omitempty"`
+	Swept         bool                   `protobuf:"varint,2,opt,name=swept,proto3" json:"swept,omitempty"` // the app's rows are gone, and its files are scheduled for deletion
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppTombstone) Reset() {
+	*x = AppTombstone{}
+	mi := &file_actors_erasure_erasure_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppTombstone) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppTombstone) ProtoMessage() {}
+
+func (x *AppTombstone) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_erasure_erasure_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppTombstone.ProtoReflect.Descriptor instead.
+func (*AppTombstone) Descriptor() ([]byte, []int) {
+	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *AppTombstone) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *AppTombstone) GetSwept() bool {
+	if x != nil {
+		return x.Swept
+	}
+	return false
+}
+
 // Guest is a guest who has expired.
 type Guest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -106,7 +159,7 @@ type Guest struct {
 
 func (x *Guest) Reset() {
 	*x = Guest{}
-	mi := &file_actors_erasure_erasure_proto_msgTypes[1]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -118,7 +171,7 @@ func (x *Guest) String() string {
 func (*Guest) ProtoMessage() {}
 
 func (x *Guest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_erasure_erasure_proto_msgTypes[1]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -131,7 +184,7 @@ func (x *Guest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Guest.ProtoReflect.Descriptor instead.
 func (*Guest) Descriptor() ([]byte, []int) {
-	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{1}
+	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Guest) GetApp() string {
@@ -167,16 +220,17 @@ type Job struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	Removal       bool                   `protobuf:"varint,3,opt,name=removal,proto3" json:"removal,omitempty"`   // remove the user's content instead of erasing them
-	Messages      bool                   `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"` // without removal: also erase the user's messages
-	Room          string                 `protobuf:"bytes,5,opt,name=room,proto3" json:"room,omitempty"`          // with removal: only in this room
+	Removal       bool                   `protobuf:"varint,3,opt,name=removal,proto3" json:"removal,omitempty"`                   // remove the user's content instead of erasing them
+	Messages      bool                   `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`                 // without removal: also erase the user's messages
+	Room          string                 `protobuf:"bytes,5,opt,name=room,proto3" json:"room,omitempty"`                          // with removal: only in this room
+	WholeApp      bool                   `protobuf:"varint,6,opt,name=whole_app,json=wholeApp,proto3" json:"whole_app,omitempty"` // erase the app instead of a user
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
 	*x = Job{}
-	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -188,7 +242,7 @@ func (x *Job) String() string {
 func (*Job) ProtoMessage() {}
 
 func (x *Job) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_erasure_erasure_proto_msgTypes[2]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -201,7 +255,7 @@ func (x *Job) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Job.ProtoReflect.Descriptor instead.
 func (*Job) Descriptor() ([]byte, []int) {
-	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{2}
+	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Job) GetApp() string {
@@ -239,6 +293,13 @@ func (x *Job) GetRoom() string {
 	return ""
 }
 
+func (x *Job) GetWholeApp() bool {
+	if x != nil {
+		return x.WholeApp
+	}
+	return false
+}
+
 // Message notifies a shard of the guests that have expired in another one, or of a job.
 type Message struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -250,7 +311,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_erasure_erasure_proto_msgTypes[3]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -262,7 +323,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_erasure_erasure_proto_msgTypes[3]
+	mi := &file_actors_erasure_erasure_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -275,7 +336,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{3}
+	return file_actors_erasure_erasure_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Message) GetGuests() []*Guest {
@@ -303,18 +364,22 @@ const file_actors_erasure_erasure_proto_rawDesc = "" +
 	"messagesAt\x12+\n" +
 	"\x05guest\x18\x03 \x01(\v2\x15.muster.erasure.GuestR\x05guest\x12\x1d\n" +
 	"\n" +
-	"removed_at\x18\x04 \x01(\x03R\tremovedAt\"Y\n" +
+	"removed_at\x18\x04 \x01(\x03R\tremovedAt\"4\n" +
+	"\fAppTombstone\x12\x0e\n" +
+	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
+	"\x05swept\x18\x02 \x01(\bR\x05swept\"Y\n" +
 	"\x05Guest\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x03R\x02at\x12\x1a\n" +
-	"\breturned\x18\x04 \x01(\bR\breturned\"u\n" +
+	"\breturned\x18\x04 \x01(\bR\breturned\"\x92\x01\n" +
 	"\x03Job\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
 	"\aremoval\x18\x03 \x01(\bR\aremoval\x12\x1a\n" +
 	"\bmessages\x18\x04 \x01(\bR\bmessages\x12\x12\n" +
-	"\x04room\x18\x05 \x01(\tR\x04room\"`\n" +
+	"\x04room\x18\x05 \x01(\tR\x04room\x12\x1b\n" +
+	"\twhole_app\x18\x06 \x01(\bR\bwholeApp\"`\n" +
 	"\aMessage\x12-\n" +
 	"\x06guests\x18\x01 \x03(\v2\x15.muster.erasure.GuestR\x06guests\x12&\n" +
 	"\x03job\x18\xec\x04 \x01(\v2\x13.muster.erasure.JobR\x03jobB\x17Z\x15muster/actors/erasureb\x06proto3"
@@ -331,17 +396,18 @@ func file_actors_erasure_erasure_proto_rawDescGZIP() []byte {
 	return file_actors_erasure_erasure_proto_rawDescData
 }
 
-var file_actors_erasure_erasure_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_actors_erasure_erasure_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
 var file_actors_erasure_erasure_proto_goTypes = []any{
-	(*Tombstone)(nil), // 0: muster.erasure.Tombstone
-	(*Guest)(nil),     // 1: muster.erasure.Guest
-	(*Job)(nil),       // 2: muster.erasure.Job
-	(*Message)(nil),   // 3: muster.erasure.Message
+	(*Tombstone)(nil),    // 0: muster.erasure.Tombstone
+	(*AppTombstone)(nil), // 1: muster.erasure.AppTombstone
+	(*Guest)(nil),        // 2: muster.erasure.Guest
+	(*Job)(nil),          // 3: muster.erasure.Job
+	(*Message)(nil),      // 4: muster.erasure.Message
 }
 var file_actors_erasure_erasure_proto_depIdxs = []int32{
-	1, // 0: muster.erasure.Tombstone.guest:type_name -> muster.erasure.Guest
-	1, // 1: muster.erasure.Message.guests:type_name -> muster.erasure.Guest
-	2, // 2: muster.erasure.Message.job:type_name -> muster.erasure.Job
+	2, // 0: muster.erasure.Tombstone.guest:type_name -> muster.erasure.Guest
+	2, // 1: muster.erasure.Message.guests:type_name -> muster.erasure.Guest
+	3, // 2: muster.erasure.Message.job:type_name -> muster.erasure.Job
 	3, // [3:3] is the sub-list for method output_type
 	3, // [3:3] is the sub-list for method input_type
 	3, // [3:3] is the sub-list for extension type_name
@@ -360,7 +426,7 @@ func file_actors_erasure_erasure_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_erasure_erasure_proto_rawDesc), len(file_actors_erasure_erasure_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   5,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

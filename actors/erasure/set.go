@@ -17,6 +17,12 @@ const (
 	OfRecord    = 'e' // in the user's own shard for good, so that an import does not bring their data back
 )
 
+// OfApp is the key prefix of an AppTombstone, which the app's name follows.
+const OfApp = 'a'
+
+// AppRow returns the row of an app's tombstone.
+func AppRow(app string) core.Row { return core.Row{Kind: OfApp, ID: app} }
+
 // Hash stands for a user. It is collision-resistant, because users may choose their IDs.
 type Hash [16]byte
 

@@ -91,6 +91,14 @@ var (
 	UploadTimer = &Kind{Name: "upload timer", Place: durable("upload-timers", 't'), Value: &wire.Empty{},
 		Erasure: Anonymous}
 
+	UserHeader = &Kind{Name: "profile", Place: user(0), Erasure: WithOwner, Names: "$owner", Export: "$owner"}
+	SentFiles  = &Kind{Name: "sent files", Place: room(files.OfSent), Value: &files.Objects{}, Erasure: ByActor}
+	Transfer   = &Kind{Name: "transfer", Place: section('t'), Value: &row.Transfer{}, Erasure: Transient,
+		Names: "from to sender user"}
+	// Listing belongs to the shard, and has its app in the ID of its row.
+	Listing = &Kind{Name: "lobby listing", Place: durable("listed", 'l'), Value: &wire.ListedLobby{},
+		Erasure: Anonymous}
+
 	// actionLog replaces the kind of an entry in the rooms that hold the action log.
 	actionLog = &Kind{Name: "action log", Place: room(schema.OfEntry), Value: &schema.Entry{}, Erasure: Retained,
 		Names: "target by", Export: "target", JSON: "body"}
@@ -99,7 +107,7 @@ var (
 // Kinds has an entry for every kind of row.
 var Kinds = []*Kind{
 	// A user.
-	{Name: "profile", Place: user(0), Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	UserHeader,
 	{Name: "audience", Place: user(presence.OfAudience), Value: &row.Audience{}, Erasure: WithOwner | ByActor,
 		Names: "$owner users to", Export: "$owner"},
 	{Name: "claim", Place: user(presence.OfClaim), Erasure: WithOwner, Names: "$owner", Export: "$owner"},
@@ -220,7 +228,7 @@ var Kinds = []*Kind{
 
 	// Attachments. An account's ID is a hash of its user's.
 	Upload,
-	{Name: "sent files", Place: room(files.OfSent), Value: &files.Objects{}, Erasure: ByActor},
+	SentFiles,
 	{Name: "uploads", Place: durable(files.UploadsKind, kernel.OfHead), Value: &files.Head{}, Erasure: Anonymous},
 	UploadTimer,
 	{Name: "upload expiry", Place: durable(files.UploadsKind, files.OfExpiry), Value: &wire.Empty{},
@@ -239,7 +247,7 @@ var Kinds = []*Kind{
 
 	// Finding lobbies and matches.
 	{Name: "lobby code", Place: durable("code", kernel.OfHead), Value: &seating.CodeHolder{}, Erasure: Anonymous},
-	{Name: "lobby listing", Place: durable("listed", 'l'), Value: &wire.ListedLobby{}, Erasure: Anonymous},
+	Listing,
 	{Name: "quick-join", Place: durable("quick", 'q'), Value: &directory.Pin{}, Erasure: Anonymous},
 	{Name: "queue", Place: durable(seating.QueueKind, kernel.OfHead), Value: &match.Head{}, Erasure: Anonymous},
 	{Name: "vacancy", Place: durable(seating.QueueKind, 'v'), Value: &seating.Vacancy{}, Erasure: ByActor,
@@ -270,11 +278,13 @@ var Kinds = []*Kind{
 		Erasure: Transient, Names: "user"},
 	{Name: "erasure record", Place: durable(erasure.Kind, erasure.OfRecord), Value: &erasure.Tombstone{},
 		Erasure: Anonymous},
+	{Name: "erased app", Place: durable(erasure.Kind, erasure.OfApp), Value: &erasure.AppTombstone{},
+		Erasure: Anonymous, Since: release.V06},
 	{Name: "ledger entry", Place: durable(ledger.Kind, ledger.OfEntry), Value: &ledger.Entry{}, Erasure: Retained,
 		Names: "user", Since: release.V04},
 	{Name: "backup series", Place: durable(ledger.Kind, ledger.OfSeries), Value: &ledger.Series{}, Erasure: Anonymous,
 		Since: release.V04},
-	{Name: "transfer", Place: section('t'), Value: &row.Transfer{}, Erasure: Transient, Names: "from to sender user"},
+	Transfer,
 	{Name: "transfer taken", Place: section('a'), Erasure: Anonymous},
 	{Name: "transfer floor", Place: section('f'), Erasure: Anonymous},
 	{Name: "webhook cursor", Place: section('h'), Erasure: Anonymous},

@@ -29,8 +29,9 @@ type Entry struct {
 	At    int64                  `protobuf:"varint,1,opt,name=at,proto3" json:"at,omitempty"` // Unix ms
 	Shard uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
 	// An erasure.
-	Erased   []byte `protobuf:"bytes,3,opt,name=erased,proto3" json:"erased,omitempty"` // the user's erasure.Hash
-	Messages bool   `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`
+	Erased    []byte `protobuf:"bytes,3,opt,name=erased,proto3" json:"erased,omitempty"` // the user's erasure.Hash
+	Messages  bool   `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`
+	ErasedApp string `protobuf:"bytes,10,opt,name=erased_app,json=erasedApp,proto3" json:"erased_app,omitempty"` // set if a whole app was erased; erased is then the hash of an empty user ID in it
 	// A revocation, of either the tokens issued before a time or one token until it expires. Both are Unix seconds.
 	App           string `protobuf:"bytes,5,opt,name=app,proto3" json:"app,omitempty"`
 	User          string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
@@ -97,6 +98,13 @@ func (x *Entry) GetMessages() bool {
 		return x.Messages
 	}
 	return false
+}
+
+func (x *Entry) GetErasedApp() string {
+	if x != nil {
+		return x.ErasedApp
+	}
+	return ""
 }
 
 func (x *Entry) GetApp() string {
@@ -244,12 +252,15 @@ var File_actors_ledger_ledger_proto protoreflect.FileDescriptor
 
 const file_actors_ledger_ledger_proto_rawDesc = "" +
 	"\n" +
-	"\x1aactors/ledger/ledger.proto\x12\rmuster.ledger\"\xc7\x01\n" +
+	"\x1aactors/ledger/ledger.proto\x12\rmuster.ledger\"\xe6\x01\n" +
 	"\x05Entry\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06erased\x18\x03 \x01(\fR\x06erased\x12\x1a\n" +
-	"\bmessages\x18\x04 \x01(\bR\bmessages\x12\x10\n" +
+	"\bmessages\x18\x04 \x01(\bR\bmessages\x12\x1d\n" +
+	"\n" +
+	"erased_app\x18\n" +
+	" \x01(\tR\terasedApp\x12\x10\n" +
 	"\x03app\x18\x05 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x06 \x01(\tR\x04user\x12\x16\n" +
 	"\x06before\x18\a \x01(\x03R\x06before\x12\x10\n" +

@@ -9581,6 +9581,10 @@ type Ask struct {
 	//	*Ask_PushTest
 	//	*Ask_BotRooms
 	//	*Ask_FirstUse
+	//	*Ask_AppIds
+	//	*Ask_UserIds
+	//	*Ask_AppCensus
+	//	*Ask_EraseApp
 	What          isAsk_What `protobuf_oneof:"what"`
 	KeyUse        *KeyUse    `protobuf:"bytes,610,opt,name=key_use,json=keyUse,proto3" json:"key_use,omitempty"` // with first_use; release 0.5 ignores it
 	unknownFields protoimpl.UnknownFields
@@ -9987,6 +9991,42 @@ func (x *Ask) GetFirstUse() []byte {
 	return nil
 }
 
+func (x *Ask) GetAppIds() *IDPage {
+	if x != nil {
+		if x, ok := x.What.(*Ask_AppIds); ok {
+			return x.AppIds
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetUserIds() *IDPage {
+	if x != nil {
+		if x, ok := x.What.(*Ask_UserIds); ok {
+			return x.UserIds
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetAppCensus() *AppCensus {
+	if x != nil {
+		if x, ok := x.What.(*Ask_AppCensus); ok {
+			return x.AppCensus
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetEraseApp() bool {
+	if x != nil {
+		if x, ok := x.What.(*Ask_EraseApp); ok {
+			return x.EraseApp
+		}
+	}
+	return false
+}
+
 func (x *Ask) GetKeyUse() *KeyUse {
 	if x != nil {
 		return x.KeyUse
@@ -10150,6 +10190,22 @@ type Ask_FirstUse struct {
 	FirstUse []byte `protobuf:"bytes,477,opt,name=first_use,json=firstUse,proto3,oneof"` // the 16-byte hash of an idempotency key, which is recorded if it is new; since 0.5
 }
 
+type Ask_AppIds struct {
+	AppIds *IDPage `protobuf:"bytes,640,opt,name=app_ids,json=appIds,proto3,oneof"` // the apps that have rows in the shard; since 0.6, like the next three
+}
+
+type Ask_UserIds struct {
+	UserIds *IDPage `protobuf:"bytes,641,opt,name=user_ids,json=userIds,proto3,oneof"` // the app's users
+}
+
+type Ask_AppCensus struct {
+	AppCensus *AppCensus `protobuf:"bytes,642,opt,name=app_census,json=appCensus,proto3,oneof"`
+}
+
+type Ask_EraseApp struct {
+	EraseApp bool `protobuf:"varint,643,opt,name=erase_app,json=eraseApp,proto3,oneof"` // sent to the app's own shard, which notifies all shards
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -10226,6 +10282,205 @@ func (*Ask_BotRooms) isAsk_What() {}
 
 func (*Ask_FirstUse) isAsk_What() {}
 
+func (*Ask_AppIds) isAsk_What() {}
+
+func (*Ask_UserIds) isAsk_What() {}
+
+func (*Ask_AppCensus) isAsk_What() {}
+
+func (*Ask_EraseApp) isAsk_What() {}
+
+// IDPage asks a shard for Answer.ids, in the order of their keys: by length, and then by their bytes.
+type IDPage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	After         string                 `protobuf:"bytes,1,opt,name=after,proto3" json:"after,omitempty"`
+	Limit         uint32                 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IDPage) Reset() {
+	*x = IDPage{}
+	mi := &file_actors_link_link_proto_msgTypes[93]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IDPage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IDPage) ProtoMessage() {}
+
+func (x *IDPage) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[93]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IDPage.ProtoReflect.Descriptor instead.
+func (*IDPage) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+}
+
+func (x *IDPage) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *IDPage) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// AppCensus asks a shard for Answer.app_state.
+type AppCensus struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Count         bool                   `protobuf:"varint,1,opt,name=count,proto3" json:"count,omitempty"` // also count a part of the app's rows
+	From          []byte                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`    // AppState.next of the previous part
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppCensus) Reset() {
+	*x = AppCensus{}
+	mi := &file_actors_link_link_proto_msgTypes[94]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppCensus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppCensus) ProtoMessage() {}
+
+func (x *AppCensus) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[94]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppCensus.ProtoReflect.Descriptor instead.
+func (*AppCensus) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+}
+
+func (x *AppCensus) GetCount() bool {
+	if x != nil {
+		return x.Count
+	}
+	return false
+}
+
+func (x *AppCensus) GetFrom() []byte {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+// AppState describes an app in one shard.
+type AppState struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ErasedAt      int64                  `protobuf:"varint,1,opt,name=erased_at,json=erasedAt,proto3" json:"erased_at,omitempty"` // when the shard began to erase the app, in Unix ms; otherwise 0
+	Swept         bool                   `protobuf:"varint,2,opt,name=swept,proto3" json:"swept,omitempty"`                       // the rows are gone, and all files are scheduled for deletion
+	Rooms         uint64                 `protobuf:"varint,3,opt,name=rooms,proto3" json:"rooms,omitempty"`
+	Messages      uint64                 `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`
+	Files         uint64                 `protobuf:"varint,5,opt,name=files,proto3" json:"files,omitempty"` // including those whose deletion is due
+	Next          []byte                 `protobuf:"bytes,6,opt,name=next,proto3" json:"next,omitempty"`    // where the count continues; empty at its end
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppState) Reset() {
+	*x = AppState{}
+	mi := &file_actors_link_link_proto_msgTypes[95]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppState) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppState) ProtoMessage() {}
+
+func (x *AppState) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[95]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppState.ProtoReflect.Descriptor instead.
+func (*AppState) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+}
+
+func (x *AppState) GetErasedAt() int64 {
+	if x != nil {
+		return x.ErasedAt
+	}
+	return 0
+}
+
+func (x *AppState) GetSwept() bool {
+	if x != nil {
+		return x.Swept
+	}
+	return false
+}
+
+func (x *AppState) GetRooms() uint64 {
+	if x != nil {
+		return x.Rooms
+	}
+	return 0
+}
+
+func (x *AppState) GetMessages() uint64 {
+	if x != nil {
+		return x.Messages
+	}
+	return 0
+}
+
+func (x *AppState) GetFiles() uint64 {
+	if x != nil {
+		return x.Files
+	}
+	return 0
+}
+
+func (x *AppState) GetNext() []byte {
+	if x != nil {
+		return x.Next
+	}
+	return nil
+}
+
 // KeyUse accompanies Ask.first_use, which is a hash of both a key and its content.
 type KeyUse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -10240,7 +10495,7 @@ type KeyUse struct {
 
 func (x *KeyUse) Reset() {
 	*x = KeyUse{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10252,7 +10507,7 @@ func (x *KeyUse) String() string {
 func (*KeyUse) ProtoMessage() {}
 
 func (x *KeyUse) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10265,7 +10520,7 @@ func (x *KeyUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyUse.ProtoReflect.Descriptor instead.
 func (*KeyUse) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *KeyUse) GetKey() []byte {
@@ -10315,7 +10570,7 @@ type GamesQuery struct {
 
 func (x *GamesQuery) Reset() {
 	*x = GamesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10327,7 +10582,7 @@ func (x *GamesQuery) String() string {
 func (*GamesQuery) ProtoMessage() {}
 
 func (x *GamesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10340,7 +10595,7 @@ func (x *GamesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamesQuery.ProtoReflect.Descriptor instead.
 func (*GamesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *GamesQuery) GetUser() string {
@@ -10378,7 +10633,7 @@ type RoomQuery struct {
 
 func (x *RoomQuery) Reset() {
 	*x = RoomQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10390,7 +10645,7 @@ func (x *RoomQuery) String() string {
 func (*RoomQuery) ProtoMessage() {}
 
 func (x *RoomQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10403,7 +10658,7 @@ func (x *RoomQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
 func (*RoomQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *RoomQuery) GetFilter() *wire.RoomList {
@@ -10440,7 +10695,7 @@ type Uploads struct {
 
 func (x *Uploads) Reset() {
 	*x = Uploads{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10452,7 +10707,7 @@ func (x *Uploads) String() string {
 func (*Uploads) ProtoMessage() {}
 
 func (x *Uploads) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10465,7 +10720,7 @@ func (x *Uploads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
 func (*Uploads) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Uploads) GetRoom() string {
@@ -10514,7 +10769,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10526,7 +10781,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10539,7 +10794,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Relay) GetEdge() string {
@@ -10627,7 +10882,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10639,7 +10894,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10652,7 +10907,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Post) GetApp() string {
@@ -10708,7 +10963,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10720,7 +10975,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10733,7 +10988,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -10765,7 +11020,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10777,7 +11032,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10790,7 +11045,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Counted) GetApp() string {
@@ -10855,7 +11110,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10867,7 +11122,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10880,7 +11135,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Bearer) GetUser() string {
@@ -10924,7 +11179,7 @@ type EvidenceQuery struct {
 
 func (x *EvidenceQuery) Reset() {
 	*x = EvidenceQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10936,7 +11191,7 @@ func (x *EvidenceQuery) String() string {
 func (*EvidenceQuery) ProtoMessage() {}
 
 func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10949,7 +11204,7 @@ func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvidenceQuery.ProtoReflect.Descriptor instead.
 func (*EvidenceQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *EvidenceQuery) GetRoom() string {
@@ -10985,7 +11240,7 @@ type Evidence struct {
 
 func (x *Evidence) Reset() {
 	*x = Evidence{}
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10997,7 +11252,7 @@ func (x *Evidence) String() string {
 func (*Evidence) ProtoMessage() {}
 
 func (x *Evidence) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11010,7 +11265,7 @@ func (x *Evidence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Evidence.ProtoReflect.Descriptor instead.
 func (*Evidence) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Evidence) GetContent() *wire.ReportedContent {
@@ -11045,7 +11300,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11057,7 +11312,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11070,7 +11325,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Erased) GetUser() string {
@@ -11100,7 +11355,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11112,7 +11367,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11125,7 +11380,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Removal) GetUser() string {
@@ -11160,7 +11415,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11172,7 +11427,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11185,7 +11440,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -11214,7 +11469,7 @@ type PushTest struct {
 
 func (x *PushTest) Reset() {
 	*x = PushTest{}
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11226,7 +11481,7 @@ func (x *PushTest) String() string {
 func (*PushTest) ProtoMessage() {}
 
 func (x *PushTest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11239,7 +11494,7 @@ func (x *PushTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushTest.ProtoReflect.Descriptor instead.
 func (*PushTest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *PushTest) GetUser() string {
@@ -11266,7 +11521,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11278,7 +11533,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11291,7 +11546,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -11311,7 +11566,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11323,7 +11578,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11336,7 +11591,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -11365,7 +11620,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11377,7 +11632,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11390,7 +11645,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -11427,7 +11682,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11439,7 +11694,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11452,7 +11707,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Consent) GetBy() string {
@@ -11488,7 +11743,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11500,7 +11755,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11513,7 +11768,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Party) GetRoom() string {
@@ -11548,7 +11803,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11560,7 +11815,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11573,7 +11828,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Companion) GetUser() string {
@@ -11609,7 +11864,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11621,7 +11876,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11634,7 +11889,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Naming) GetUser() string {
@@ -11663,7 +11918,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11675,7 +11930,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11688,7 +11943,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -11723,7 +11978,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11735,7 +11990,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11748,7 +12003,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -11783,7 +12038,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11795,7 +12050,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11808,7 +12063,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -11843,7 +12098,7 @@ type DeadLettersPage struct {
 
 func (x *DeadLettersPage) Reset() {
 	*x = DeadLettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11855,7 +12110,7 @@ func (x *DeadLettersPage) String() string {
 func (*DeadLettersPage) ProtoMessage() {}
 
 func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11868,7 +12123,7 @@ func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersPage.ProtoReflect.Descriptor instead.
 func (*DeadLettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *DeadLettersPage) GetAfter() uint64 {
@@ -11903,7 +12158,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11915,7 +12170,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[119]
+	mi := &file_actors_link_link_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11928,7 +12183,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -12005,7 +12260,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[120]
+	mi := &file_actors_link_link_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12017,7 +12272,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[120]
+	mi := &file_actors_link_link_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12030,7 +12285,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{120}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -12064,7 +12319,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[121]
+	mi := &file_actors_link_link_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12076,7 +12331,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[121]
+	mi := &file_actors_link_link_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12089,7 +12344,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{121}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Explain) GetUser() string {
@@ -12144,7 +12399,9 @@ type Answer struct {
 	Channels           []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
 	Self               *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
 	Counted            []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
-	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"`                                   // census of a shard: the edge nodes with which it has links
+	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: the edge nodes with which it has links
+	Ids                []string               `protobuf:"bytes,640,rep,name=ids,proto3" json:"ids,omitempty"`     // see IDPage
+	AppState           *AppState              `protobuf:"bytes,641,opt,name=app_state,json=appState,proto3" json:"app_state,omitempty"`
 	FirstUsedAt        int64                  `protobuf:"varint,477,opt,name=first_used_at,json=firstUsedAt,proto3" json:"first_used_at,omitempty"` // first_use: Unix ms
 	Finished           bool                   `protobuf:"varint,610,opt,name=finished,proto3" json:"finished,omitempty"`                            // first_use: see KeyUse.finish
 	Reason             string                 `protobuf:"bytes,600,opt,name=reason,proto3" json:"reason,omitempty"`                                 // with until: as in v1.Error
@@ -12155,7 +12412,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[122]
+	mi := &file_actors_link_link_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12167,7 +12424,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[122]
+	mi := &file_actors_link_link_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12180,7 +12437,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{122}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -12442,6 +12699,20 @@ func (x *Answer) GetEdges() []string {
 	return nil
 }
 
+func (x *Answer) GetIds() []string {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
+func (x *Answer) GetAppState() *AppState {
+	if x != nil {
+		return x.AppState
+	}
+	return nil
+}
+
 func (x *Answer) GetFirstUsedAt() int64 {
 	if x != nil {
 		return x.FirstUsedAt
@@ -12484,7 +12755,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_actors_link_link_proto_msgTypes[123]
+	mi := &file_actors_link_link_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12496,7 +12767,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[123]
+	mi := &file_actors_link_link_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12509,7 +12780,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{123}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Export) GetRoom() string {
@@ -13375,7 +13646,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\xd6\x0e\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\x94\x10\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -13418,9 +13689,27 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06export\x18\xcd\x01 \x01(\v2\x13.muster.link.ExportH\x00R\x06export\x125\n" +
 	"\tpush_test\x18\xe1\x01 \x01(\v2\x15.muster.link.PushTestH\x00R\bpushTest\x125\n" +
 	"\tbot_rooms\x18\x86\x03 \x01(\v2\x15.muster.link.BotRoomsH\x00R\bbotRooms\x12\x1e\n" +
-	"\tfirst_use\x18\xdd\x03 \x01(\fH\x00R\bfirstUse\x12-\n" +
+	"\tfirst_use\x18\xdd\x03 \x01(\fH\x00R\bfirstUse\x12/\n" +
+	"\aapp_ids\x18\x80\x05 \x01(\v2\x13.muster.link.IDPageH\x00R\x06appIds\x121\n" +
+	"\buser_ids\x18\x81\x05 \x01(\v2\x13.muster.link.IDPageH\x00R\auserIds\x128\n" +
+	"\n" +
+	"app_census\x18\x82\x05 \x01(\v2\x16.muster.link.AppCensusH\x00R\tappCensus\x12\x1e\n" +
+	"\terase_app\x18\x83\x05 \x01(\bH\x00R\beraseApp\x12-\n" +
 	"\akey_use\x18\xe2\x04 \x01(\v2\x13.muster.link.KeyUseR\x06keyUseB\x06\n" +
-	"\x04what\"|\n" +
+	"\x04what\"4\n" +
+	"\x06IDPage\x12\x14\n" +
+	"\x05after\x18\x01 \x01(\tR\x05after\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\"5\n" +
+	"\tAppCensus\x12\x14\n" +
+	"\x05count\x18\x01 \x01(\bR\x05count\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\fR\x04from\"\x99\x01\n" +
+	"\bAppState\x12\x1b\n" +
+	"\terased_at\x18\x01 \x01(\x03R\berasedAt\x12\x14\n" +
+	"\x05swept\x18\x02 \x01(\bR\x05swept\x12\x14\n" +
+	"\x05rooms\x18\x03 \x01(\x04R\x05rooms\x12\x1a\n" +
+	"\bmessages\x18\x04 \x01(\x04R\bmessages\x12\x14\n" +
+	"\x05files\x18\x05 \x01(\x04R\x05files\x12\x12\n" +
+	"\x04next\x18\x06 \x01(\fR\x04next\"|\n" +
 	"\x06KeyUse\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x18\n" +
 	"\arequest\x18\x02 \x01(\x06R\arequest\x12\x16\n" +
@@ -13553,7 +13842,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x86\f\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xce\f\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -13596,7 +13885,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\bchannels\x18Z \x03(\v2\x14.muster.link.ChannelR\bchannels\x12)\n" +
 	"\x04self\x18n \x01(\v2\x15.muster.link.SelfViewR\x04self\x12.\n" +
 	"\acounted\x18o \x03(\v2\x14.muster.link.CountedR\acounted\x12\x14\n" +
-	"\x05edges\x18p \x03(\tR\x05edges\x12#\n" +
+	"\x05edges\x18p \x03(\tR\x05edges\x12\x11\n" +
+	"\x03ids\x18\x80\x05 \x03(\tR\x03ids\x123\n" +
+	"\tapp_state\x18\x81\x05 \x01(\v2\x15.muster.link.AppStateR\bappState\x12#\n" +
 	"\rfirst_used_at\x18\xdd\x03 \x01(\x03R\vfirstUsedAt\x12\x1b\n" +
 	"\bfinished\x18\xe2\x04 \x01(\bR\bfinished\x12\x17\n" +
 	"\x06reason\x18\xd8\x04 \x01(\tR\x06reason\x12\x15\n" +
@@ -13670,7 +13961,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 127)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 130)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                     // 0: muster.link.Code
 	(Cause)(0),                    // 1: muster.link.Cause
@@ -13767,57 +14058,60 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*ChannelQuery)(nil),          // 92: muster.link.ChannelQuery
 	(*Channel)(nil),               // 93: muster.link.Channel
 	(*Ask)(nil),                   // 94: muster.link.Ask
-	(*KeyUse)(nil),                // 95: muster.link.KeyUse
-	(*GamesQuery)(nil),            // 96: muster.link.GamesQuery
-	(*RoomQuery)(nil),             // 97: muster.link.RoomQuery
-	(*Uploads)(nil),               // 98: muster.link.Uploads
-	(*Relay)(nil),                 // 99: muster.link.Relay
-	(*Post)(nil),                  // 100: muster.link.Post
-	(*Census)(nil),                // 101: muster.link.Census
-	(*Counted)(nil),               // 102: muster.link.Counted
-	(*Bearer)(nil),                // 103: muster.link.Bearer
-	(*EvidenceQuery)(nil),         // 104: muster.link.EvidenceQuery
-	(*Evidence)(nil),              // 105: muster.link.Evidence
-	(*Erased)(nil),                // 106: muster.link.Erased
-	(*Removal)(nil),               // 107: muster.link.Removal
-	(*Settle)(nil),                // 108: muster.link.Settle
-	(*PushTest)(nil),              // 109: muster.link.PushTest
-	(*Vapid)(nil),                 // 110: muster.link.Vapid
-	(*VapidKey)(nil),              // 111: muster.link.VapidKey
-	(*Viewers)(nil),               // 112: muster.link.Viewers
-	(*Consent)(nil),               // 113: muster.link.Consent
-	(*Party)(nil),                 // 114: muster.link.Party
-	(*Companion)(nil),             // 115: muster.link.Companion
-	(*Naming)(nil),                // 116: muster.link.Naming
-	(*Sights)(nil),                // 117: muster.link.Sights
-	(*ContactsPage)(nil),          // 118: muster.link.ContactsPage
-	(*EventsPage)(nil),            // 119: muster.link.EventsPage
-	(*DeadLettersPage)(nil),       // 120: muster.link.DeadLettersPage
-	(*Event)(nil),                 // 121: muster.link.Event
-	(*OnlinePage)(nil),            // 122: muster.link.OnlinePage
-	(*Explain)(nil),               // 123: muster.link.Explain
-	(*Answer)(nil),                // 124: muster.link.Answer
-	(*Export)(nil),                // 125: muster.link.Export
-	nil,                           // 126: muster.link.OccupantChange.KickedEntry
-	nil,                           // 127: muster.link.OccupantChange.SignedOutEntry
-	nil,                           // 128: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),          // 129: muster.v1.Command
-	(*wire.RoomMessage)(nil),      // 130: muster.v1.RoomMessage
-	(*wire.Reply)(nil),            // 131: muster.v1.Reply
-	(*wire.Push)(nil),             // 132: muster.v1.Push
-	(*wire.Profile)(nil),          // 133: muster.v1.Profile
-	(*wire.CastPush)(nil),         // 134: muster.v1.CastPush
-	(*wire.ListedLobby)(nil),      // 135: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),        // 136: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),         // 137: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),        // 138: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),         // 139: muster.v1.RoomList
-	(*wire.Report)(nil),           // 140: muster.v1.Report
-	(*wire.ReportedContent)(nil),  // 141: muster.v1.ReportedContent
-	(*wire.MatchPreferences)(nil), // 142: muster.v1.MatchPreferences
-	(*wire.Attachment)(nil),       // 143: muster.v1.Attachment
-	(*wire.OwnGame)(nil),          // 144: muster.v1.OwnGame
-	(*wire.RoomSummary)(nil),      // 145: muster.v1.RoomSummary
+	(*IDPage)(nil),                // 95: muster.link.IDPage
+	(*AppCensus)(nil),             // 96: muster.link.AppCensus
+	(*AppState)(nil),              // 97: muster.link.AppState
+	(*KeyUse)(nil),                // 98: muster.link.KeyUse
+	(*GamesQuery)(nil),            // 99: muster.link.GamesQuery
+	(*RoomQuery)(nil),             // 100: muster.link.RoomQuery
+	(*Uploads)(nil),               // 101: muster.link.Uploads
+	(*Relay)(nil),                 // 102: muster.link.Relay
+	(*Post)(nil),                  // 103: muster.link.Post
+	(*Census)(nil),                // 104: muster.link.Census
+	(*Counted)(nil),               // 105: muster.link.Counted
+	(*Bearer)(nil),                // 106: muster.link.Bearer
+	(*EvidenceQuery)(nil),         // 107: muster.link.EvidenceQuery
+	(*Evidence)(nil),              // 108: muster.link.Evidence
+	(*Erased)(nil),                // 109: muster.link.Erased
+	(*Removal)(nil),               // 110: muster.link.Removal
+	(*Settle)(nil),                // 111: muster.link.Settle
+	(*PushTest)(nil),              // 112: muster.link.PushTest
+	(*Vapid)(nil),                 // 113: muster.link.Vapid
+	(*VapidKey)(nil),              // 114: muster.link.VapidKey
+	(*Viewers)(nil),               // 115: muster.link.Viewers
+	(*Consent)(nil),               // 116: muster.link.Consent
+	(*Party)(nil),                 // 117: muster.link.Party
+	(*Companion)(nil),             // 118: muster.link.Companion
+	(*Naming)(nil),                // 119: muster.link.Naming
+	(*Sights)(nil),                // 120: muster.link.Sights
+	(*ContactsPage)(nil),          // 121: muster.link.ContactsPage
+	(*EventsPage)(nil),            // 122: muster.link.EventsPage
+	(*DeadLettersPage)(nil),       // 123: muster.link.DeadLettersPage
+	(*Event)(nil),                 // 124: muster.link.Event
+	(*OnlinePage)(nil),            // 125: muster.link.OnlinePage
+	(*Explain)(nil),               // 126: muster.link.Explain
+	(*Answer)(nil),                // 127: muster.link.Answer
+	(*Export)(nil),                // 128: muster.link.Export
+	nil,                           // 129: muster.link.OccupantChange.KickedEntry
+	nil,                           // 130: muster.link.OccupantChange.SignedOutEntry
+	nil,                           // 131: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),          // 132: muster.v1.Command
+	(*wire.RoomMessage)(nil),      // 133: muster.v1.RoomMessage
+	(*wire.Reply)(nil),            // 134: muster.v1.Reply
+	(*wire.Push)(nil),             // 135: muster.v1.Push
+	(*wire.Profile)(nil),          // 136: muster.v1.Profile
+	(*wire.CastPush)(nil),         // 137: muster.v1.CastPush
+	(*wire.ListedLobby)(nil),      // 138: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),        // 139: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),         // 140: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),        // 141: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),         // 142: muster.v1.RoomList
+	(*wire.Report)(nil),           // 143: muster.v1.Report
+	(*wire.ReportedContent)(nil),  // 144: muster.v1.ReportedContent
+	(*wire.MatchPreferences)(nil), // 145: muster.v1.MatchPreferences
+	(*wire.Attachment)(nil),       // 146: muster.v1.Attachment
+	(*wire.OwnGame)(nil),          // 147: muster.v1.OwnGame
+	(*wire.RoomSummary)(nil),      // 148: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -13852,7 +14146,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	67,  // 29: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	73,  // 30: muster.link.Down.room:type_name -> muster.link.RoomReply
 	74,  // 31: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	124, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
+	127, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
 	32,  // 33: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	25,  // 34: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	60,  // 35: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -13864,7 +14158,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	84,  // 41: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
 	17,  // 42: muster.link.Down.bot_news:type_name -> muster.link.BotNews
 	91,  // 43: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	99,  // 44: muster.link.Down.relay:type_name -> muster.link.Relay
+	102, // 44: muster.link.Down.relay:type_name -> muster.link.Relay
 	42,  // 45: muster.link.Attach.claims:type_name -> muster.link.Claim
 	7,   // 46: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
 	0,   // 47: muster.link.Attached.code:type_name -> muster.link.Code
@@ -13882,26 +14176,26 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	28,  // 59: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	29,  // 60: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	23,  // 61: muster.link.Act.import:type_name -> muster.link.Import
-	129, // 62: muster.link.Act.command:type_name -> muster.v1.Command
+	132, // 62: muster.link.Act.command:type_name -> muster.v1.Command
 	31,  // 63: muster.link.Act.ack:type_name -> muster.link.DeviceAck
 	49,  // 64: muster.link.Act.restrict:type_name -> muster.link.Restrict
 	11,  // 65: muster.link.Act.status_update:type_name -> muster.link.StatusUpdate
 	22,  // 66: muster.link.Act.set_contact:type_name -> muster.link.SetContact
 	15,  // 67: muster.link.Act.veto:type_name -> muster.link.Veto
-	112, // 68: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	115, // 68: muster.link.Act.viewers:type_name -> muster.link.Viewers
 	18,  // 69: muster.link.Act.text_check:type_name -> muster.link.TextCheck
-	130, // 70: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	105, // 71: muster.link.Act.evidence:type_name -> muster.link.Evidence
-	115, // 72: muster.link.Act.party:type_name -> muster.link.Companion
+	133, // 70: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	108, // 71: muster.link.Act.evidence:type_name -> muster.link.Evidence
+	118, // 72: muster.link.Act.party:type_name -> muster.link.Companion
 	19,  // 73: muster.link.Act.resender:type_name -> muster.link.Resender
 	15,  // 74: muster.link.Act.cancel_with:type_name -> muster.link.Veto
 	68,  // 75: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	129, // 76: muster.link.Veto.command:type_name -> muster.v1.Command
+	132, // 76: muster.link.Veto.command:type_name -> muster.v1.Command
 	0,   // 77: muster.link.Veto.code:type_name -> muster.link.Code
 	0,   // 78: muster.link.Result.code:type_name -> muster.link.Code
 	27,  // 79: muster.link.Result.published:type_name -> muster.link.Published
 	24,  // 80: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	131, // 81: muster.link.Result.reply:type_name -> muster.v1.Reply
+	134, // 81: muster.link.Result.reply:type_name -> muster.v1.Reply
 	73,  // 82: muster.link.Result.entered:type_name -> muster.link.RoomReply
 	24,  // 83: muster.link.SetContact.row:type_name -> muster.link.ContactRow
 	24,  // 84: muster.link.Import.rows:type_name -> muster.link.ContactRow
@@ -13942,8 +14236,8 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	72,  // 119: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
 	70,  // 120: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
 	72,  // 121: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
-	126, // 122: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
-	127, // 123: muster.link.OccupantChange.signed_out:type_name -> muster.link.OccupantChange.SignedOutEntry
+	129, // 122: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
+	130, // 123: muster.link.OccupantChange.signed_out:type_name -> muster.link.OccupantChange.SignedOutEntry
 	72,  // 124: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
 	0,   // 125: muster.link.RoomReply.code:type_name -> muster.link.Code
 	72,  // 126: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
@@ -13951,80 +14245,84 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	72,  // 128: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
 	72,  // 129: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	72,  // 130: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	132, // 131: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	132, // 132: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	132, // 133: muster.link.Following.push:type_name -> muster.v1.Push
+	135, // 131: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	135, // 132: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	135, // 133: muster.link.Following.push:type_name -> muster.v1.Push
 	0,   // 134: muster.link.Following.code:type_name -> muster.link.Code
-	133, // 135: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	133, // 136: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	133, // 137: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	134, // 138: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	136, // 135: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	136, // 136: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	136, // 137: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	137, // 138: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
 	87,  // 139: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	135, // 140: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	136, // 141: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	138, // 140: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	139, // 141: muster.link.Find.list:type_name -> muster.v1.LobbyList
 	89,  // 142: muster.link.Find.quick:type_name -> muster.link.Quick
-	137, // 143: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	138, // 144: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	122, // 145: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	123, // 146: muster.link.Ask.explain:type_name -> muster.link.Explain
-	118, // 147: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	119, // 148: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	120, // 149: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	117, // 150: muster.link.Ask.sights:type_name -> muster.link.Sights
-	116, // 151: muster.link.Ask.naming:type_name -> muster.link.Naming
-	113, // 152: muster.link.Ask.consent:type_name -> muster.link.Consent
-	110, // 153: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	140, // 143: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	141, // 144: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	125, // 145: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	126, // 146: muster.link.Ask.explain:type_name -> muster.link.Explain
+	121, // 147: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	122, // 148: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	123, // 149: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	120, // 150: muster.link.Ask.sights:type_name -> muster.link.Sights
+	119, // 151: muster.link.Ask.naming:type_name -> muster.link.Naming
+	116, // 152: muster.link.Ask.consent:type_name -> muster.link.Consent
+	113, // 153: muster.link.Ask.vapid:type_name -> muster.link.Vapid
 	79,  // 154: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
 	81,  // 155: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
 	83,  // 156: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	134, // 157: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	137, // 157: muster.link.Ask.cast:type_name -> muster.v1.CastPush
 	92,  // 158: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
 	91,  // 159: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	106, // 160: muster.link.Ask.erased:type_name -> muster.link.Erased
-	108, // 161: muster.link.Ask.settle:type_name -> muster.link.Settle
-	107, // 162: muster.link.Ask.removal:type_name -> muster.link.Removal
-	98,  // 163: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	96,  // 164: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	109, // 160: muster.link.Ask.erased:type_name -> muster.link.Erased
+	111, // 161: muster.link.Ask.settle:type_name -> muster.link.Settle
+	110, // 162: muster.link.Ask.removal:type_name -> muster.link.Removal
+	101, // 163: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	99,  // 164: muster.link.Ask.games:type_name -> muster.link.GamesQuery
 	88,  // 165: muster.link.Ask.find:type_name -> muster.link.Find
-	114, // 166: muster.link.Ask.party:type_name -> muster.link.Party
-	99,  // 167: muster.link.Ask.relay:type_name -> muster.link.Relay
-	103, // 168: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	101, // 169: muster.link.Ask.census:type_name -> muster.link.Census
-	97,  // 170: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	104, // 171: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	125, // 172: muster.link.Ask.export:type_name -> muster.link.Export
-	109, // 173: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	117, // 166: muster.link.Ask.party:type_name -> muster.link.Party
+	102, // 167: muster.link.Ask.relay:type_name -> muster.link.Relay
+	106, // 168: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	104, // 169: muster.link.Ask.census:type_name -> muster.link.Census
+	100, // 170: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	107, // 171: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	128, // 172: muster.link.Ask.export:type_name -> muster.link.Export
+	112, // 173: muster.link.Ask.push_test:type_name -> muster.link.PushTest
 	16,  // 174: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	95,  // 175: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
-	139, // 176: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	124, // 177: muster.link.Relay.answer:type_name -> muster.link.Answer
-	100, // 178: muster.link.Relay.post:type_name -> muster.link.Post
-	101, // 179: muster.link.Relay.census:type_name -> muster.link.Census
-	140, // 180: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	141, // 181: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	142, // 182: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 183: muster.link.Answer.code:type_name -> muster.link.Code
-	55,  // 184: muster.link.Answer.rows:type_name -> muster.link.Row
-	128, // 185: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	24,  // 186: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	121, // 187: muster.link.Answer.events:type_name -> muster.link.Event
-	112, // 188: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	111, // 189: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	143, // 190: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	133, // 191: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	144, // 192: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	90,  // 193: muster.link.Answer.found:type_name -> muster.link.Found
-	145, // 194: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	105, // 195: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	115, // 196: muster.link.Answer.party:type_name -> muster.link.Companion
-	93,  // 197: muster.link.Answer.channels:type_name -> muster.link.Channel
-	59,  // 198: muster.link.Answer.self:type_name -> muster.link.SelfView
-	102, // 199: muster.link.Answer.counted:type_name -> muster.link.Counted
-	200, // [200:200] is the sub-list for method output_type
-	200, // [200:200] is the sub-list for method input_type
-	200, // [200:200] is the sub-list for extension type_name
-	200, // [200:200] is the sub-list for extension extendee
-	0,   // [0:200] is the sub-list for field type_name
+	95,  // 175: muster.link.Ask.app_ids:type_name -> muster.link.IDPage
+	95,  // 176: muster.link.Ask.user_ids:type_name -> muster.link.IDPage
+	96,  // 177: muster.link.Ask.app_census:type_name -> muster.link.AppCensus
+	98,  // 178: muster.link.Ask.key_use:type_name -> muster.link.KeyUse
+	142, // 179: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	127, // 180: muster.link.Relay.answer:type_name -> muster.link.Answer
+	103, // 181: muster.link.Relay.post:type_name -> muster.link.Post
+	104, // 182: muster.link.Relay.census:type_name -> muster.link.Census
+	143, // 183: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	144, // 184: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	145, // 185: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 186: muster.link.Answer.code:type_name -> muster.link.Code
+	55,  // 187: muster.link.Answer.rows:type_name -> muster.link.Row
+	131, // 188: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	24,  // 189: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	124, // 190: muster.link.Answer.events:type_name -> muster.link.Event
+	115, // 191: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	114, // 192: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	146, // 193: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	136, // 194: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	147, // 195: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	90,  // 196: muster.link.Answer.found:type_name -> muster.link.Found
+	148, // 197: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	108, // 198: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	118, // 199: muster.link.Answer.party:type_name -> muster.link.Companion
+	93,  // 200: muster.link.Answer.channels:type_name -> muster.link.Channel
+	59,  // 201: muster.link.Answer.self:type_name -> muster.link.SelfView
+	105, // 202: muster.link.Answer.counted:type_name -> muster.link.Counted
+	97,  // 203: muster.link.Answer.app_state:type_name -> muster.link.AppState
+	204, // [204:204] is the sub-list for method output_type
+	204, // [204:204] is the sub-list for method input_type
+	204, // [204:204] is the sub-list for extension type_name
+	204, // [204:204] is the sub-list for extension extendee
+	0,   // [0:204] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -14173,8 +14471,12 @@ func file_actors_link_link_proto_init() {
 		(*Ask_PushTest)(nil),
 		(*Ask_BotRooms)(nil),
 		(*Ask_FirstUse)(nil),
+		(*Ask_AppIds)(nil),
+		(*Ask_UserIds)(nil),
+		(*Ask_AppCensus)(nil),
+		(*Ask_EraseApp)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[97].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[100].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -14185,7 +14487,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   127,
+			NumMessages:   130,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,6 +1,9 @@
 package link
 
-import "sort"
+import (
+	"cmp"
+	"sort"
+)
 
 // Page returns up to limit occupants whose IDs are greater than after, from a list sorted by user. A limit of 0 means
 // no limit. A core node returns the whole list if it fits into one page, because the count that a viewer sees depends
@@ -12,3 +15,6 @@ func Page(all []*Occupant, after string, limit uint32) (page []*Occupant, more b
 	}
 	return page, false
 }
+
+// CompareIDs orders IDs as an IDPage does.
+func CompareIDs(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }

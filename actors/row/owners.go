@@ -52,3 +52,38 @@ func ParseOwner(key []byte) (a core.Actor, err error) {
 	p.Rest = nil
 	return a, p.End("a durable actor", key)
 }
+
+// StartsWithApp reports whether the keys of a section continue with an app.
+func StartsWithApp(section byte) bool {
+	return section == kindUser || section == kindOnline || section == kindAwake || section == kindBotWork
+}
+
+// Under returns the part of a range in which the keys continue with an ID. The range must be that of a prefix.
+func (r Range) Under(id string) Range {
+	return withPrefix(codec.AppendID(r.From[:len(r.From):len(r.From)], id))
+}
+
+// IDUnder returns the ID that follows the prefix of a range in one of its keys.
+func (r Range) IDUnder(key []byte) string {
+	p := codec.Parser{Rest: key[len(r.From):]}
+	return p.ID()
+}
+
+// OwnerOf returns the kind and app of Location.Owner, without copying them. app is empty if the key names none.
+func OwnerOf(key []byte) (kind, app []byte) {
+	p := codec.Parser{Rest: key}
+	takeID := func() []byte { return p.Take(int(p.Byte())) }
+	switch section := p.Byte(); {
+	case section == kindDurable:
+		kind = takeID()
+	case section == kindExpiry || section == kindDedupe:
+		p.Number()
+		if len(p.Rest) > 0 && p.Rest[0] == ofKind {
+			p.Byte()
+			kind = takeID()
+		}
+	case !StartsWithApp(section):
+		return nil, nil
+	}
+	return kind, takeID()
+}

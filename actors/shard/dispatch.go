@@ -23,6 +23,9 @@ func (s *Shard) dispatch(m *link.Up, now time.Time) {
 		defer span.End("")
 		defer s.clearTrace()
 	}
+	if len(s.closedApps) > 0 && s.rejectClosed(m) {
+		return
+	}
 	switch b := m.GetBody().(type) {
 	case *link.Up_Announce:
 		s.RunRecovery(func() { s.edges.announce(Sender(m), b.Announce, now) })

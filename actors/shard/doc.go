@@ -34,6 +34,7 @@
 //	timers.go, sweep.go, clock.go       deadlines in memory, housekeeping, idle shards and time
 //	storedtimers.go                     timers that survive a failover
 //	outcomes.go                         recorded rejections, which delayed copies of a request get too
+//	closedapps.go                       what an erased app can no longer do
 //	firstuse.go                         when each Idempotency-Key of the HTTP API was first used
 //	freshids.go                         recognizing new client IDs without a read
 //	events.go, eventtail.go             the event log

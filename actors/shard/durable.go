@@ -18,6 +18,7 @@ import (
 type DurableSpec struct {
 	*kernel.Kind
 	Urgent, FanOut, Patient bool // see KindSpec
+	OutlivesApp             bool // see KindSpec
 
 	// Owner selects the commands that the schema declares for this kind. A Default kind receives all other commands
 	// that name a room, if it is placed by room, and otherwise all others for a user's list.
@@ -111,7 +112,7 @@ func RegisterDurable(s *Shard, spec DurableSpec) *DurableKind {
 	k.active = Register[*durable](s, KindSpec{
 		Name: spec.Name, Placement: k.placement, Active: &s.Stats.Durable, Urgent: spec.Urgent, FanOut: spec.FanOut,
 		Patient: spec.Patient, Expire: k.FireOrStoreTimer, DecodeTransfer: k.decodeTransfer,
-		Rejected: k.deliverRejection,
+		Rejected: k.deliverRejection, OutlivesApp: spec.OutlivesApp,
 	})
 	s.kinds[k.active.index].durable, s.durables = true, append(s.durables, k)
 	return k
@@ -159,9 +160,9 @@ func (k *DurableKind) Wake(key core.Key, change func(kernel.Actor), now time.Tim
 	}
 }
 
-// activate returns nil while the actor is parked.
+// activate returns nil while the actor is parked, and once its app is closed.
 func (k *DurableKind) activate(key core.Key, now time.Time) *durable {
-	if d := k.active.Get(key); d != nil || k.shard.Parked(k.Actor(key), now) {
+	if d := k.active.Get(key); d != nil || k.shard.Parked(k.Actor(key), now) || k.shard.isClosed(k.Actor(key)) {
 		return d
 	}
 	if k.spec.Activated != nil {

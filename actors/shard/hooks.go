@@ -42,6 +42,9 @@ type Hooks struct {
 	// Storm runs when a storm begins. The connections that were lost just before it get the failure grace too.
 	Storm Hook[func(now time.Time)]
 
+	// AppClosed releases what a feature holds of an app that has just been closed; see Shard.CloseApp.
+	AppClosed Hook[func(app string, now time.Time)]
+
 	// HandOver collects what the next leader needs and no edge node can announce. For each item, reserve returns the
 	// message to append it to.
 	HandOver Hook[func(reserve func(item proto.Message) *link.Handover, now time.Time)]

@@ -29,6 +29,10 @@ func (ts *transfers) receive(m *link.Up, now time.Time) {
 		s.Route(Outcome(t, link.Code_BAD_REQUEST))
 		return
 	}
+	if s.isClosed(core.Actor{Kind: t.Kind, Key: core.Key{App: t.App}}) {
+		s.Route(Outcome(t, link.Code_OK))
+		return
+	}
 	key := row.TakenKey(t.Source, generation, t.Seq)
 	if s.Storage.Changing(key) {
 		if !t.Lazy {

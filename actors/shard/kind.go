@@ -22,6 +22,9 @@ type KindSpec struct {
 	FanOut    bool          // one actor sends transfers to very many others, so only a few are in flight at a time
 	Patient   bool          // nobody waits for a large fan-out to this kind, so it yields to all other work
 
+	// OutlivesApp keeps the kind's actors running in a closed app, to finish their work outside the cluster.
+	OutlivesApp bool
+
 	// Lost is called after an activation was discarded, and when parking ends, so that its soft state can be rebuilt.
 	Lost func(k core.Key, now time.Time)
 	// Expire is called when an actor's stored timer is due.

@@ -57,6 +57,9 @@ func (p *Proposal) AddPart(part Part) { p.parts = append(p.parts, part) }
 // AddEvent appends an event about a user or a room to the shard's event log.
 func (p *Proposal) AddEvent(about core.Key, kind string, at time.Time, data string) {
 	st := p.storage
+	if st.shard.closedApps[about.App] {
+		return
+	}
 	st.counters.Events++
 	p.lastEvent, p.counted = st.counters.Events, true
 	p.Writes = append(p.Writes, row.Put(row.EventKey(p.lastEvent), row.EncodeEvent(&row.Event{
@@ -109,6 +112,7 @@ func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
 		st.withdraw(p, len(st.inFlight))
 		return 0, err
 	}
+	p.dropClosedWrites()
 	if p.counted { // first, so that no number is reused if only the beginning of a split proposal is stored
 		p.Writes = slices.Insert(p.Writes, 0, row.Put(row.CountersKey(), row.EncodeCounters(st.counters)))
 	}

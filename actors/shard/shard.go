@@ -54,6 +54,7 @@ type Shard struct {
 	handover   handover
 	losses     losses
 	grace      graceClock
+	closedApps map[string]bool
 	confirming int       // linearizable reads that wait for the store
 	hasWaiters bool      // false only if no input waits in any DurableKind
 	tidied     time.Time // when old rows were last deleted

@@ -71,6 +71,7 @@ func (s *Shard) beginTerm(m *termStart) {
 		s.Config.Logger.Warn("the shard's time is ahead of the clock", "shard", s.ID, "by", ahead)
 	}
 	s.backlog, s.tidied, s.sweptHour = backlog{shard: s}, time.Time{}, 0
+	s.closedApps = nil
 	s.Storage.open(s)
 	s.events.committed, s.events.inherited = s.Storage.counters.Events, s.Storage.counters.Events
 	inherited := s.transfers.load(s)

@@ -3210,6 +3210,7 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"existed":`, x.Existed)
 	b = putStrings(b, start, `"working":`, x.Working)
 	b = putNumbers(b, start, `"questions":`, x.Questions)
+	b = putStrings(b, start, `"unclaimed":`, x.Unclaimed)
 	return append(b, '}')
 }
 
@@ -3274,6 +3275,8 @@ func (x *RoomState) decodeJSON(d *decoder) error {
 			f.strings(19, "working", &x.Working)
 		case "questions":
 			f.numbers(20, "questions", &x.Questions)
+		case "unclaimed":
+			f.strings(21, "unclaimed", &x.Unclaimed)
 		default:
 			f.unknown()
 		}
@@ -8074,6 +8077,7 @@ func (x *BotClaim) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putBool(b, start, `"per_question":`, x.PerQuestion)
 	b = putNumber(b, start, `"context":`, x.Context)
+	b = putBool(b, start, `"all_apps":`, x.AllApps)
 	return append(b, '}')
 }
 
@@ -8097,6 +8101,8 @@ func (x *BotClaim) decodeJSON(d *decoder) error {
 			f.boolean(6, "per_question", &x.PerQuestion)
 		case "context":
 			number(&f, 7, "context", &x.Context)
+		case "all_apps":
+			f.boolean(8, "all_apps", &x.AllApps)
 		default:
 			f.unknown()
 		}
@@ -8148,6 +8154,7 @@ func (x *BotLease) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"wake_at":`, x.WakeAt)
 	b = putMessages(b, start, `"context":`, x.Context)
 	b = putBool(b, start, `"checkpoints":`, x.Checkpoints)
+	b = putString(b, start, `"app":`, x.App)
 	return append(b, '}')
 }
 
@@ -8181,6 +8188,8 @@ func (x *BotLease) decodeJSON(d *decoder) error {
 			messages(&f, 11, "context", &x.Context)
 		case "checkpoints":
 			f.boolean(12, "checkpoints", &x.Checkpoints)
+		case "app":
+			f.str(13, "app", &x.App)
 		default:
 			f.unknown()
 		}

@@ -7853,7 +7853,9 @@ type RoomState struct {
 	// reports each change.
 	Working []string `protobuf:"bytes,390,rep,name=working,proto3" json:"working,omitempty"`
 	// The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes.
-	Questions     []uint64 `protobuf:"varint,391,rep,packed,name=questions,proto3" json:"questions,omitempty"`
+	Questions []uint64 `protobuf:"varint,391,rep,packed,name=questions,proto3" json:"questions,omitempty"`
+	// Those of `working` for which no worker is answering now. A `stale` push reports changes.
+	Unclaimed     []string `protobuf:"bytes,640,rep,name=unclaimed,proto3" json:"unclaimed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8031,6 +8033,13 @@ func (x *RoomState) GetWorking() []string {
 func (x *RoomState) GetQuestions() []uint64 {
 	if x != nil {
 		return x.Questions
+	}
+	return nil
+}
+
+func (x *RoomState) GetUnclaimed() []string {
+	if x != nil {
+		return x.Unclaimed
 	}
 	return nil
 }
@@ -19115,7 +19124,10 @@ type BotClaim struct {
 	// different users outside threads.
 	PerQuestion bool `protobuf:"varint,7,opt,name=per_question,json=perQuestion,proto3" json:"per_question,omitempty"`
 	// How many earlier messages each lease has in its `context`. At most 100. By default there is no context.
-	Context       uint32 `protobuf:"varint,8,opt,name=context,proto3" json:"context,omitempty"`
+	Context uint32 `protobuf:"varint,8,opt,name=context,proto3" json:"context,omitempty"`
+	// Lease work in all apps, which take turns. It needs an API key that is not bound to an app, and a bot that is
+	// declared for all apps.
+	AllApps       bool `protobuf:"varint,640,opt,name=all_apps,json=allApps,proto3" json:"all_apps,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -19206,6 +19218,13 @@ func (x *BotClaim) GetContext() uint32 {
 	return 0
 }
 
+func (x *BotClaim) GetAllApps() bool {
+	if x != nil {
+		return x.AllApps
+	}
+	return false
+}
+
 // BotClaimReply is the reply to `bot.claim`.
 type BotClaimReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -19283,7 +19302,9 @@ type BotLease struct {
 	// what all readers of the answer may read.
 	Context []*RoomMessage `protobuf:"bytes,12,rep,name=context,proto3" json:"context,omitempty"`
 	// True if the cluster supports `checkpoint` in `append`.
-	Checkpoints   bool `protobuf:"varint,13,opt,name=checkpoints,proto3" json:"checkpoints,omitempty"`
+	Checkpoints bool `protobuf:"varint,13,opt,name=checkpoints,proto3" json:"checkpoints,omitempty"`
+	// With `all_apps`: the room's app. Make every request for this lease in that app.
+	App           string `protobuf:"bytes,640,opt,name=app,proto3" json:"app,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -19407,6 +19428,13 @@ func (x *BotLease) GetCheckpoints() bool {
 		return x.Checkpoints
 	}
 	return false
+}
+
+func (x *BotLease) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
 }
 
 // BotRenew extends a lease by its `lease_ms`, and then waits. It fails with `EXPIRED` as soon as the lease ends. As for
@@ -26483,7 +26511,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x1b\n" +
 	"\tclient_id\x18\x04 \x01(\tR\bclientId\"#\n" +
 	"\aRoomGet\x12\x18\n" +
-	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\x9e\x05\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xbd\x05\n" +
 	"\tRoomState\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -26507,7 +26535,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\fclosed_final\x18- \x01(\bR\vclosedFinal\x12\x18\n" +
 	"\aexisted\x18\x16 \x01(\bR\aexisted\x12\x19\n" +
 	"\aworking\x18\x86\x03 \x03(\tR\aworking\x12\x1d\n" +
-	"\tquestions\x18\x87\x03 \x03(\x04R\tquestions\"\x96\x01\n" +
+	"\tquestions\x18\x87\x03 \x03(\x04R\tquestions\x12\x1d\n" +
+	"\tunclaimed\x18\x80\x05 \x03(\tR\tunclaimed\"\x96\x01\n" +
 	"\fRoomDocument\x12 \n" +
 	"\x06public\x18\x01 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\bR\x06public\x12\"\n" +
 	"\amembers\x18\x02 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\bR\amembers\x12\x1e\n" +
@@ -27458,7 +27487,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"checkpoint\"c\n" +
 	"\vAppendReply\x12\x16\n" +
 	"\x06length\x18\x01 \x01(\x04R\x06length\x12<\n" +
-	"\aoutcome\x18\xf2\x02 \x01(\tB!\xb2\xb5\x18\x1ddone failed stopped abandonedR\aoutcome\"\xf7\x01\n" +
+	"\aoutcome\x18\xf2\x02 \x01(\tB!\xb2\xb5\x18\x1ddone failed stopped abandonedR\aoutcome\"\x99\x02\n" +
 	"\bBotClaim\x12\x16\n" +
 	"\x03bot\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03bot\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x1c\n" +
@@ -27467,11 +27496,12 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x05 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x06 \x01(\tR\bclientId\x12'\n" +
 	"\fper_question\x18\a \x01(\bB\x04\xf0\xb6\x18\x05R\vperQuestion\x12\x1e\n" +
-	"\acontext\x18\b \x01(\rB\x04\xf0\xb6\x18\x05R\acontextB\n" +
+	"\acontext\x18\b \x01(\rB\x04\xf0\xb6\x18\x05R\acontext\x12 \n" +
+	"\ball_apps\x18\x80\x05 \x01(\bB\x04\xf0\xb6\x18\x05R\aallAppsB\n" +
 	"\n" +
 	"\b_wait_ms\"<\n" +
 	"\rBotClaimReply\x12+\n" +
-	"\x06leases\x18\x01 \x03(\v2\x13.muster.v1.BotLeaseR\x06leases\"\x92\x03\n" +
+	"\x06leases\x18\x01 \x03(\v2\x13.muster.v1.BotLeaseR\x06leases\"\xa5\x03\n" +
 	"\bBotLease\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x16\n" +
 	"\x03bot\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x03bot\x12\x18\n" +
@@ -27486,7 +27516,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	" \x01(\x04R\x06thread\x12\x17\n" +
 	"\awake_at\x18\v \x01(\x04R\x06wakeAt\x120\n" +
 	"\acontext\x18\f \x03(\v2\x16.muster.v1.RoomMessageR\acontext\x12 \n" +
-	"\vcheckpoints\x18\r \x01(\bR\vcheckpoints\"\x85\x01\n" +
+	"\vcheckpoints\x18\r \x01(\bR\vcheckpoints\x12\x11\n" +
+	"\x03app\x18\x80\x05 \x01(\tR\x03app\"\x85\x01\n" +
 	"\bBotRenew\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x18\n" +
 	"\x04term\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04term\x12\x1c\n" +

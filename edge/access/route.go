@@ -29,13 +29,15 @@ const (
 	Import
 	Backups
 	Cluster
+	Apps
+	EraseApps // except for a dry run, a scope must also name it; see Scope.Grants
 
-	All = Cluster<<1 - 1
+	All = EraseApps<<1 - 1
 )
 
 var groupNames = []string{
 	"presence", "users", "rooms", "lobbies", "notifications", "moderation", "events", "audit", "export", "import",
-	"backups", "cluster",
+	"backups", "cluster", "apps", "erase-apps",
 }
 
 // ParseGroup returns the group with a name.
@@ -111,7 +113,7 @@ func (r Route) Check() error {
 		return errors.New("the route declares no group")
 	case r.ReadOnly && r.Groups&^bulk == 0:
 		return errors.New("a read-only key must not export data; declare the route with Writes")
-	case !r.ReadOnly && r.Groups&(bulk|Cluster|Moderation) != 0 && r.Log.What == "" && !r.unlogged:
+	case !r.ReadOnly && r.Groups&(bulk|Cluster|Moderation|EraseApps) != 0 && r.Log.What == "" && !r.unlogged:
 		return errors.New("the route administers the cluster, moderates or moves data in bulk, so it must be logged")
 	}
 	return nil

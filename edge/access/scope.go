@@ -11,6 +11,7 @@ const readOnly = "read-only"
 // Scope is the set of routes that an API key may call. The zero Scope allows all of them.
 type Scope struct {
 	noRead, noWrite Groups
+	granted         Groups
 	text            string
 }
 
@@ -38,6 +39,9 @@ func ParseScope(text string) (Scope, error) {
 		if !onlyReads {
 			s.noWrite &^= groups
 		}
+		if !onlyReads && name != "*" {
+			s.granted |= groups
+		}
 	}
 	return s, nil
 }
@@ -49,6 +53,9 @@ func (s Scope) Allows(r Route) bool {
 	}
 	return r.Groups&^s.noWrite != 0
 }
+
+// Grants reports whether the scope allows writing in a group by its name, and not only through "*".
+func (s Scope) Grants(g Groups) bool { return s.granted&g != 0 }
 
 // ReadOnly reports whether the scope allows only routes that read.
 func (s Scope) ReadOnly() bool { return s.noWrite == All }

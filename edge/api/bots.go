@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"google.golang.org/protobuf/proto"
 
 	"muster/clients/wire"
 	"muster/edge/feature/bots"
@@ -15,6 +16,9 @@ import (
 
 // longPolls are the IDs of the operations that wait for something to happen.
 var longPolls = []string{"claim-bot-work", "renew-bot-lease"}
+
+// anyApp stands for all apps in the setting bots.
+const anyApp = "*"
 
 type claimBotRequest struct {
 	Bot  string `path:"bot" maxLength:"128" doc:"The bot's user ID, as in the setting --bots."`
@@ -43,10 +47,7 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 	if err := a.newCommand(ctx, request.Caller{}, claimCommand(m)).check(); err != nil {
 		return claimBotReply{}, err
 	}
-	if !a.isBot(ctx, m.Bot) {
-		return claimBotReply{}, Fail(wire.CodeUnknownTarget, 0, "%q is not a bot of this app; list it in --bots", m.Bot)
-	}
-	if _, err := a.checkBotStanding(ctx, m.Bot); err != nil {
+	if err := a.admitWorker(ctx, m); err != nil {
 		return claimBotReply{}, err
 	}
 	if !honorsKey {
@@ -63,26 +64,56 @@ func (a *API) claimBotWork(ctx context.Context, in *claimBotRequest) (claimBotRe
 	return claimBotReply{claimed}, cmp.Or(claimErr, err)
 }
 
+// admitWorker returns an error unless a worker may claim the bot's work. With all_apps, each app checks the bot's
+// standing when it has its turn.
+func (a *API) admitWorker(ctx context.Context, m *wire.BotClaim) error {
+	switch {
+	case m.AllApps && callerOf(ctx).bound:
+		return Fail(wire.CodePermissionDenied, 0, "all_apps requires an API key that is not bound to an app")
+	case m.AllApps && !a.isBot(inApp(ctx, anyApp), m.Bot):
+		return Fail(wire.CodeUnknownTarget, 0, "%q is not a bot of all apps; list it in --bots without an app", m.Bot)
+	case m.AllApps:
+		return nil
+	case !a.isBot(ctx, m.Bot):
+		return Fail(wire.CodeUnknownTarget, 0, "%q is not a bot of this app; list it in --bots", m.Bot)
+	}
+	_, err := a.checkBotStanding(ctx, m.Bot)
+	return err
+}
+
 func (a *API) awaitLeases(ctx context.Context, m *wire.BotClaim) ([]*wire.BotLease, error) {
 	if m.Room != "" {
 		return a.claimInRoom(ctx, m)
 	}
 	waiting, stop := a.waitFor(ctx, m.WaitMs, wire.MaxBotWaitMs)
 	defer stop()
-	leases, err := a.cfg.Workers.Claim(&bots.Request{
-		App: appOf(ctx), Bot: m.Bot, Limit: int(max(m.Limit, 1)), Waiting: waiting, Gone: ctx,
-		Claim: func(room string) ([]*wire.BotLease, error) {
-			leases, err := a.claimInRoom(ctx, &wire.BotClaim{
-				Bot: m.Bot, LeaseMs: m.LeaseMs, Room: room, PerQuestion: m.PerQuestion, Context: m.Context,
-			})
-			if failure, ok := errors.AsType[*Error](err); ok && !failure.Retryable {
-				return nil, nil // the room has just ended
-			}
-			return leases, err
-		},
-	})
+	r := &bots.Request{App: appOf(ctx), Bot: m.Bot, Limit: int(max(m.Limit, 1)), Waiting: waiting, Gone: ctx}
+	r.Claim = func(app, room string) ([]*wire.BotLease, error) { return a.claimOffered(inApp(ctx, app), room, m) }
+	if m.AllApps {
+		r.App = ""
+		r.Admit = func(app string) bool {
+			_, err := a.checkBotStanding(inApp(ctx, app), m.Bot)
+			return err == nil
+		}
+	}
+	leases, err := a.cfg.Workers.Claim(r)
 	if errors.Is(err, bots.ErrNoAnswer) {
 		err = Fail(wire.CodeNotReady, 200*time.Millisecond, "%v", err)
+	}
+	return leases, err
+}
+
+// claimOffered claims a room that its shard has offered to a worker.
+func (a *API) claimOffered(ctx context.Context, room string, m *wire.BotClaim) ([]*wire.BotLease, error) {
+	leases, err := a.claimInRoom(ctx, &wire.BotClaim{
+		Bot: m.Bot, LeaseMs: m.LeaseMs, Room: room, PerQuestion: m.PerQuestion, Context: m.Context,
+	})
+	if failure, ok := errors.AsType[*Error](err); ok && !failure.Retryable {
+		return nil, nil // the room has just ended
+	}
+	for i := 0; m.AllApps && i < len(leases); i++ {
+		leases[i] = proto.CloneOf(leases[i])
+		leases[i].App = appOf(ctx)
 	}
 	return leases, err
 }

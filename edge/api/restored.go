@@ -33,3 +33,9 @@ func (r Repeater) Revoke(ctx context.Context, app, user string, what *link.Revok
 	a, ctx := r.open(ctx, app)
 	return a.applyUserCommand(ctx, &link.Act{User: user, What: &link.Act_Revoke{Revoke: what}})
 }
+
+// EraseApp erases an app, as POST /v1/apps/{name}/erase does, and waits until its rows are gone.
+func (r Repeater) EraseApp(ctx context.Context, app string) error {
+	a, ctx := r.open(ctx, app)
+	return a.startAppErasure(ctx, func(s AppStatus) bool { return s.ErasedAt != 0 && s.ShardsLeft == 0 })
+}

@@ -16,6 +16,8 @@ func checkBotClaim(_ Caller, m *wire.BotClaim) *Fault {
 		return Bad("bot.claim.wait_ms: must be at most %d", wire.MaxBotWaitMs)
 	case m.LeaseMs != 0 && (m.LeaseMs < wire.MinBotLeaseMs || m.LeaseMs > wire.MaxBotLeaseMs):
 		return Bad("bot.claim.lease_ms: must be between %d and %d", wire.MinBotLeaseMs, wire.MaxBotLeaseMs)
+	case m.Room != "" && m.AllApps:
+		return Bad("bot.claim.all_apps: cannot be used with room")
 	case m.Room != "":
 		return cmp.Or(User(m.Bot).In("bot.claim.bot"), checkPersistentID(m.Room).In("bot.claim.room"))
 	}

@@ -35,6 +35,8 @@ type Record struct {
 	// Erased is the erasure.Hash of an erased user, so the ID itself cannot be recovered with any key.
 	Erased   []byte `json:"erased,omitempty"`
 	Messages bool   `json:"messages,omitempty"`
+	// App is set if a whole app was erased. A restore needs its name, to close it even if the backup does not know it.
+	App string `json:"app,omitempty"`
 
 	// Sealed is any other entry, encrypted with the key of the series. A revocation needs the ID, because it also
 	// applies to a user whom the backup does not know.
@@ -42,7 +44,7 @@ type Record struct {
 }
 
 func (s Series) record(e *ledger.Entry) Record {
-	r := Record{At: e.At, Shard: e.Shard, Erased: e.Erased, Messages: e.Messages}
+	r := Record{At: e.At, Shard: e.Shard, Erased: e.Erased, Messages: e.Messages, App: e.ErasedApp}
 	if e.Erased == nil {
 		encoded, _ := proto.Marshal(e) // it was decoded from a row
 		r.Sealed = s.seal(encoded, ledgerPurpose)
@@ -51,7 +53,7 @@ func (s Series) record(e *ledger.Entry) Record {
 }
 
 func (s Series) entry(r Record) (*ledger.Entry, error) {
-	e := &ledger.Entry{At: r.At, Shard: r.Shard, Erased: r.Erased, Messages: r.Messages}
+	e := &ledger.Entry{At: r.At, Shard: r.Shard, Erased: r.Erased, Messages: r.Messages, ErasedApp: r.App}
 	if r.Erased != nil {
 		return e, nil
 	}

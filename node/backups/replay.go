@@ -81,6 +81,8 @@ type Rows interface {
 
 // Replay is what a restored cluster must do before it serves anyone.
 type Replay struct {
+	// Apps holds the erased apps. Repeating the erasure of one is harmless, because its name is never used again.
+	Apps []string
 	// ByUser holds the erasures and revocations that the backup lacks, oldest first. App and User are set in all.
 	ByUser map[core.Key][]*ledger.Entry
 	// Unknown holds the erasures of users whom the backup does not name, by shard. Only their records are missing.
@@ -106,11 +108,14 @@ func PlanReplay(encoded []byte, rows Rows, now time.Time) (*Replay, error) {
 	pending.Records = slices.DeleteFunc(pending.Records, func(r Record) bool { return r.SkippedBy(skipped) })
 	series, erased := NewSeries(stored.Key), map[erasure.Hash]*core.Key{}
 	var missing []*ledger.Entry
+	var apps []string
 	for _, r := range pending.Records {
 		e, err := series.entry(r)
 		switch {
 		case err != nil:
 			return nil, err
+		case e.ErasedApp != "":
+			apps = append(apps, e.ErasedApp)
 		case e.Erased != nil && !p.hasErasure(e):
 			missing, erased[erasure.Hash(e.Erased)] = append(missing, e), nil
 		case e.Erased == nil && !p.hasRevocation(e):
@@ -120,6 +125,7 @@ func PlanReplay(encoded []byte, rows Rows, now time.Time) (*Replay, error) {
 	p.findUsers(erased)
 	replay := &Replay{ByUser: map[core.Key][]*ledger.Entry{}, Unknown: map[uint32][]*ledger.Entry{}}
 	replay.Skipped = pending.Skipped
+	replay.Apps = slices.Compact(slices.Sorted(slices.Values(apps)))
 	for _, e := range missing {
 		if e.Erased != nil {
 			user := erased[erasure.Hash(e.Erased)]
@@ -128,6 +134,9 @@ func PlanReplay(encoded []byte, rows Rows, now time.Time) (*Replay, error) {
 				continue
 			}
 			e.App, e.User = user.App, user.ID
+		}
+		if slices.Contains(replay.Apps, e.App) || p.hasErasedApp(e) {
+			continue // a closed app rejects the request
 		}
 		user := core.Key{App: e.App, ID: e.User}
 		replay.ByUser[user] = append(replay.ByUser[user], e)
@@ -158,6 +167,10 @@ func (p *planner) read(shard uint32, owner core.Actor, at core.Row, into proto.M
 	}
 	p.fail(err)
 	return ok
+}
+
+func (p *planner) hasErasedApp(e *ledger.Entry) bool {
+	return p.read(e.Shard, core.Actor{Kind: erasure.Kind}, erasure.AppRow(e.App), &erasure.AppTombstone{})
 }
 
 func (p *planner) hasErasure(e *ledger.Entry) bool {

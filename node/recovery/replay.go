@@ -23,6 +23,7 @@ const (
 // Edge sends requests to the shards, as a backend would.
 type Edge interface {
 	Erase(ctx context.Context, app, user string, messages bool) error
+	EraseApp(ctx context.Context, app string) error
 	Revoke(ctx context.Context, app, user string, what *link.Revoke) error
 	AwaitSettled(ctx context.Context) error
 	FinishErasures(ctx context.Context) error
@@ -113,6 +114,9 @@ func (r *Replayer) applyReplay(ctx context.Context, replay *backups.Replay) erro
 	}
 	all, each := errgroup.WithContext(ctx)
 	all.SetLimit(replayParallel)
+	for _, app := range replay.Apps {
+		all.Go(func() error { return r.replayEntry(each, &ledger.Entry{ErasedApp: app}) })
+	}
 	for _, entries := range replay.ByUser {
 		all.Go(func() (err error) {
 			for i := 0; i < len(entries) && err == nil; i++ {
@@ -138,13 +142,16 @@ func (r *Replayer) applyReplay(ctx context.Context, replay *backups.Replay) erro
 		return r.explainError(err)
 	}
 	r.Recorder.Pause(false)
-	r.Log.Info("applied the erasures and revocations that came after the backup", "users", len(replay.ByUser))
+	r.Log.Info("applied the erasures and revocations that came after the backup", "users", len(replay.ByUser),
+		"apps", len(replay.Apps))
 	return nil
 }
 
 func (r *Replayer) replayEntry(ctx context.Context, e *ledger.Entry) (err error) {
 	for deadline := time.Now().Add(replayPatience); ; {
 		switch {
+		case e.ErasedApp != "":
+			err = r.edge.EraseApp(ctx, e.ErasedApp)
 		case e.Erased != nil:
 			err = r.edge.Erase(ctx, e.App, e.User, e.Messages)
 		case backups.Expired(e, r.Now()):

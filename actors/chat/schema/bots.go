@@ -24,6 +24,13 @@ func (b *Bots) Working() (users []string) {
 	return users
 }
 
+// Unclaimed returns those of Working that hold no lease. b may be nil.
+func (b *Bots) Unclaimed() []string {
+	return slices.DeleteFunc(b.Working(), func(user string) bool {
+		return slices.ContainsFunc(b.List, func(bot *Bot) bool { return bot.User == user && bot.Until != 0 })
+	})
+}
+
 // AnswersTo returns the offsets of the questions that the body of an answer names. The SDKs' worker loops set them.
 func AnswersTo(body string) []uint64 {
 	var fields struct {

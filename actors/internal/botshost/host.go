@@ -48,6 +48,7 @@ func Register(s *shard.Shard, cfg *Config, rooms *roomhost.Host) {
 	})
 	s.On.Start.Add(h.start)
 	s.On.Stop.Add(h.queues.clear)
+	s.On.AppClosed.Add(func(app string, _ time.Time) { h.queues.removeApp(app) })
 	s.On.Query.Add(h.answerQuery)
 	s.On.Announced.Add(func(e core.Edge, _ *link.Announce, _ time.Time) {
 		for _, bot := range h.queues.bots() {
@@ -82,6 +83,9 @@ func (h *host) loadQueues() {
 	}
 	var all []work
 	for _, k := range h.shard.Storage.ScanIndex(row.AllBotWork(), row.ParseBotWork) {
+		if h.shard.AppClosed(k.App) {
+			continue
+		}
 		for _, bot := range h.rooms.Peek(k).Head().Bots.GetList() {
 			if bot.ReadyAt != 0 {
 				all = append(all, work{k, bots.Work{Bot: bot.User, Asker: bot.NextAsker}, bot.ReadyAt})
@@ -126,7 +130,7 @@ func (h *host) addEvents(step *roomhost.Step, p *shard.Proposal, now time.Time) 
 
 func (h *host) publish(c *roomhost.Change) {
 	e, stats := c.Bots, h.cfg.Stats
-	if e == nil {
+	if e == nil || h.shard.AppClosed(c.Room.App) {
 		return
 	}
 	h.queues.keepOnly(c.Room, e.Ready)

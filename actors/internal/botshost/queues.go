@@ -84,6 +84,14 @@ func (q *queues) keepOnly(room core.Key, ready []bots.Work) {
 	}
 }
 
+func (q *queues) removeApp(app string) {
+	for room := range q.byRoom {
+		if room.App == app {
+			q.keepOnly(room, nil)
+		}
+	}
+}
+
 func (q *queues) remove(app string, p place) {
 	q.size.Add(-1)
 	key := askerKey{app, p.work}

@@ -71,14 +71,20 @@ func (s *sweeper) planPreviews(now time.Time) {
 	}
 }
 
+// isExpiring reports whether the deletion of an event may be in flight, so that a write would bring it back.
+func (h *Host) isExpiring(r inventory.Row, e *row.Event, now time.Time) bool {
+	overdue := now.Sub(core.FromMillis(e.At)) - h.shard.Config.EventsKept
+	return r.Kind == inventory.Event && overdue >= 0 && overdue < time.Minute
+}
+
 // redactEvent rewrites an event or a dead letter.
 func (h *Host) redactEvent(p *shard.Proposal, r inventory.Row, now time.Time) {
 	e, err := row.DecodeEvent(r.Value)
 	h.shard.Must(err)
 	age, pass := now.Sub(core.FromMillis(e.At)), h.sweeper.pass
 	purging := pass.purges > h.sweeper.purged
-	if r.Kind == inventory.Event && age >= h.shard.Config.EventsKept && age < h.shard.Config.EventsKept+time.Minute {
-		return // its deletion may be in flight, and a write would bring it back
+	if h.isExpiring(r, e, now) {
+		return
 	}
 	red := redaction{Event: e, tombstones: &h.Tombstones, settled: purging || age >= settleFor}
 	if strings.HasPrefix(e.Type, "room.") || json.Unmarshal([]byte(e.Json), &red.data) != nil {

@@ -14,6 +14,8 @@
 //	sweep.go    the passes and their pace
 //	rows.go     the handlers for dedupe rows and timers
 //	events.go   the handler for events and dead letters
+//	apps.go     erasing a whole app
+//	appsweep.go deleting its rows
 //	settle.go   finishing at once, for a purge
 package erasurehost
 
@@ -39,6 +41,8 @@ type Hooks struct {
 	GuestExpired shard.Hook[func(p *shard.Proposal, user core.Key, now time.Time)]
 	// Recorded adds to the proposal that records an erasure by the backend in the user's own shard. at is in Unix ms.
 	Recorded shard.Hook[func(p *shard.Proposal, user core.Key, at int64, messages bool)]
+	// AppRecorded adds to the proposal that starts the erasure of an app. at is in Unix ms.
+	AppRecorded shard.Hook[func(p *shard.Proposal, app string, at int64)]
 	// Retracting reports whether actors have yet to tell others of messages that were just deleted.
 	Retracting shard.Hook[func() bool]
 	// Flush proposes the writes that a feature holds back by itself, out of the reach of Storage.Flush.
@@ -66,6 +70,9 @@ type Host struct {
 	handlers map[*inventory.Kind]Handler
 	sweeper  sweeper
 	requests map[uint64]*settleRequest
+
+	appHandlers map[inventory.Place]AppHandler
+	apps        appSweeper
 }
 
 // tombstones owns the rows of a shard's tombstones.
@@ -80,6 +87,7 @@ func New(s *shard.Shard, cfg *Config) *Host {
 	h.Handle(inventory.Expiry, h.deleteTimer)
 	spec := shard.DurableSpec{Kind: receivers, Urgent: true, Prepare: h.runJob, Propose: h.receiveGuests}
 	shard.RegisterDurable(s, spec)
+	h.registerApps()
 	s.On.Start.Add(h.start)
 	s.On.Query.Add(h.answerQuery)
 	s.On.Minute.Add(h.announceGuests)

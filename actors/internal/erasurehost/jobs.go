@@ -48,7 +48,14 @@ type retryLater struct{}
 // can repeat the part, but not lose it.
 func (h *Host) runJob(step *shard.DurableStep, now time.Time) {
 	m, _ := step.In.Message.(*erasure.Message)
-	if m.GetJob() != nil && !h.On.RunJob(m.Job, now) {
+	done := true
+	switch job := m.GetJob(); {
+	case job.GetWholeApp():
+		done = h.closeApp(job.App, now)
+	case job != nil && !h.shard.AppClosed(job.App):
+		done = h.On.RunJob(job, now)
+	}
+	if !done {
 		step.In.Env = retryLater{}
 	}
 }

@@ -48,6 +48,9 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 
 // settle advances a request and reports whether it is done.
 func (h *Host) settle(r *settleRequest, sweep bool, now time.Time) bool {
+	if len(h.apps.sweeps) > 0 {
+		return false
+	}
 	if !r.started {
 		retracting := slices.ContainsFunc(h.On.Retracting, func(f func() bool) bool { return f() })
 		if retracting && !sweep && now.Sub(r.began) < retractFor || !h.announceGuestsUntil(now, now) {

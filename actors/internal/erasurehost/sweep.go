@@ -118,17 +118,10 @@ func (s *sweeper) Fire(now time.Time) {
 }
 
 // sweptSpans returns the ranges that a pass searches. Without tombstones, it only removes previews from events.
-func sweptSpans(tombstones bool) (spans []row.Range) {
-	for _, kind := range inventory.Kinds {
-		if kind.Erasure&inventory.Swept == 0 || !tombstones && !isEvent(kind) {
-			continue
-		}
-		span := kind.Place.Span()
-		if !slices.ContainsFunc(spans, func(other row.Range) bool { return bytes.Equal(other.From, span.From) }) {
-			spans = append(spans, span)
-		}
-	}
-	return spans
+func sweptSpans(tombstones bool) []row.Range {
+	return inventory.Spans(func(kind *inventory.Kind) bool {
+		return kind.Erasure&inventory.Swept != 0 && (tombstones || isEvent(kind))
+	})
 }
 
 // search advances a pass by one step, and returns the rows that need their handler.

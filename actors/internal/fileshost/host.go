@@ -38,7 +38,7 @@ type Host struct {
 func Register(s *shard.Shard, cfg *Config, rooms *roomhost.Host, erasures *erasurehost.Host) *Host {
 	h := &Host{cfg: cfg, shard: s, rooms: rooms, erasures: erasures}
 	h.uploads = legacy.RegisterUploads(s, shard.DurableSpec{
-		Kind: files.Uploads, Owner: wire.CommandSpec_FILES, Prepare: h.prepare, Finish: h.finish,
+		Kind: files.Uploads, Owner: wire.CommandSpec_FILES, Prepare: h.prepare, Finish: h.finish, OutlivesApp: true,
 	})
 	shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: files.Accounts, Prepare: func(step *shard.DurableStep, _ time.Time) { step.In.Env = &cfg.Quotas },
@@ -46,6 +46,7 @@ func Register(s *shard.Shard, cfg *Config, rooms *roomhost.Host, erasures *erasu
 	rooms.Attach(roomhost.Feature{Prepare: h.showUploads, Index: h.takeUploads})
 	s.On.Query.Add(h.answerQuery)
 	erasures.Handle(inventory.Upload, h.sweepUpload)
+	h.handleErasedApps()
 	erasures.On.Retracting.Add(func() bool { return h.uploads.AnyActive(files.IsDeleting) })
 	return h
 }

@@ -1,4 +1,4 @@
-// Package ledgerhost adds a ledger entry to each proposal that erases a user or revokes their tokens.
+// Package ledgerhost adds a ledger entry to each proposal that erases a user or an app, or revokes tokens.
 package ledgerhost
 
 import (
@@ -33,6 +33,12 @@ func Register(s *shard.Shard, node func() *shard.Node, l Ledger, users *presence
 	s.On.Serving.Add(func() { l.Notify(s.ID) })
 	users.On.Record.Add(h.addRevocation)
 	users.Erasures().On.Recorded.Add(h.addErasure)
+	users.Erasures().On.AppRecorded.Add(h.addAppErasure)
+}
+
+func (h *host) addAppErasure(p *shard.Proposal, app string, at int64) {
+	hash := erasure.HashOf(core.Key{App: app})
+	h.add(p, &ledger.Entry{At: at, Erased: hash[:], ErasedApp: app})
 }
 
 func (h *host) addErasure(p *shard.Proposal, user core.Key, at int64, messages bool) {

@@ -3,6 +3,7 @@ package matchhost
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -91,6 +92,8 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	s.On.Second.Add(h.checkAttendees)
 	users.On.Stepped.Add(h.checkAttendee)
 	s.On.Start.Add(h.findQueues)
+	s.On.Start.Add(func(shard.Start, time.Time) { h.forgetClosedApps() })
+	s.On.AppClosed.Add(func(string, time.Time) { h.forgetClosedApps() })
 	s.On.Second.Add(h.wakeQueues)
 	s.On.Second.Add(h.sampleQueues)
 	s.On.Stop.Add(func() { cfg.Stats.queues[s.ID].Store(nil) })
@@ -99,6 +102,12 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	users.On.BlockHops.Add(h.blockHops)
 	users.On.Attached.Add(h.forwardAttributes)
 	users.On.Erased.Add(h.eraseSeats)
+}
+
+// forgetClosedApps drops the work that waits for actors which will never be loaded again.
+func (h *host) forgetClosedApps() {
+	maps.DeleteFunc(h.attendees, func(k core.Key, _ *attendee) bool { return h.shard.AppClosed(k.App) })
+	h.unloaded = slices.DeleteFunc(h.unloaded, func(k core.Key) bool { return h.shard.AppClosed(k.App) })
 }
 
 // DiskNeed classifies a command for a queue.

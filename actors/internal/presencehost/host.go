@@ -116,6 +116,7 @@ func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
 	s.On.AwaitClients.Add(h.awaitClients)
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
+	s.On.AppClosed.Add(h.endAppSessions)
 	s.On.Storm.Add(h.interruptDropped)
 	s.On.Second.Add(h.reportSessions)
 	s.On.Second.Add(h.tickRoomChanges)

@@ -93,7 +93,9 @@ func (h *Host) applyAnnouncement(e core.Edge, a *link.Announce, now time.Time) {
 		in.Only = core.Key{App: a.App, ID: a.User}
 	}
 	for _, session := range a.Sessions {
-		if k := (core.Key{App: session.GetApp(), ID: session.GetUser()}); h.shard.Holds(k, link.KindUser) {
+		if k := (core.Key{App: session.GetApp(), ID: session.GetUser()}); h.shard.AppClosed(k.App) {
+			h.closeAnnounced(e, session)
+		} else if h.shard.Holds(k, link.KindUser) {
 			attach := decodeAttach(e, session)
 			attach.NoRoom = h.storage.LowOnSpace()
 			in.Sessions = append(in.Sessions, presence.UserAttach{Key: k, Attach: attach})

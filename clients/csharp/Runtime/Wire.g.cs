@@ -1926,6 +1926,8 @@ namespace Muster {
 		public List<string> Working = new List<string>();
 		/// <summary>The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes.</summary>
 		public List<ulong> Questions = new List<ulong>();
+		/// <summary>Those of `working` for which no worker is answering now. A `stale` push reports changes.</summary>
+		public List<string> Unclaimed = new List<string>();
 
 		public static RoomState FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomState {
 			Room = Codec.String(json["room"]),
@@ -1949,6 +1951,7 @@ namespace Muster {
 			Existed = Codec.Bool(json["existed"]),
 			Working = Codec.List(json["working"], v => Codec.String(v)),
 			Questions = Codec.List(json["questions"], v => Codec.Uint64(v)),
+			Unclaimed = Codec.List(json["unclaimed"], v => Codec.String(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1973,6 +1976,7 @@ namespace Muster {
 			Codec.Put(json, "existed", Existed);
 			Codec.Put(json, "working", Working);
 			Codec.Put(json, "questions", Questions);
+			Codec.Put(json, "unclaimed", Unclaimed);
 			return json;
 		}
 	}
@@ -6274,6 +6278,8 @@ namespace Muster {
 		public bool PerQuestion;
 		/// <summary>How many earlier messages each lease has in its `context`. At most 100. By default there is no context.</summary>
 		public uint Context;
+		/// <summary>Lease work in all apps, which take turns. It needs an API key that is not bound to an app, and a bot that is declared for all apps.</summary>
+		public bool AllApps;
 
 		internal override string Method => "bot.claim";
 		internal override Repeat Repeat => Repeat.Never;
@@ -6287,6 +6293,7 @@ namespace Muster {
 			ClientId = Codec.String(json["client_id"]),
 			PerQuestion = Codec.Bool(json["per_question"]),
 			Context = Codec.Uint32(json["context"]),
+			AllApps = Codec.Bool(json["all_apps"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -6298,6 +6305,7 @@ namespace Muster {
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "per_question", PerQuestion);
 			Codec.Put(json, "context", Context);
+			Codec.Put(json, "all_apps", AllApps);
 			return json;
 		}
 	}
@@ -6345,6 +6353,8 @@ namespace Muster {
 		public List<RoomMessage> Context = new List<RoomMessage>();
 		/// <summary>True if the cluster supports `checkpoint` in `append`.</summary>
 		public bool Checkpoints;
+		/// <summary>With `all_apps`: the room's app. Make every request for this lease in that app.</summary>
+		public string App = "";
 
 		public static BotLease FromJson(JsonValue json) => !Codec.Has(json) ? null : new BotLease {
 			Room = Codec.String(json["room"]),
@@ -6360,6 +6370,7 @@ namespace Muster {
 			WakeAt = Codec.Uint64(json["wake_at"]),
 			Context = Codec.List(json["context"], v => Muster.RoomMessage.FromJson(v)),
 			Checkpoints = Codec.Bool(json["checkpoints"]),
+			App = Codec.String(json["app"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -6376,6 +6387,7 @@ namespace Muster {
 			Codec.Put(json, "wake_at", WakeAt);
 			Codec.Put(json, "context", Context);
 			Codec.Put(json, "checkpoints", Checkpoints);
+			Codec.Put(json, "app", App);
 			return json;
 		}
 	}

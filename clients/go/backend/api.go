@@ -51,6 +51,34 @@ func (c *Client) Actions(ctx context.Context, r ActionsRequest) (ActionPage, err
 	})
 }
 
+// ListApps calls GET /v1/apps. List apps. Returns the apps that have data, except those that are being erased.
+func (c *Client) ListApps(ctx context.Context, r ListAppsRequest) (AppsReply, error) {
+	return ask[AppsReply](ctx, c, call{
+		method: "GET", path: "/v1/apps",
+		query: map[string]any{"cursor": r.Cursor, "limit": r.Limit},
+	})
+}
+
+// AppStatus calls GET /v1/apps/{name}. Get an app's size, and the progress of its erasure.
+func (c *Client) AppStatus(ctx context.Context, name string) (AppStatus, error) {
+	return ask[AppStatus](ctx, c, call{
+		method: "GET", path: "/v1/apps/{name}",
+		args: []any{name},
+	})
+}
+
+// EraseApp calls POST /v1/apps/{name}/erase. Erase an app with all of its data. Responds once the app is
+// closed: its clients are disconnected, and its tokens and requests are rejected for good. The deletion then
+// finishes by itself. The API key's scope must name erase-apps, because * allows only a dry run. The operation
+// is idempotent.
+func (c *Client) EraseApp(ctx context.Context, name string, r EraseAppRequest) (AppStatus, error) {
+	return ask[AppStatus](ctx, c, call{
+		method: "POST", path: "/v1/apps/{name}/erase",
+		args: []any{name},
+		body: &r,
+	})
+}
+
 // Backup calls GET /v1/backup. Download a backup. Returns all shards of the cluster, each as a point-in-time
 // snapshot, and the node's local attachments unless you add ?no_files=true. Restore it with muster restore. If
 // the backup fails partway, the server aborts the connection.
@@ -960,6 +988,15 @@ func (c *Client) Usage(ctx context.Context, r UsageRequest) (DiskUsage, error) {
 	})
 }
 
+// ListUsers calls GET /v1/users. List an app's users. Returns everyone who has connected, or has a profile, a
+// conversation or other data of their own.
+func (c *Client) ListUsers(ctx context.Context, r ListUsersRequest) (UsersReply, error) {
+	return ask[UsersReply](ctx, c, call{
+		method: "GET", path: "/v1/users",
+		query: map[string]any{"cursor": r.Cursor, "limit": r.Limit},
+	})
+}
+
 // EraseUser calls DELETE /v1/users/{id}. Erase a user's data. Ends the user's sessions, deletes their outbox,
 // devices, relationships, privacy rules and claims, and removes them from other users' contacts. Token
 // revocations are kept, so that revoked tokens cannot bring the user back. Their messages in persistent rooms
@@ -1475,6 +1512,8 @@ type AddMembersReply struct {
 	Self json.RawMessage `json:"self,omitzero"`
 	// The room's settings.
 	Settings *RoomSettings `json:"settings,omitzero"`
+	// Those of `working` for which no worker is answering now. A `stale` push reports changes.
+	Unclaimed []string `json:"unclaimed,omitzero"`
 	// The offset of the log entry that created the room or last changed its settings or document. Pass it as
 	// `if_ver` to `room.set`.
 	Ver int64 `json:"ver,omitzero"`
@@ -1494,6 +1533,24 @@ type AddMembersRequest struct {
 	Role string `json:"role,omitzero"`
 	// The users to add or update. At most 1,000.
 	Users []string `json:"users"`
+}
+
+type AppStatus struct {
+	// The app's name.
+	App string `json:"app"`
+	// When the erasure began, in Unix milliseconds.
+	ErasedAt int64 `json:"erased_at,omitzero"`
+	// The number of attachments that it has left, including unsent ones.
+	Files int64 `json:"files"`
+	// The number of messages in those rooms.
+	Messages int64 `json:"messages"`
+	// The number of persistent rooms that it has left.
+	Rooms int64 `json:"rooms"`
+	// While it is being erased, how many of the 64 shards are still deleting its rows.
+	ShardsLeft int64 `json:"shards_left"`
+	// erasing: the app is closed, and its data is being deleted. erased: its data and files are gone. Any other
+	// name is active, even if it has no data. One of active, erasing, erased.
+	State string `json:"state"`
 }
 
 type AppUsage struct {
@@ -1553,6 +1610,13 @@ type AppendRequest struct {
 	Writer string `json:"writer,omitzero"`
 }
 
+type AppsReply struct {
+	// The names of the apps, shortest first.
+	Apps []string `json:"apps"`
+	// The cursor for the next page. Absent on the last page. Other pages can be short or empty.
+	Cursor string `json:"cursor,omitzero"`
+}
+
 // Attachment describes a file of a message.
 type Attachment struct {
 	// The file's ID.
@@ -1600,6 +1664,8 @@ type BotClaimReply struct {
 
 // BotLease is the exclusive right to answer some messages of a room as a bot.
 type BotLease struct {
+	// With `all_apps`: the room's app. Make every request for this lease in that app.
+	App string `json:"app,omitzero"`
 	// The number of this attempt, from 1 to 5.
 	Attempt int64 `json:"attempt"`
 	// The bot's user ID. Pass it as the query parameter `user` with each write.
@@ -1679,6 +1745,9 @@ type CheckFileStoreRequest struct {
 
 // ClaimBotWorkRequest holds the parameters of ClaimBotWork.
 type ClaimBotWorkRequest struct {
+	// Lease work in all apps, which take turns. It needs an API key that is not bound to an app, and a bot that is
+	// declared for all apps.
+	AllApps bool `json:"all_apps,omitzero"`
 	// An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases
 	// expire.
 	ClientID string `json:"client_id,omitzero"`
@@ -2234,6 +2303,14 @@ type EndBotLeaseRequest struct {
 	// attempt waits until then. Otherwise the bot gets a lease at that time even if there is no message. It
 	// replaces an earlier time.
 	WakeAt int64 `json:"wake_at,omitzero"`
+}
+
+// EraseAppRequest holds the parameters of EraseApp.
+type EraseAppRequest struct {
+	// The app's name again.
+	Confirm string `json:"confirm"`
+	// If true, only check the request and return what it would erase.
+	DryRun bool `json:"dry_run,omitzero"`
 }
 
 // EraseUserRequest holds the parameters of EraseUser.
@@ -2808,6 +2885,14 @@ type KeyReply struct {
 	Scope string `json:"scope,omitzero"`
 }
 
+// ListAppsRequest holds the parameters of ListApps.
+type ListAppsRequest struct {
+	// Pagination cursor: the cursor value of the previous page.
+	Cursor string `json:"-"`
+	// The maximum number of IDs to return.
+	Limit int64 `json:"-"`
+}
+
 // ListLobbiesRequest holds the parameters of ListLobbies.
 type ListLobbiesRequest struct {
 	// The pagination cursor: the `next` value of the previous page.
@@ -2857,6 +2942,14 @@ type ListRoomsRequest struct {
 	// The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next.
 	After string `json:"-"`
 	// The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
+	Limit int64 `json:"-"`
+}
+
+// ListUsersRequest holds the parameters of ListUsers.
+type ListUsersRequest struct {
+	// Pagination cursor: the cursor value of the previous page.
+	Cursor string `json:"-"`
+	// The maximum number of IDs to return.
 	Limit int64 `json:"-"`
 }
 
@@ -4056,6 +4149,8 @@ type RemoveMembersReply struct {
 	Self json.RawMessage `json:"self,omitzero"`
 	// The room's settings.
 	Settings *RoomSettings `json:"settings,omitzero"`
+	// Those of `working` for which no worker is answering now. A `stale` push reports changes.
+	Unclaimed []string `json:"unclaimed,omitzero"`
 	// The offset of the log entry that created the room or last changed its settings or document. Pass it as
 	// `if_ver` to `room.set`.
 	Ver int64 `json:"ver,omitzero"`
@@ -4535,6 +4630,8 @@ type RoomState struct {
 	Self json.RawMessage `json:"self,omitzero"`
 	// The room's settings.
 	Settings *RoomSettings `json:"settings,omitzero"`
+	// Those of `working` for which no worker is answering now. A `stale` push reports changes.
+	Unclaimed []string `json:"unclaimed,omitzero"`
 	// The offset of the log entry that created the room or last changed its settings or document. Pass it as
 	// `if_ver` to `room.set`.
 	Ver int64 `json:"ver,omitzero"`
@@ -5435,6 +5532,13 @@ type UserTurnsRequest struct {
 	All bool `json:"-"`
 	// If true, also list the user's finished games that are kept: see the setting result_ms.
 	Finished bool `json:"-"`
+}
+
+type UsersReply struct {
+	// The cursor for the next page. Absent on the last page. Other pages can be short or empty.
+	Cursor string `json:"cursor,omitzero"`
+	// The user IDs, shortest first.
+	Users []string `json:"users"`
 }
 
 // Vacancy is a match's lobby that is waiting for backfill.

@@ -29,6 +29,7 @@ type BotOptions struct {
 	OnError     func(error)   // receives the errors that the worker survives, concurrently; by default they are logged
 
 	PerQuestion bool // gives each question a lease of its own, so a room's threads and users are answered side by side
+	AllApps     bool // serves all apps, which take turns; each lease names its App
 	Context     int  // the number of earlier messages in each lease's Context, up to 100
 }
 
@@ -100,7 +101,7 @@ func (w *worker) claimLeases(ctx, handlers context.Context) error {
 		reply, err := w.client.withoutUserRights().ClaimBotWork(ctx, w.bot, ClaimBotWorkRequest{
 			Limit:  int64(min(cap(w.busy)-len(w.busy), maxClaim)),
 			WaitMs: new(claimWait.Milliseconds()), LeaseMs: w.Lease.Milliseconds(),
-			PerQuestion: w.PerQuestion, Context: int64(w.Context),
+			PerQuestion: w.PerQuestion, Context: int64(w.Context), AllApps: w.AllApps,
 		})
 		for _, lease := range reply.Leases {
 			w.busy <- struct{}{}
@@ -124,7 +125,7 @@ func (w *worker) claimLeases(ctx, handlers context.Context) error {
 
 // answerLease runs the handler for a lease, renews the lease meanwhile, and ends it. It returns after the handler.
 func (w *worker) answerLease(handlers context.Context, lease BotLease) {
-	client, wait := w.leaseClient()
+	client, wait := w.leaseClient(lease.App)
 	leases := client.withoutUserRights() // only messages can have a user's rights
 	report := func(err error) { w.OnError(fmt.Errorf("room %s, attempt %d: %w", lease.Room, lease.Attempt, err)) }
 	ctx, abort := context.WithCancelCause(handlers)
@@ -166,8 +167,9 @@ func (w *worker) answerLease(handlers context.Context, lease BotLease) {
 
 // leaseClient returns the client for a lease's requests, and how long a renewal waits. It retries for at least the
 // length of the lease, and abandons a frozen node early enough to renew the lease at another.
-func (w *worker) leaseClient() (c *Client, wait time.Duration) {
+func (w *worker) leaseClient(app string) (c *Client, wait time.Duration) {
 	c, wait = w.client.As(w.bot), min(w.Lease/3, claimWait)
+	c.opts.App = cmp.Or(app, c.opts.App)
 	c.opts.NoRetry, c.opts.Timeout = false, max(c.opts.Timeout, w.Lease)
 	c.tryTimeout = min(wait+max(w.Lease/6, time.Second), tryTimeout)
 	return c, wait

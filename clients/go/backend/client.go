@@ -71,6 +71,17 @@ func New(o Options) (*Client, error) {
 	return c, nil
 }
 
+// InApp returns a client that acts in another app, and shares the connections of c. If app is empty, all calls fail,
+// so that a bug cannot act in the default app.
+func (c *Client) InApp(app string) *Client {
+	in := *c
+	in.opts.App = cmp.Or(app, invalidApp)
+	return &in
+}
+
+// invalidApp is a name that the server rejects.
+const invalidApp = "?"
+
 // As returns a client that acts on behalf of a user in rooms, lobbies and pools. Its other calls fail. If user is
 // empty, all calls fail, so that a bug cannot act with your backend's permissions.
 func (c *Client) As(user string) *Client {

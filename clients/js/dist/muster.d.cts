@@ -754,6 +754,8 @@ interface RoomState {
   working?: string[];
   /** The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes. */
   questions?: number[];
+  /** Those of `working` for which no worker is answering now. A `stale` push reports changes. */
+  unclaimed?: string[];
 }
 /** RoomDocument is custom data stored with a room. Each part is a JSON object with its own readers. */
 interface RoomDocument {
@@ -2528,6 +2530,8 @@ interface BotClaim {
   per_question?: boolean;
   /** How many earlier messages each lease has in its `context`. At most 100. By default there is no context. */
   context?: number;
+  /** Lease work in all apps, which take turns. It needs an API key that is not bound to an app, and a bot that is declared for all apps. */
+  all_apps?: boolean;
 }
 /** BotClaimReply is the reply to `bot.claim`. */
 interface BotClaimReply {
@@ -2562,6 +2566,8 @@ interface BotLease {
   context?: RoomMessage[];
   /** True if the cluster supports `checkpoint` in `append`. */
   checkpoints?: boolean;
+  /** With `all_apps`: the room's app. Make every request for this lease in that app. */
+  app?: string;
 }
 /** BotRenew extends a lease by its `lease_ms`, and then waits. It fails with `EXPIRED` as soon as the lease ends. As for every request with the `term` of such a lease, the error's `data.reason` is `done`, `returned`, `stopped`, `expired`, `denied` (the bot can no longer send to the room) or `replaced` (there has been a later lease). */
 interface BotRenew {

@@ -305,6 +305,7 @@ const strings = {
 	}),
 	renamed: (title) => `أصبح اسم المجموعة «${title}»`,
 	answering: (names, count) => count === 1 ? `${names} يجيب` : count === 2 ? `${names} يجيبان` : `${names} يجيبون`,
+	waitingForBot: (names) => `في انتظار ${names}`,
 	stop: "إيقاف",
 	answerStopped: "تم الإيقاف",
 	answerIncomplete: "هذه الإجابة غير مكتملة",

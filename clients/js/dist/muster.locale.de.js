@@ -284,6 +284,7 @@ const strings = {
 	}),
 	renamed: (title) => `Die Gruppe heißt jetzt „${title}“`,
 	answering: (names, count) => count === 1 ? `${names} antwortet` : `${names} antworten`,
+	waitingForBot: (names) => `Warten auf ${names}`,
 	stop: "Stoppen",
 	answerStopped: "Gestoppt",
 	answerIncomplete: "Diese Antwort ist unvollständig",

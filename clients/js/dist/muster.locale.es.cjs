@@ -285,6 +285,7 @@ const strings = {
 	}),
 	renamed: (title) => `El grupo ahora se llama «${title}»`,
 	answering: (names, count) => count === 1 ? `${names} está respondiendo` : `${names} están respondiendo`,
+	waitingForBot: (names) => `Esperando a ${names}`,
 	stop: "Detener",
 	answerStopped: "Detenida",
 	answerIncomplete: "Esta respuesta está incompleta",

@@ -288,6 +288,7 @@ const strings = {
 	}),
 	renamed: (title) => `Le groupe s’appelle désormais « ${title} »`,
 	answering: (names, count) => count === 1 ? `${names} répond` : `${names} répondent`,
+	waitingForBot: (names) => `En attente de ${names}`,
 	stop: "Arrêter",
 	answerStopped: "Arrêtée",
 	answerIncomplete: "Cette réponse est incomplète",

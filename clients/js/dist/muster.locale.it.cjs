@@ -288,6 +288,7 @@ const strings = {
 	}),
 	renamed: (title) => `Il gruppo ora si chiama «${title}»`,
 	answering: (names, count) => count === 1 ? `${names} sta rispondendo` : `${names} stanno rispondendo`,
+	waitingForBot: (names) => `In attesa di ${names}`,
 	stop: "Interrompi",
 	answerStopped: "Interrotta",
 	answerIncomplete: "Questa risposta è incompleta",

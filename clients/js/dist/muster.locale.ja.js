@@ -263,6 +263,7 @@ const strings = {
 	others: plural({ other: "他#人" }),
 	renamed: (title) => `グループ名が「${title}」に変更されました`,
 	answering: (names) => `${names}が回答中`,
+	waitingForBot: (names) => `${names}を待っています`,
 	stop: "停止",
 	answerStopped: "停止しました",
 	answerIncomplete: "この回答は未完了です",

@@ -264,6 +264,7 @@ const strings = {
 	others: plural({ other: "그 외 #명" }),
 	renamed: (title) => `그룹 이름이 변경되었습니다: “${title}”`,
 	answering: (names) => `${names} 님이 답변 중`,
+	waitingForBot: (names) => `${names} 님을 기다리는 중`,
 	stop: "중지",
 	answerStopped: "중지됨",
 	answerIncomplete: "완료되지 않은 답변입니다",

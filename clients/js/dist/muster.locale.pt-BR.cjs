@@ -288,6 +288,7 @@ const strings = {
 	}),
 	renamed: (title) => `O grupo agora se chama “${title}”`,
 	answering: (names, count) => count === 1 ? `${names} está respondendo` : `${names} estão respondendo`,
+	waitingForBot: (names) => `Aguardando ${names}`,
 	stop: "Parar",
 	answerStopped: "Interrompida",
 	answerIncomplete: "Esta resposta está incompleta",

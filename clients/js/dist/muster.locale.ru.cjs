@@ -292,6 +292,7 @@ const strings = {
 	others: plural({ other: "ещё #" }),
 	renamed: (title) => `Группа теперь называется «${title}»`,
 	answering: (names, count) => count === 1 ? `${names} отвечает` : `${names} отвечают`,
+	waitingForBot: (names) => `Ожидание ответа: ${names}`,
 	stop: "Остановить",
 	answerStopped: "Остановлено",
 	answerIncomplete: "Этот ответ не завершён",

@@ -264,6 +264,7 @@ const strings = {
 	others: plural({ other: "其他 # 人" }),
 	renamed: (title) => `群组已更名为“${title}”`,
 	answering: (names) => `${names}正在回答`,
+	waitingForBot: (names) => `正在等待${names}`,
 	stop: "停止",
 	answerStopped: "已停止",
 	answerIncomplete: "此回答不完整",

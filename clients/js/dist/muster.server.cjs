@@ -123,6 +123,28 @@ var Operations = class {
 			reply: "ActionPage"
 		}, request, options);
 	}
+	listApps(request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/apps",
+			query: ["cursor", "limit"]
+		}, request, options);
+	}
+	appStatus(name, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/apps/{name}",
+			args: [name]
+		}, void 0, options);
+	}
+	eraseApp(name, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/apps/{name}/erase",
+			args: [name],
+			body: true
+		}, request, options);
+	}
 	backup(options) {
 		return this.call({
 			method: "GET",
@@ -974,6 +996,13 @@ var Operations = class {
 			path: "/v1/usage",
 			query: ["only_app", "limit"],
 			reply: "DiskUsage"
+		}, request, options);
+	}
+	listUsers(request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/users",
+			query: ["cursor", "limit"]
 		}, request, options);
 	}
 	eraseUser(user, request, options) {
@@ -2181,6 +2210,10 @@ var Caller = class extends Operations {
 	withUserRights() {
 		return this.#with({ userRights: true });
 	}
+	inApp(app) {
+		if (!app) throw new TypeError("inApp: the app's name must not be empty");
+		return this.#with({}, { app });
+	}
 	withoutUserRights() {
 		return this.#with({ userRights: false });
 	}
@@ -2191,8 +2224,11 @@ var Caller = class extends Operations {
 		other.#tryTimeout = Math.min(tryMs, tryTimeout);
 		return other;
 	}
-	#with(acting) {
-		const other = new this.constructor(this.#options);
+	#with(acting, options) {
+		const other = new this.constructor({
+			...this.#options,
+			...options
+		});
 		other.#current = this.#current;
 		other.#acting = {
 			...this.#acting,
@@ -2525,7 +2561,7 @@ var BotWorker = class {
 		}
 	}
 	async #claimLeases() {
-		const { concurrency, leaseMs, onError, signal, perQuestion, context } = this.#options;
+		const { concurrency, leaseMs, onError, signal, perQuestion, allApps, context } = this.#options;
 		const limit = Math.min(concurrency - this.#running.size, maxClaim);
 		if (limit <= 0) return new Promise((resolve) => {
 			this.#slotFreed = resolve;
@@ -2536,6 +2572,7 @@ var BotWorker = class {
 				wait_ms: claimWaitMs,
 				lease_ms: leaseMs,
 				per_question: perQuestion,
+				all_apps: allApps,
 				context
 			};
 			const { leases = [] } = await this.#api.withoutUserRights().claimBotWork(this.#bot, request, { signal });
@@ -2559,7 +2596,7 @@ var BotWorker = class {
 		const { leaseMs, onError } = this.#options;
 		const { room, term } = lease;
 		const wait_ms = Math.floor(Math.min(leaseMs / 3, claimWaitMs));
-		const api = this.#api.as(this.#bot).withTimeouts(leaseMs, wait_ms + Math.max(leaseMs / 6, 1e3));
+		const api = (lease.app ? this.#api.inApp(lease.app) : this.#api).as(this.#bot).withTimeouts(leaseMs, wait_ms + Math.max(leaseMs / 6, 1e3));
 		const leases = api.withoutUserRights();
 		const [handler, renewing] = [new AbortController(), new AbortController()];
 		const job = {

@@ -475,6 +475,7 @@ const messages = {
 	others: (count) => plural(count, "other"),
 	renamed: (title) => `The group is now called “${title}”`,
 	answering: (names, count) => `${names} ${count === 1 ? "is" : "are"} answering`,
+	waitingForBot: (names) => `Waiting for ${names}`,
 	stop: "Stop",
 	answerStopped: "Stopped",
 	answerIncomplete: "This answer is incomplete",
@@ -5257,12 +5258,27 @@ function useRoomId(place) {
 	const { items } = useStoreOf(__muster_stores_cjs.conversationsStore);
 	return typeof place === "string" ? place : items.find(({ user }) => user === place.user)?.room;
 }
+const claimMs = 5e3;
+function useOverdue(room) {
+	const [overdue, setOverdue] = (0, react.useState)(false);
+	(0, react.useEffect)(() => {
+		const timer = room ? setTimeout(() => setOverdue(true), claimMs) : void 0;
+		return () => {
+			clearTimeout(timer);
+			setOverdue(false);
+		};
+	}, [room]);
+	return overdue;
+}
 const BotStatus = /* @__PURE__ */ replaceable("BotStatus", ({ room }) => {
 	const muster = (0, __muster_react_cjs.useMuster)();
 	const { strings, format, attempt } = useKit();
 	const state = useStoreOf(__muster_stores_cjs.roomStore, room);
 	const can = useStoreOf(__muster_stores_cjs.permissionsStore, room);
-	const names = useNames(state?.working ?? []);
+	const { working = [], unclaimed = [] } = state ?? {};
+	const overdue = useOverdue(unclaimed.length > 0 ? room : void 0);
+	const answering = working.filter((bot) => !(overdue && unclaimed.includes(bot)));
+	const names = useNames(answering.length > 0 ? answering : working);
 	const { questions = [], role, members } = state ?? {};
 	const stopsAll = role === "moderator" || role === "owner" || members === 2;
 	const stop = () => attempt(async () => {
@@ -5274,10 +5290,10 @@ const BotStatus = /* @__PURE__ */ replaceable("BotStatus", ({ room }) => {
 	});
 	return names.length > 0 && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 		className: "mu-working",
-		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("span", {
+		children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)("span", {
 			className: "mu-typing",
 			role: "status",
-			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dots, {}), strings.answering(format.list(names), names.length)]
+			children: answering.length > 0 ? /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(react_jsx_runtime.Fragment, { children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dots, {}), strings.answering(format.list(names), names.length)] }) : strings.waitingForBot(format.list(names))
 		}), can.stopBots && (questions.length > 0 || stopsAll) && /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(Button, {
 			onClick: stop,
 			children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Icon, { name: "stop" }), strings.stop]

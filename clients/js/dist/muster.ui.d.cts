@@ -58,8 +58,8 @@ export declare function Chat({ room: given, onRoomChange, defaultRoom, ...sideba
 /** Returns the ID of a place's room. A direct room has none until its first message. */
 export declare function useRoomId(place: Place): string | undefined;
 /**
- * The bots that are answering in a room, and a button that stops the user's own questions. Without any, it stops all
- * for a moderator, or for the bot's only peer.
+ * The bots that are answering in a room, or else those that lack a worker, and a button that stops the user's own
+ * questions. Without any, it stops all for a moderator, or for the bot's only peer.
  */
 export declare const BotStatus: (props: {
   room: string;
@@ -591,6 +591,7 @@ declare const texts: {
   others: (count: number) => string;
   renamed: (title: string) => string;
   answering: (names: string, count: number) => string;
+  waitingForBot: (names: string) => string;
   stop: string;
   answerStopped: string;
   answerIncomplete: string;

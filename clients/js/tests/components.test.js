@@ -12,7 +12,7 @@ const window = new Window();
 Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVIRONMENT: true });
 globalThis.navigator ??= window.navigator;
 const { createRoot } = await import("react-dom/client"); // needs the window
-const { ChatProvider, Composer, Header, MembersPanel, SupportChat } = await import("../dist/muster.ui.js");
+const { BotStatus, ChatProvider, Composer, Header, MembersPanel, SupportChat } = await import("../dist/muster.ui.js");
 
 const WELCOME = { revision: 1, self: {} };
 const AGENT = { user: "bob", name: "Maria Silva" };
@@ -189,4 +189,17 @@ test("a room's ID shows once it is known that it has no title", async () => {
   const open = (replies) => openPage(h(Header, { room }), { "room.enter": { ...entered.rooms[0], room }, ...replies });
   assert.deepEqual((await open({})).texts("h2"), ["Chat"]);
   assert.deepEqual((await open({ "room.get": { room, role: "member" } })).texts("h2"), ["1001"]);
+});
+
+test("a bot is shown as answering only while it has a worker", async () => {
+  const state = { room: ROOM, role: "member", working: ["helper"], unclaimed: ["helper"] };
+  const profiles = { profiles: [{ user: "helper", name: "Helper" }] };
+  const replies = { "room.get": state, "room.enter": entered.rooms[0], history: new Hall().page({}), profiles };
+  const page = await openPage(h(BotStatus, { room: ROOM }), replies);
+  await page.passMinutes(1);
+  assert.deepEqual(page.texts("[role=status]"), ["Waiting for Helper"]);
+  replies["room.get"] = { ...state, unclaimed: undefined };
+  await page.push({ stale: [{ command: "room.get", room: ROOM }] });
+  await page.passMinutes(1);
+  assert.deepEqual(page.texts("[role=status]"), ["Helper is answering"]);
 });

@@ -95,3 +95,21 @@ for (const story of JSON.parse(readFileSync(new URL("../../testdata/workers.json
     assert.ok(most <= (story.concurrency ?? 16), `${most} handlers ran at once`);
     if (story.ends) assert.equal(ends, story.ends);
   });
+
+test("a worker for all apps answers each lease in its app", async () => {
+  const [shutdown, requests] = [new AbortController(), []];
+  const leases = ["acme", "globex"].map((app) => ({ app, room: `a:${app}`, term: 1, messages: [{ offset: 2 }] }));
+  const reply = (body, ok = true) => ({ ok, text: async () => JSON.stringify(body) });
+  async function fetch(address, { body, headers, signal }) {
+    const path = decodeURIComponent(new URL(address).pathname);
+    if (path.endsWith("claim") && leases.length)
+      return reply({ leases: JSON.parse(body).all_apps && leases.splice(0) });
+    if (path.endsWith("claim") || path.endsWith("renew")) throw (await once(signal, "abort"))[0];
+    if (requests.push(`${headers.get("x-muster-app")} ${path}`) === 2) shutdown.abort();
+    return reply({});
+  }
+  const api = new Backend({ urls: ["http://a"], key: "k", fetch });
+  await api.runBot("helper", () => {}, { allApps: true, signal: shutdown.signal });
+  assert.deepEqual(requests.sort(), ["acme /v1/rooms/a:acme/bot/done", "globex /v1/rooms/a:globex/bot/done"]);
+  assert.throws(() => api.inApp(""), TypeError);
+});

@@ -65,6 +65,15 @@ class _Client(Generic[Http]):
     @abstractmethod
     def _set_http(self, http: Http | None) -> None: ...
 
+    def in_app(self, app: str | int | UUID) -> Self:
+        """Returns a client that acts in another app, and shares this one's connections."""
+        name = id_text(app)
+        if not name:
+            raise ValueError("the app's name must not be empty")
+        other = copy.copy(self)
+        other._headers = {**self._headers, "X-Muster-App": name}
+        return other
+
     def as_user(self, user: str | int | UUID) -> Self:
         """Returns a client that acts on behalf of a user in rooms, lobbies and pools. Its other calls fail."""
         other = copy.copy(self)

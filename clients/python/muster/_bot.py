@@ -31,6 +31,7 @@ async def run_bot(
     handle: Handler,
     *,
     context: int = 50,
+    all_apps: bool = False,
     concurrency: int = 16,
     lease: float = 15,
     grace: float = 10,
@@ -40,6 +41,8 @@ async def run_bot(
     If the handler raises, a worker gets the question again, up to five times in all. So does another worker `lease`
     seconds after this one has died. When it is cancelled, running handlers get `grace` seconds, and the rest go to
     other workers. It outlasts outages, and raises only if Muster rejects its first claim.
+
+    With `all_apps`, it serves all apps, which take turns. Each job then names its "app".
     """
     if not isinstance(api, AsyncBackend):
         raise TypeError("run_bot needs an AsyncBackend")
@@ -61,6 +64,7 @@ async def run_bot(
                     lease_ms=round(lease * 1000),
                     per_question=True,
                     context=context,
+                    all_apps=all_apps or None,
                 )
             except ApiError as error:
                 if not accepted and not error.transient:  # a later rejection, such as a mute, is likely to pass
@@ -70,7 +74,8 @@ async def run_bot(
                 continue
             accepted = True
             for job in claimed.get("leases", []):
-                task = asyncio.create_task(answer_job(writer, job, handle, threads))
+                in_app = writer.in_app(job["app"]) if job.get("app") else writer
+                task = asyncio.create_task(answer_job(in_app, job, handle, threads))
                 jobs.add(task)
                 task.add_done_callback(jobs.discard)
     finally:

@@ -28,12 +28,51 @@ class Operations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
+        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit})))
+
+    def list_apps(
+        self,
+        *,
+        cursor: str | None = None,
+        limit: int | None = None,
+    ) -> t.AppsReply:
+        """
+        List apps. Returns the apps that have data, except those that are being erased.
+        :param cursor: Pagination cursor: the cursor value of the previous page.
+        :param limit: The maximum number of IDs to return.
+        """
+        return typing.cast("t.AppsReply", self._run(Call("GET", "/v1/apps", [], {"cursor": cursor, "limit": limit})))
+
+    def app_status(
+        self,
+        name: str,
+    ) -> t.AppStatus:
+        """
+        Get an app's size, and the progress of its erasure.
+        """
+        return typing.cast("t.AppStatus", self._run(Call("GET", "/v1/apps/{name}", [name], {})))
+
+    def erase_app(
+        self,
+        name: str,
+        *,
+        confirm: str,
+        dry_run: bool | None = None,
+    ) -> t.AppStatus:
+        """
+        Erase an app with all of its data. Responds once the app is closed: its clients are disconnected, and its
+        tokens and requests are rejected for good. The deletion then finishes by itself. The API key's scope must
+        name erase-apps, because * allows only a dry run. The operation is idempotent.
+        :param confirm: The app's name again.
+        :param dry_run: If true, only check the request and return what it would erase.
+        """
+        return typing.cast("t.AppStatus", self._run(Call("POST", "/v1/apps/{name}/erase", [name], {}, {"confirm": confirm, "dry_run": dry_run})))
 
     def claim_bot_work(
         self,
         bot: str,
         *,
+        all_apps: bool | None = None,
         client_id: str | None = None,
         context: int | None = None,
         lease_ms: int | None = None,
@@ -45,6 +84,8 @@ class Operations(ABC):
         """
         Lease rooms in which a bot has messages to answer. Waits until there is such a room, or until wait_ms has
         passed. Any number of workers can wait at the same time, and only one gets each lease.
+        :param all_apps: Lease work in all apps, which take turns. It needs an API key that is not bound to an app,
+        and a bot that is declared for all apps.
         :param client_id: An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost,
         its leases expire.
         :param context: How many earlier messages each lease has in its `context`. At most 100. By default there is
@@ -58,7 +99,7 @@ class Operations(ABC):
         :param room: Lease only this room, without waiting, for example in a function that a webhook has started.
         :param wait_ms: How long to wait if there is no work, in milliseconds. At most 60,000; defaults to 10,000.
         """
-        return typing.cast("t.BotClaimReply", self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms}, reply="BotClaimReply")))
+        return typing.cast("t.BotClaimReply", self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"all_apps": all_apps, "client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms})))
 
     def cluster(
         self,
@@ -69,7 +110,7 @@ class Operations(ABC):
         Get the cluster's nodes and shards.
         :param counters: Include each node's counters.
         """
-        return typing.cast("t.ClusterDoc", self._run(Call("GET", "/v1/cluster", [], {"counters": counters}, reply="ClusterDoc")))
+        return typing.cast("t.ClusterDoc", self._run(Call("GET", "/v1/cluster", [], {"counters": counters})))
 
     def cluster_actions(
         self,
@@ -83,7 +124,7 @@ class Operations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
+        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit})))
 
     def set_copies(
         self,
@@ -108,7 +149,7 @@ class Operations(ABC):
         same generation and applied index. The request reads every row of the selected groups.
         :param shard: Return only this shard: 0 to 63, or meta. Defaults to all.
         """
-        return typing.cast("t.ReplicasDoc", self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard}, reply="ReplicasDoc")))
+        return typing.cast("t.ReplicasDoc", self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard})))
 
     def import_contacts(
         self,
@@ -121,7 +162,7 @@ class Operations(ABC):
         over any number of requests. The operation is idempotent.
         :param rows: The relationships to import, in the order in which they are applied.
         """
-        return typing.cast("t.ImportReply", self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True, reply="ImportReply")))
+        return typing.cast("t.ImportReply", self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True)))
 
     def counts(
         self,
@@ -129,7 +170,7 @@ class Operations(ABC):
         """
         Count users by state and by node.
         """
-        return typing.cast("t.CountsReply", self._run(Call("GET", "/v1/counts", [], {}, reply="CountsReply")))
+        return typing.cast("t.CountsReply", self._run(Call("GET", "/v1/counts", [], {})))
 
     def events(
         self,
@@ -150,7 +191,7 @@ class Operations(ABC):
         :param limit: The maximum number of events to return.
         :param types: Return only these event types, separated by commas.
         """
-        return typing.cast("t.EventsReply", self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types}, reply="EventsReply")))
+        return typing.cast("t.EventsReply", self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types})))
 
     def dead_events(
         self,
@@ -163,7 +204,7 @@ class Operations(ABC):
         :param cursor: The cursor of the previous response. If absent, reading starts at the oldest retained event.
         :param limit: The maximum number of events to return.
         """
-        return typing.cast("t.DeadReply", self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit}, reply="DeadReply")))
+        return typing.cast("t.DeadReply", self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit})))
 
     def replay_events(
         self,
@@ -177,7 +218,7 @@ class Operations(ABC):
         :param cursor: Deliver all events after this cursor again. Use a cursor from /v1/events, or the replay value
         from /v1/events/dead.
         """
-        return typing.cast("t.ReplayReply", self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor}, reply="ReplayReply")))
+        return typing.cast("t.ReplayReply", self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor})))
 
     def explain(
         self,
@@ -191,7 +232,7 @@ class Operations(ABC):
         hide which fields. The response is for debugging, and its fields can change.
         :param watcher: Also report which privacy rules hide which fields from this user.
         """
-        return typing.cast("Any", self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher}, reply="")))
+        return typing.cast("Any", self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher})))
 
     def check_file_store(
         self,
@@ -203,7 +244,7 @@ class Operations(ABC):
         each failure. The request succeeds even if there are problems. It takes at most 40 seconds.
         :param origin: Check CORS for this origin instead of the setting origin.
         """
-        return typing.cast("t.FileStoreCheck", self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin}, reply="FileStoreCheck")))
+        return typing.cast("t.FileStoreCheck", self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin})))
 
     def restore_file_store(
         self,
@@ -212,7 +253,7 @@ class Operations(ABC):
         Restore the attachments that the bucket lacks. Copies them from the backup location, and responds when that
         is done.
         """
-        return typing.cast("t.FileRestoreDoc", self._run(Call("POST", "/v1/file-store/restore", [], {}, reply="FileRestoreDoc")))
+        return typing.cast("t.FileRestoreDoc", self._run(Call("POST", "/v1/file-store/restore", [], {})))
 
     def ghosts(
         self,
@@ -221,7 +262,7 @@ class Operations(ABC):
         Audit online users against open sockets. Compares the users who are shown as online with the sockets that
         exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
         """
-        return typing.cast("t.GhostAudit", self._run(Call("GET", "/v1/ghosts", [], {}, reply="GhostAudit")))
+        return typing.cast("t.GhostAudit", self._run(Call("GET", "/v1/ghosts", [], {})))
 
     def key(
         self,
@@ -229,7 +270,7 @@ class Operations(ABC):
         """
         Get the name, app and permissions of the API key. Every key may call this operation.
         """
-        return typing.cast("t.KeyReply", self._run(Call("GET", "/v1/key", [], {}, reply="KeyReply")))
+        return typing.cast("t.KeyReply", self._run(Call("GET", "/v1/key", [], {})))
 
     def find_lobby(
         self,
@@ -274,7 +315,7 @@ class Operations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
 
     def list_lobbies(
         self,
@@ -304,7 +345,7 @@ class Operations(ABC):
         :param sort: Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for
         descending order. Ties go to the oldest lobby.
         """
-        return typing.cast("t.LobbyPage", self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort}, reply="LobbyPage")))
+        return typing.cast("t.LobbyPage", self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort})))
 
     def lobby_move(
         self,
@@ -362,7 +403,7 @@ class Operations(ABC):
         :param turn: The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result
         from your backend, any turn of the current game is accepted.
         """
-        return typing.cast("t.LobbyMoveReply", self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True, reply="LobbyMoveReply")))
+        return typing.cast("t.LobbyMoveReply", self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True)))
 
     def lobby_owner(
         self,
@@ -382,7 +423,7 @@ class Operations(ABC):
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         :param user: The member who becomes the owner. If absent, the request only sets `successors`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True)))
 
     def lobby_ready(
         self,
@@ -401,7 +442,7 @@ class Operations(ABC):
         someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set
         it for you.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True)))
 
     def lobby_server(
         self,
@@ -428,7 +469,7 @@ class Operations(ABC):
         :param launch: If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True)))
 
     def lobby_start(
         self,
@@ -449,7 +490,7 @@ class Operations(ABC):
         :param seen: Like `seen` in `lobby.ready`, because starting also marks the user as ready.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True)))
 
     def lobby_token(
         self,
@@ -458,7 +499,7 @@ class Operations(ABC):
         """
         Get a member's join token for the game server. The token is valid for one minute.
         """
-        return typing.cast("t.JoinToken", self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True, reply="JoinToken")))
+        return typing.cast("t.JoinToken", self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True)))
 
     def drain_node(
         self,
@@ -493,7 +534,7 @@ class Operations(ABC):
         time.
         :param wait_ms: How long to wait for it, in milliseconds.
         """
-        return typing.cast("t.StopCheckDoc", self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms}, reply="StopCheckDoc")))
+        return typing.cast("t.StopCheckDoc", self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms})))
 
     def undrain_node(
         self,
@@ -518,7 +559,7 @@ class Operations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of users to return.
         """
-        return typing.cast("t.OnlineReply", self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit}, reply="OnlineReply")))
+        return typing.cast("t.OnlineReply", self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit})))
 
     def list_pools(
         self,
@@ -526,7 +567,7 @@ class Operations(ABC):
         """
         List the matchmaking pools.
         """
-        return typing.cast("t.PoolList", self._run(Call("GET", "/v1/pools", [], {}, reply="PoolList")))
+        return typing.cast("t.PoolList", self._run(Call("GET", "/v1/pools", [], {})))
 
     def pool_status(
         self,
@@ -535,7 +576,7 @@ class Operations(ABC):
         """
         Get a pool's length and expected wait.
         """
-        return typing.cast("t.PoolStatus", self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True, reply="PoolStatus")))
+        return typing.cast("t.PoolStatus", self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True)))
 
     def claim_tickets(
         self,
@@ -551,7 +592,7 @@ class Operations(ABC):
         applied only once, even if a copy of it arrives late.
         :param limit: The maximum number of tickets to lease. At most 200; defaults to 100.
         """
-        return typing.cast("t.QueueClaimReply", self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True, reply="QueueClaimReply")))
+        return typing.cast("t.QueueClaimReply", self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True)))
 
     def commit_match(
         self,
@@ -574,7 +615,7 @@ class Operations(ABC):
         of a new lobby's.
         :param tickets: The tickets that form the match.
         """
-        return typing.cast("t.QueueCommitReply", self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets}, reply="QueueCommitReply")))
+        return typing.cast("t.QueueCommitReply", self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets})))
 
     def release_tickets(
         self,
@@ -639,7 +680,7 @@ class Operations(ABC):
         Defaults to 300,000 (5 minutes). In a pool with `accept=auto` that keeps offline players, the limit is 30
         days and the default 7 days.
         """
-        return typing.cast("t.Ticket", self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True, reply="Ticket")))
+        return typing.cast("t.Ticket", self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True)))
 
     def presence(
         self,
@@ -655,7 +696,7 @@ class Operations(ABC):
         the request fails with a retryable error.
         :param users: The users to look up. A repeated ID is returned once.
         """
-        return typing.cast("t.PresenceReply", self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True, reply="PresenceReply")))
+        return typing.cast("t.PresenceReply", self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True)))
 
     def profiles(
         self,
@@ -671,7 +712,7 @@ class Operations(ABC):
         :param watch: If true, changes to these profiles arrive as pushes until the socket closes. A session can
         watch 5,000 profiles.
         """
-        return typing.cast("t.ProfilesReply", self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True, reply="ProfilesReply")))
+        return typing.cast("t.ProfilesReply", self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True)))
 
     def promote(
         self,
@@ -713,7 +754,7 @@ class Operations(ABC):
         :param ttl_ms: How long the entry waits for delivery, in milliseconds. At least 10,000; defaults to 7 days.
         :param users: The recipients.
         """
-        return typing.cast("t.PublishReply", self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True, reply="PublishReply")))
+        return typing.cast("t.PublishReply", self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True)))
 
     def purge(
         self,
@@ -724,7 +765,7 @@ class Operations(ABC):
         with much data. Each node also does this by itself every 12 hours. Attachments are included unless you add
         ?no_files=true.
         """
-        return typing.cast("t.PurgeDoc", self._run(Call("POST", "/v1/purge", [], {}, reply="PurgeDoc")))
+        return typing.cast("t.PurgeDoc", self._run(Call("POST", "/v1/purge", [], {})))
 
     def list_reports(
         self,
@@ -741,7 +782,7 @@ class Operations(ABC):
         :param reported: Return only the reports whose user is this user.
         :param room: Return only the reports whose room is this room.
         """
-        return typing.cast("t.ReportListReply", self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room}, reply="ReportListReply")))
+        return typing.cast("t.ReportListReply", self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room})))
 
     def report(
         self,
@@ -770,7 +811,7 @@ class Operations(ABC):
         :param user: The user to report. With `offset`, it selects the direct room with this user, instead of naming
         a `room`.
         """
-        return typing.cast("t.ReportReply", self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True, reply="ReportReply")))
+        return typing.cast("t.ReportReply", self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True)))
 
     def get_report(
         self,
@@ -779,7 +820,7 @@ class Operations(ABC):
         """
         Get an open report.
         """
-        return typing.cast("t.OpenReport", self._run(Call("GET", "/v1/reports/{report}", [report], {}, reply="OpenReport")))
+        return typing.cast("t.OpenReport", self._run(Call("GET", "/v1/reports/{report}", [report], {})))
 
     def report_files(
         self,
@@ -788,7 +829,7 @@ class Operations(ABC):
         """
         Get download URLs for a report's files.
         """
-        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/reports/{report}/files", [report], {}, reply="DownloadReply")))
+        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/reports/{report}/files", [report], {})))
 
     def resolve_reports(
         self,
@@ -830,7 +871,7 @@ class Operations(ABC):
         page's next.
         :param limit: The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
         """
-        return typing.cast("t.RoomListReply", self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True, reply="RoomListReply")))
+        return typing.cast("t.RoomListReply", self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True)))
 
     def create_room(
         self,
@@ -862,7 +903,7 @@ class Operations(ABC):
         taken. Otherwise such a seat causes the error `ELSEWHERE`.
         :param type: For a lobby, the seat type (team) of the creator.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True)))
 
     def occupants(
         self,
@@ -877,7 +918,7 @@ class Operations(ABC):
         :param after: Pagination cursor: the last user ID of the previous page.
         :param limit: The maximum number of occupants to return. Defaults to 500.
         """
-        return typing.cast("t.OccupantsReply", self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True, reply="OccupantsReply")))
+        return typing.cast("t.OccupantsReply", self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True)))
 
     def end_room(
         self,
@@ -899,7 +940,7 @@ class Operations(ABC):
         """
         Get a persistent room.
         """
-        return typing.cast("t.RoomState", self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True)))
 
     def set_room(
         self,
@@ -929,7 +970,7 @@ class Operations(ABC):
         :param settings: The settings to change. Omitted settings keep their values.
         :param term: For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True)))
 
     def end_bot_lease(
         self,
@@ -973,7 +1014,7 @@ class Operations(ABC):
         :param wait_ms: How long to wait for the lease to end, in milliseconds. At most a third of `lease_ms`, and
         at most 10,000. Defaults to that maximum, so you can renew in a loop without a pause.
         """
-        return typing.cast("t.BotRenewReply", self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True, reply="BotRenewReply")))
+        return typing.cast("t.BotRenewReply", self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True)))
 
     def cast(
         self,
@@ -1012,7 +1053,7 @@ class Operations(ABC):
         applied only once, even if a copy of it arrives late.
         :param offset: The offset of the last entry to hide. Defaults to the latest entry.
         """
-        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True, reply="Conversation")))
+        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True)))
 
     def explain_lobby(
         self,
@@ -1022,7 +1063,7 @@ class Operations(ABC):
         Explain a lobby's state. Returns the lobby's node, seats, invites and waitlist, and its last 500 changes
         with the cause of each. The response is for debugging, and its fields can change.
         """
-        return typing.cast("Any", self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {}, reply="")))
+        return typing.cast("Any", self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {})))
 
     def invite(
         self,
@@ -1094,7 +1135,7 @@ class Operations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
 
     def members(
         self,
@@ -1116,7 +1157,7 @@ class Operations(ABC):
         :param query: Search for members: each word must be part of their name or start their ID.
         :param users: List only these users, separated by commas.
         """
-        return typing.cast("t.RoomMembersReply", self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True, reply="RoomMembersReply")))
+        return typing.cast("t.RoomMembersReply", self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True)))
 
     def add_members(
         self,
@@ -1135,7 +1176,7 @@ class Operations(ABC):
         owner a moderator.
         :param users: The users to add or update. At most 1,000.
         """
-        return typing.cast("t.AddMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True, reply="AddMembersReply")))
+        return typing.cast("t.AddMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True)))
 
     def mute_members(
         self,
@@ -1155,7 +1196,7 @@ class Operations(ABC):
         :param until: When the members may write again, in Unix milliseconds. If absent, they are unmuted now.
         :param users: The members to mute. At most 1,000.
         """
-        return typing.cast("t.Results", self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True, reply="Results")))
+        return typing.cast("t.Results", self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True)))
 
     def remove_members(
         self,
@@ -1180,7 +1221,7 @@ class Operations(ABC):
         :param until: When the ban ends, in Unix milliseconds. If absent, the ban is permanent.
         :param users: The users to remove. At most 1,000.
         """
-        return typing.cast("t.RemoveMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True, reply="RemoveMembersReply")))
+        return typing.cast("t.RemoveMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True)))
 
     def history(
         self,
@@ -1211,7 +1252,7 @@ class Operations(ABC):
         replies that lack in_room. It works with after, before and at.
         :param thread: Return only the message at this offset and its replies. It works with after, before and at.
         """
-        return typing.cast("t.HistoryReply", self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True, reply="HistoryReply")))
+        return typing.cast("t.HistoryReply", self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True)))
 
     def send(
         self,
@@ -1272,7 +1313,7 @@ class Operations(ABC):
         :param writer: With `open`: a random string of at most 64 bytes that identifies you as the stream's only
         writer. An `append` without the same `writer` then fails with `CONFLICT`.
         """
-        return typing.cast("t.SendReply", self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True, reply="SendReply")))
+        return typing.cast("t.SendReply", self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True)))
 
     def delete_all(
         self,
@@ -1288,7 +1329,7 @@ class Operations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is
         applied only once, even if a copy of it arrives late.
         """
-        return typing.cast("t.DeleteAllReply", self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True, reply="DeleteAllReply")))
+        return typing.cast("t.DeleteAllReply", self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True)))
 
     def delete(
         self,
@@ -1301,7 +1342,7 @@ class Operations(ABC):
         Delete a message. The message stays in the log as an entry without a body. The operation is idempotent.
         :param client_id: An idempotency key.
         """
-        return typing.cast("t.SendReply", self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True, reply="SendReply")))
+        return typing.cast("t.SendReply", self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True)))
 
     def edit(
         self,
@@ -1330,7 +1371,7 @@ class Operations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.SendReply", self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True, reply="SendReply")))
+        return typing.cast("t.SendReply", self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True)))
 
     def append(
         self,
@@ -1372,7 +1413,7 @@ class Operations(ABC):
         :param writer: Identifies the writer, as in `send`. If the stream has no writer yet, this becomes its
         writer. If it has another, the request fails with `CONFLICT`.
         """
-        return typing.cast("t.AppendReply", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True, reply="AppendReply")))
+        return typing.cast("t.AppendReply", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True)))
 
     def message_files(
         self,
@@ -1382,7 +1423,7 @@ class Operations(ABC):
         """
         Get download URLs for a message's files.
         """
-        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True, reply="DownloadReply")))
+        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True)))
 
     def unpin_message(
         self,
@@ -1424,7 +1465,7 @@ class Operations(ABC):
         :param key: List only the users who reacted with this key.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.ReactionsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True, reply="ReactionsReply")))
+        return typing.cast("t.ReactionsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True)))
 
     def react(
         self,
@@ -1447,7 +1488,7 @@ class Operations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.Reacted", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True, reply="Reacted")))
+        return typing.cast("t.Reacted", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True)))
 
     def receipts(
         self,
@@ -1457,7 +1498,7 @@ class Operations(ABC):
         """
         List a message's receipts.
         """
-        return typing.cast("t.ReceiptsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True, reply="ReceiptsReply")))
+        return typing.cast("t.ReceiptsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True)))
 
     def pins(
         self,
@@ -1469,7 +1510,7 @@ class Operations(ABC):
         List a room's pinned messages. Returns the messages with their current content, most recently pinned first.
         :param skip: The number of pinned messages to skip. To get the next page, pass the previous reply's next.
         """
-        return typing.cast("t.PinsReply", self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True, reply="PinsReply")))
+        return typing.cast("t.PinsReply", self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True)))
 
     def quit_room(
         self,
@@ -1496,7 +1537,7 @@ class Operations(ABC):
         only for a rejection.
         :param offset: The offset of the last entry that the user has seen.
         """
-        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="Conversation")))
+        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
 
     def reserve(
         self,
@@ -1518,7 +1559,7 @@ class Operations(ABC):
         if they fit.
         :param users: The users to reserve seats for. At most 64. An existing reservation gets the new expiry time.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True)))
 
     def search_room(
         self,
@@ -1548,7 +1589,7 @@ class Operations(ABC):
         :param min_at: Return only the messages that were sent at or after this time, in Unix milliseconds.
         :param max_at: Return only the messages that were sent at or before this time, in Unix milliseconds.
         """
-        return typing.cast("t.SearchReply", self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True, reply="SearchReply")))
+        return typing.cast("t.SearchReply", self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True)))
 
     def seat(
         self,
@@ -1605,7 +1646,7 @@ class Operations(ABC):
         :param unread: If true, return only the threads that the user follows and that have unread replies, the
         latest unread reply first.
         """
-        return typing.cast("t.ThreadsReply", self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True, reply="ThreadsReply")))
+        return typing.cast("t.ThreadsReply", self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True)))
 
     def follow_thread(
         self,
@@ -1621,7 +1662,7 @@ class Operations(ABC):
         applied only once, even if a copy of it arrives late.
         :param end: If true, unfollow the thread instead, until the user replies to it or is mentioned in it.
         """
-        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True, reply="RoomThread")))
+        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True)))
 
     def read_thread(
         self,
@@ -1637,7 +1678,7 @@ class Operations(ABC):
         only for a rejection.
         :param offset: The offset of the last reply that the user has seen.
         """
-        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="RoomThread")))
+        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
 
     def create_upload(
         self,
@@ -1659,7 +1700,7 @@ class Operations(ABC):
         :param type: The media type, such as `image/png` or `audio/webm;codecs=opus`. The default is
         `application/octet-stream`.
         """
-        return typing.cast("t.UploadReply", self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True, reply="UploadReply")))
+        return typing.cast("t.UploadReply", self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True)))
 
     def usage(
         self,
@@ -1674,7 +1715,21 @@ class Operations(ABC):
         :param only_app: List only this app and its rooms. Totals, nodes and shards still cover all apps.
         :param limit: The maximum number of apps and of rooms to list.
         """
-        return typing.cast("t.DiskUsage", self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit}, reply="DiskUsage")))
+        return typing.cast("t.DiskUsage", self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit})))
+
+    def list_users(
+        self,
+        *,
+        cursor: str | None = None,
+        limit: int | None = None,
+    ) -> t.UsersReply:
+        """
+        List an app's users. Returns everyone who has connected, or has a profile, a conversation or other data of
+        their own.
+        :param cursor: Pagination cursor: the cursor value of the previous page.
+        :param limit: The maximum number of IDs to return.
+        """
+        return typing.cast("t.UsersReply", self._run(Call("GET", "/v1/users", [], {"cursor": cursor, "limit": limit})))
 
     def erase_user(
         self,
@@ -1704,7 +1759,7 @@ class Operations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.User", self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable}, reply="User")))
+        return typing.cast("t.User", self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable})))
 
     def report_activity(
         self,
@@ -1790,7 +1845,7 @@ class Operations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         :param remove: The users to unblock.
         """
-        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True, reply="Results")))
+        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True)))
 
     def set_claim(
         self,
@@ -1854,7 +1909,7 @@ class Operations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of relationships to return.
         """
-        return typing.cast("t.ContactsReply", self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit}, reply="ContactsReply")))
+        return typing.cast("t.ContactsReply", self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit})))
 
     def set_contacts(
         self,
@@ -1867,7 +1922,7 @@ class Operations(ABC):
         Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
         :param contacts: The relationships to set.
         """
-        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True, reply="Results")))
+        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True)))
 
     def remove_contact(
         self,
@@ -1896,7 +1951,7 @@ class Operations(ABC):
         both directions and deletes the relationship.
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         """
-        return typing.cast("t.HandshakeReply", self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True, reply="HandshakeReply")))
+        return typing.cast("t.HandshakeReply", self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True)))
 
     def remove_content(
         self,
@@ -1911,7 +1966,7 @@ class Operations(ABC):
         response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True, reply="Removal")))
+        return typing.cast("t.Removal", self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True)))
 
     def content_removal(
         self,
@@ -1923,7 +1978,7 @@ class Operations(ABC):
         Check whether a user's content is still being removed.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room}, reply="Removal")))
+        return typing.cast("t.Removal", self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room})))
 
     def conversations(
         self,
@@ -1944,7 +1999,7 @@ class Operations(ABC):
         :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
         reply then has partial.
         """
-        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial}, reply="ConversationsReply")))
+        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial})))
 
     def conversation(
         self,
@@ -2016,7 +2071,7 @@ class Operations(ABC):
         :param room: The ID of an existing direct room, instead of `user`.
         :param user: The other user of the conversation.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True, reply="RoomState")))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True)))
 
     def disconnect(
         self,
@@ -2077,7 +2132,7 @@ class Operations(ABC):
         """
         Get a user's notification level and quiet hours.
         """
-        return typing.cast("t.NotificationSettings", self._run(Call("GET", "/v1/users/{id}/notifications", [user], {}, reply="NotificationSettings")))
+        return typing.cast("t.NotificationSettings", self._run(Call("GET", "/v1/users/{id}/notifications", [user], {})))
 
     def set_notification_settings(
         self,
@@ -2095,7 +2150,7 @@ class Operations(ABC):
         (mentions and direct messages) or `none`.
         :param quiet_hours: The daily period without push notifications. If absent, there is none.
         """
-        return typing.cast("t.NotificationSettings", self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True, reply="NotificationSettings")))
+        return typing.cast("t.NotificationSettings", self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True)))
 
     def notify_when(
         self,
@@ -2131,7 +2186,7 @@ class Operations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("Any", self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable}, reply="")))
+        return typing.cast("Any", self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable})))
 
     def purge_outbox(
         self,
@@ -2141,7 +2196,7 @@ class Operations(ABC):
         Purge a user's outbox. Deletes all entries and starts a new epoch. The user's devices receive a reset, which
         tells them that their position is invalid.
         """
-        return typing.cast("t.PurgeReply", self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True, reply="PurgeReply")))
+        return typing.cast("t.PurgeReply", self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True)))
 
     def set_profile(
         self,
@@ -2161,7 +2216,7 @@ class Operations(ABC):
         removed.
         :param picture: The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
         """
-        return typing.cast("t.Profile", self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True, reply="Profile")))
+        return typing.cast("t.Profile", self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True)))
 
     def test_push(
         self,
@@ -2172,7 +2227,7 @@ class Operations(ABC):
         of their presence and settings, and returns each provider's answer. It creates no event. The response is for
         debugging, and its fields can change.
         """
-        return typing.cast("Any", self._run(Call("POST", "/v1/users/{id}/push/test", [user], {}, reply="")))
+        return typing.cast("Any", self._run(Call("POST", "/v1/users/{id}/push/test", [user], {})))
 
     def restrictions(
         self,
@@ -2186,7 +2241,7 @@ class Operations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.Restrictions", self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable}, reply="Restrictions")))
+        return typing.cast("t.Restrictions", self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable})))
 
     def revoke(
         self,
@@ -2214,7 +2269,7 @@ class Operations(ABC):
         """
         List a user's scheduled messages.
         """
-        return typing.cast("t.ScheduledReply", self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {}, reply="ScheduledReply")))
+        return typing.cast("t.ScheduledReply", self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {})))
 
     def scheduled(
         self,
@@ -2245,7 +2300,7 @@ class Operations(ABC):
         :param preview: The preview text that goes with the new `body`.
         :param room: List only the scheduled messages for this room. Required with `client_id`.
         """
-        return typing.cast("t.ScheduledReply", self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True, reply="ScheduledReply")))
+        return typing.cast("t.ScheduledReply", self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True)))
 
     def search_conversations(
         self,
@@ -2279,7 +2334,7 @@ class Operations(ABC):
         :param sender: Return only the messages that this user sent.
         :param user: Search the direct room with this user, instead of naming a `room`.
         """
-        return typing.cast("t.SearchReply", self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user}, reply="SearchReply")))
+        return typing.cast("t.SearchReply", self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user})))
 
     def user_seats(
         self,
@@ -2289,7 +2344,7 @@ class Operations(ABC):
         List a user's seats and tickets. Returns the user's matchmaking tickets and their seats in lobbies that have
         an exclusive group.
         """
-        return typing.cast("t.LobbyMineReply", self._run(Call("GET", "/v1/users/{id}/seats", [user], {}, reply="LobbyMineReply")))
+        return typing.cast("t.LobbyMineReply", self._run(Call("GET", "/v1/users/{id}/seats", [user], {})))
 
     def set_status(
         self,
@@ -2352,7 +2407,7 @@ class Operations(ABC):
         latest unread reply first.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.UnreadThreadsReply", self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after}, reply="UnreadThreadsReply")))
+        return typing.cast("t.UnreadThreadsReply", self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after})))
 
     def user_turns(
         self,
@@ -2366,7 +2421,7 @@ class Operations(ABC):
         :param all: If true, also list the games in which the user waits for others.
         :param finished: If true, also list the user's finished games that are kept: see the setting result_ms.
         """
-        return typing.cast("t.LobbyTurnsReply", self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished}, reply="LobbyTurnsReply")))
+        return typing.cast("t.LobbyTurnsReply", self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished})))
 
     def webpush_key(
         self,
@@ -2374,7 +2429,7 @@ class Operations(ABC):
         """
         Get the public VAPID key for Web Push subscriptions.
         """
-        return typing.cast("t.WebpushKeyReply", self._run(Call("GET", "/v1/webpush/key", [], {}, reply="WebpushKeyReply")))
+        return typing.cast("t.WebpushKeyReply", self._run(Call("GET", "/v1/webpush/key", [], {})))
 
 
 class AsyncOperations(ABC):
@@ -2395,12 +2450,51 @@ class AsyncOperations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
+        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit})))
+
+    async def list_apps(
+        self,
+        *,
+        cursor: str | None = None,
+        limit: int | None = None,
+    ) -> t.AppsReply:
+        """
+        List apps. Returns the apps that have data, except those that are being erased.
+        :param cursor: Pagination cursor: the cursor value of the previous page.
+        :param limit: The maximum number of IDs to return.
+        """
+        return typing.cast("t.AppsReply", await self._run(Call("GET", "/v1/apps", [], {"cursor": cursor, "limit": limit})))
+
+    async def app_status(
+        self,
+        name: str,
+    ) -> t.AppStatus:
+        """
+        Get an app's size, and the progress of its erasure.
+        """
+        return typing.cast("t.AppStatus", await self._run(Call("GET", "/v1/apps/{name}", [name], {})))
+
+    async def erase_app(
+        self,
+        name: str,
+        *,
+        confirm: str,
+        dry_run: bool | None = None,
+    ) -> t.AppStatus:
+        """
+        Erase an app with all of its data. Responds once the app is closed: its clients are disconnected, and its
+        tokens and requests are rejected for good. The deletion then finishes by itself. The API key's scope must
+        name erase-apps, because * allows only a dry run. The operation is idempotent.
+        :param confirm: The app's name again.
+        :param dry_run: If true, only check the request and return what it would erase.
+        """
+        return typing.cast("t.AppStatus", await self._run(Call("POST", "/v1/apps/{name}/erase", [name], {}, {"confirm": confirm, "dry_run": dry_run})))
 
     async def claim_bot_work(
         self,
         bot: str,
         *,
+        all_apps: bool | None = None,
         client_id: str | None = None,
         context: int | None = None,
         lease_ms: int | None = None,
@@ -2412,6 +2506,8 @@ class AsyncOperations(ABC):
         """
         Lease rooms in which a bot has messages to answer. Waits until there is such a room, or until wait_ms has
         passed. Any number of workers can wait at the same time, and only one gets each lease.
+        :param all_apps: Lease work in all apps, which take turns. It needs an API key that is not bound to an app,
+        and a bot that is declared for all apps.
         :param client_id: An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost,
         its leases expire.
         :param context: How many earlier messages each lease has in its `context`. At most 100. By default there is
@@ -2425,7 +2521,7 @@ class AsyncOperations(ABC):
         :param room: Lease only this room, without waiting, for example in a function that a webhook has started.
         :param wait_ms: How long to wait if there is no work, in milliseconds. At most 60,000; defaults to 10,000.
         """
-        return typing.cast("t.BotClaimReply", await self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms}, reply="BotClaimReply")))
+        return typing.cast("t.BotClaimReply", await self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"all_apps": all_apps, "client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms})))
 
     async def cluster(
         self,
@@ -2436,7 +2532,7 @@ class AsyncOperations(ABC):
         Get the cluster's nodes and shards.
         :param counters: Include each node's counters.
         """
-        return typing.cast("t.ClusterDoc", await self._run(Call("GET", "/v1/cluster", [], {"counters": counters}, reply="ClusterDoc")))
+        return typing.cast("t.ClusterDoc", await self._run(Call("GET", "/v1/cluster", [], {"counters": counters})))
 
     async def cluster_actions(
         self,
@@ -2450,7 +2546,7 @@ class AsyncOperations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
+        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit})))
 
     async def set_copies(
         self,
@@ -2475,7 +2571,7 @@ class AsyncOperations(ABC):
         same generation and applied index. The request reads every row of the selected groups.
         :param shard: Return only this shard: 0 to 63, or meta. Defaults to all.
         """
-        return typing.cast("t.ReplicasDoc", await self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard}, reply="ReplicasDoc")))
+        return typing.cast("t.ReplicasDoc", await self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard})))
 
     async def import_contacts(
         self,
@@ -2488,7 +2584,7 @@ class AsyncOperations(ABC):
         over any number of requests. The operation is idempotent.
         :param rows: The relationships to import, in the order in which they are applied.
         """
-        return typing.cast("t.ImportReply", await self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True, reply="ImportReply")))
+        return typing.cast("t.ImportReply", await self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True)))
 
     async def counts(
         self,
@@ -2496,7 +2592,7 @@ class AsyncOperations(ABC):
         """
         Count users by state and by node.
         """
-        return typing.cast("t.CountsReply", await self._run(Call("GET", "/v1/counts", [], {}, reply="CountsReply")))
+        return typing.cast("t.CountsReply", await self._run(Call("GET", "/v1/counts", [], {})))
 
     async def events(
         self,
@@ -2517,7 +2613,7 @@ class AsyncOperations(ABC):
         :param limit: The maximum number of events to return.
         :param types: Return only these event types, separated by commas.
         """
-        return typing.cast("t.EventsReply", await self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types}, reply="EventsReply")))
+        return typing.cast("t.EventsReply", await self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types})))
 
     async def dead_events(
         self,
@@ -2530,7 +2626,7 @@ class AsyncOperations(ABC):
         :param cursor: The cursor of the previous response. If absent, reading starts at the oldest retained event.
         :param limit: The maximum number of events to return.
         """
-        return typing.cast("t.DeadReply", await self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit}, reply="DeadReply")))
+        return typing.cast("t.DeadReply", await self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit})))
 
     async def replay_events(
         self,
@@ -2544,7 +2640,7 @@ class AsyncOperations(ABC):
         :param cursor: Deliver all events after this cursor again. Use a cursor from /v1/events, or the replay value
         from /v1/events/dead.
         """
-        return typing.cast("t.ReplayReply", await self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor}, reply="ReplayReply")))
+        return typing.cast("t.ReplayReply", await self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor})))
 
     async def explain(
         self,
@@ -2558,7 +2654,7 @@ class AsyncOperations(ABC):
         hide which fields. The response is for debugging, and its fields can change.
         :param watcher: Also report which privacy rules hide which fields from this user.
         """
-        return typing.cast("Any", await self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher}, reply="")))
+        return typing.cast("Any", await self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher})))
 
     async def check_file_store(
         self,
@@ -2570,7 +2666,7 @@ class AsyncOperations(ABC):
         each failure. The request succeeds even if there are problems. It takes at most 40 seconds.
         :param origin: Check CORS for this origin instead of the setting origin.
         """
-        return typing.cast("t.FileStoreCheck", await self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin}, reply="FileStoreCheck")))
+        return typing.cast("t.FileStoreCheck", await self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin})))
 
     async def restore_file_store(
         self,
@@ -2579,7 +2675,7 @@ class AsyncOperations(ABC):
         Restore the attachments that the bucket lacks. Copies them from the backup location, and responds when that
         is done.
         """
-        return typing.cast("t.FileRestoreDoc", await self._run(Call("POST", "/v1/file-store/restore", [], {}, reply="FileRestoreDoc")))
+        return typing.cast("t.FileRestoreDoc", await self._run(Call("POST", "/v1/file-store/restore", [], {})))
 
     async def ghosts(
         self,
@@ -2588,7 +2684,7 @@ class AsyncOperations(ABC):
         Audit online users against open sockets. Compares the users who are shown as online with the sockets that
         exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
         """
-        return typing.cast("t.GhostAudit", await self._run(Call("GET", "/v1/ghosts", [], {}, reply="GhostAudit")))
+        return typing.cast("t.GhostAudit", await self._run(Call("GET", "/v1/ghosts", [], {})))
 
     async def key(
         self,
@@ -2596,7 +2692,7 @@ class AsyncOperations(ABC):
         """
         Get the name, app and permissions of the API key. Every key may call this operation.
         """
-        return typing.cast("t.KeyReply", await self._run(Call("GET", "/v1/key", [], {}, reply="KeyReply")))
+        return typing.cast("t.KeyReply", await self._run(Call("GET", "/v1/key", [], {})))
 
     async def find_lobby(
         self,
@@ -2641,7 +2737,7 @@ class AsyncOperations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
 
     async def list_lobbies(
         self,
@@ -2671,7 +2767,7 @@ class AsyncOperations(ABC):
         :param sort: Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for
         descending order. Ties go to the oldest lobby.
         """
-        return typing.cast("t.LobbyPage", await self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort}, reply="LobbyPage")))
+        return typing.cast("t.LobbyPage", await self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort})))
 
     async def lobby_move(
         self,
@@ -2729,7 +2825,7 @@ class AsyncOperations(ABC):
         :param turn: The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result
         from your backend, any turn of the current game is accepted.
         """
-        return typing.cast("t.LobbyMoveReply", await self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True, reply="LobbyMoveReply")))
+        return typing.cast("t.LobbyMoveReply", await self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True)))
 
     async def lobby_owner(
         self,
@@ -2749,7 +2845,7 @@ class AsyncOperations(ABC):
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         :param user: The member who becomes the owner. If absent, the request only sets `successors`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True)))
 
     async def lobby_ready(
         self,
@@ -2768,7 +2864,7 @@ class AsyncOperations(ABC):
         someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set
         it for you.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True)))
 
     async def lobby_server(
         self,
@@ -2795,7 +2891,7 @@ class AsyncOperations(ABC):
         :param launch: If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True)))
 
     async def lobby_start(
         self,
@@ -2816,7 +2912,7 @@ class AsyncOperations(ABC):
         :param seen: Like `seen` in `lobby.ready`, because starting also marks the user as ready.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True)))
 
     async def lobby_token(
         self,
@@ -2825,7 +2921,7 @@ class AsyncOperations(ABC):
         """
         Get a member's join token for the game server. The token is valid for one minute.
         """
-        return typing.cast("t.JoinToken", await self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True, reply="JoinToken")))
+        return typing.cast("t.JoinToken", await self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True)))
 
     async def drain_node(
         self,
@@ -2860,7 +2956,7 @@ class AsyncOperations(ABC):
         time.
         :param wait_ms: How long to wait for it, in milliseconds.
         """
-        return typing.cast("t.StopCheckDoc", await self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms}, reply="StopCheckDoc")))
+        return typing.cast("t.StopCheckDoc", await self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms})))
 
     async def undrain_node(
         self,
@@ -2885,7 +2981,7 @@ class AsyncOperations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of users to return.
         """
-        return typing.cast("t.OnlineReply", await self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit}, reply="OnlineReply")))
+        return typing.cast("t.OnlineReply", await self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit})))
 
     async def list_pools(
         self,
@@ -2893,7 +2989,7 @@ class AsyncOperations(ABC):
         """
         List the matchmaking pools.
         """
-        return typing.cast("t.PoolList", await self._run(Call("GET", "/v1/pools", [], {}, reply="PoolList")))
+        return typing.cast("t.PoolList", await self._run(Call("GET", "/v1/pools", [], {})))
 
     async def pool_status(
         self,
@@ -2902,7 +2998,7 @@ class AsyncOperations(ABC):
         """
         Get a pool's length and expected wait.
         """
-        return typing.cast("t.PoolStatus", await self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True, reply="PoolStatus")))
+        return typing.cast("t.PoolStatus", await self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True)))
 
     async def claim_tickets(
         self,
@@ -2918,7 +3014,7 @@ class AsyncOperations(ABC):
         applied only once, even if a copy of it arrives late.
         :param limit: The maximum number of tickets to lease. At most 200; defaults to 100.
         """
-        return typing.cast("t.QueueClaimReply", await self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True, reply="QueueClaimReply")))
+        return typing.cast("t.QueueClaimReply", await self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True)))
 
     async def commit_match(
         self,
@@ -2941,7 +3037,7 @@ class AsyncOperations(ABC):
         of a new lobby's.
         :param tickets: The tickets that form the match.
         """
-        return typing.cast("t.QueueCommitReply", await self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets}, reply="QueueCommitReply")))
+        return typing.cast("t.QueueCommitReply", await self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets})))
 
     async def release_tickets(
         self,
@@ -3006,7 +3102,7 @@ class AsyncOperations(ABC):
         Defaults to 300,000 (5 minutes). In a pool with `accept=auto` that keeps offline players, the limit is 30
         days and the default 7 days.
         """
-        return typing.cast("t.Ticket", await self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True, reply="Ticket")))
+        return typing.cast("t.Ticket", await self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True)))
 
     async def presence(
         self,
@@ -3022,7 +3118,7 @@ class AsyncOperations(ABC):
         the request fails with a retryable error.
         :param users: The users to look up. A repeated ID is returned once.
         """
-        return typing.cast("t.PresenceReply", await self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True, reply="PresenceReply")))
+        return typing.cast("t.PresenceReply", await self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True)))
 
     async def profiles(
         self,
@@ -3038,7 +3134,7 @@ class AsyncOperations(ABC):
         :param watch: If true, changes to these profiles arrive as pushes until the socket closes. A session can
         watch 5,000 profiles.
         """
-        return typing.cast("t.ProfilesReply", await self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True, reply="ProfilesReply")))
+        return typing.cast("t.ProfilesReply", await self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True)))
 
     async def promote(
         self,
@@ -3080,7 +3176,7 @@ class AsyncOperations(ABC):
         :param ttl_ms: How long the entry waits for delivery, in milliseconds. At least 10,000; defaults to 7 days.
         :param users: The recipients.
         """
-        return typing.cast("t.PublishReply", await self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True, reply="PublishReply")))
+        return typing.cast("t.PublishReply", await self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True)))
 
     async def purge(
         self,
@@ -3091,7 +3187,7 @@ class AsyncOperations(ABC):
         with much data. Each node also does this by itself every 12 hours. Attachments are included unless you add
         ?no_files=true.
         """
-        return typing.cast("t.PurgeDoc", await self._run(Call("POST", "/v1/purge", [], {}, reply="PurgeDoc")))
+        return typing.cast("t.PurgeDoc", await self._run(Call("POST", "/v1/purge", [], {})))
 
     async def list_reports(
         self,
@@ -3108,7 +3204,7 @@ class AsyncOperations(ABC):
         :param reported: Return only the reports whose user is this user.
         :param room: Return only the reports whose room is this room.
         """
-        return typing.cast("t.ReportListReply", await self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room}, reply="ReportListReply")))
+        return typing.cast("t.ReportListReply", await self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room})))
 
     async def report(
         self,
@@ -3137,7 +3233,7 @@ class AsyncOperations(ABC):
         :param user: The user to report. With `offset`, it selects the direct room with this user, instead of naming
         a `room`.
         """
-        return typing.cast("t.ReportReply", await self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True, reply="ReportReply")))
+        return typing.cast("t.ReportReply", await self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True)))
 
     async def get_report(
         self,
@@ -3146,7 +3242,7 @@ class AsyncOperations(ABC):
         """
         Get an open report.
         """
-        return typing.cast("t.OpenReport", await self._run(Call("GET", "/v1/reports/{report}", [report], {}, reply="OpenReport")))
+        return typing.cast("t.OpenReport", await self._run(Call("GET", "/v1/reports/{report}", [report], {})))
 
     async def report_files(
         self,
@@ -3155,7 +3251,7 @@ class AsyncOperations(ABC):
         """
         Get download URLs for a report's files.
         """
-        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/reports/{report}/files", [report], {}, reply="DownloadReply")))
+        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/reports/{report}/files", [report], {})))
 
     async def resolve_reports(
         self,
@@ -3197,7 +3293,7 @@ class AsyncOperations(ABC):
         page's next.
         :param limit: The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
         """
-        return typing.cast("t.RoomListReply", await self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True, reply="RoomListReply")))
+        return typing.cast("t.RoomListReply", await self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True)))
 
     async def create_room(
         self,
@@ -3229,7 +3325,7 @@ class AsyncOperations(ABC):
         taken. Otherwise such a seat causes the error `ELSEWHERE`.
         :param type: For a lobby, the seat type (team) of the creator.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True)))
 
     async def occupants(
         self,
@@ -3244,7 +3340,7 @@ class AsyncOperations(ABC):
         :param after: Pagination cursor: the last user ID of the previous page.
         :param limit: The maximum number of occupants to return. Defaults to 500.
         """
-        return typing.cast("t.OccupantsReply", await self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True, reply="OccupantsReply")))
+        return typing.cast("t.OccupantsReply", await self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True)))
 
     async def end_room(
         self,
@@ -3266,7 +3362,7 @@ class AsyncOperations(ABC):
         """
         Get a persistent room.
         """
-        return typing.cast("t.RoomState", await self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True)))
 
     async def set_room(
         self,
@@ -3296,7 +3392,7 @@ class AsyncOperations(ABC):
         :param settings: The settings to change. Omitted settings keep their values.
         :param term: For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True)))
 
     async def end_bot_lease(
         self,
@@ -3340,7 +3436,7 @@ class AsyncOperations(ABC):
         :param wait_ms: How long to wait for the lease to end, in milliseconds. At most a third of `lease_ms`, and
         at most 10,000. Defaults to that maximum, so you can renew in a loop without a pause.
         """
-        return typing.cast("t.BotRenewReply", await self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True, reply="BotRenewReply")))
+        return typing.cast("t.BotRenewReply", await self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True)))
 
     async def cast(
         self,
@@ -3379,7 +3475,7 @@ class AsyncOperations(ABC):
         applied only once, even if a copy of it arrives late.
         :param offset: The offset of the last entry to hide. Defaults to the latest entry.
         """
-        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True, reply="Conversation")))
+        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True)))
 
     async def explain_lobby(
         self,
@@ -3389,7 +3485,7 @@ class AsyncOperations(ABC):
         Explain a lobby's state. Returns the lobby's node, seats, invites and waitlist, and its last 500 changes
         with the cause of each. The response is for debugging, and its fields can change.
         """
-        return typing.cast("Any", await self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {}, reply="")))
+        return typing.cast("Any", await self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {})))
 
     async def invite(
         self,
@@ -3461,7 +3557,7 @@ class AsyncOperations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
 
     async def members(
         self,
@@ -3483,7 +3579,7 @@ class AsyncOperations(ABC):
         :param query: Search for members: each word must be part of their name or start their ID.
         :param users: List only these users, separated by commas.
         """
-        return typing.cast("t.RoomMembersReply", await self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True, reply="RoomMembersReply")))
+        return typing.cast("t.RoomMembersReply", await self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True)))
 
     async def add_members(
         self,
@@ -3502,7 +3598,7 @@ class AsyncOperations(ABC):
         owner a moderator.
         :param users: The users to add or update. At most 1,000.
         """
-        return typing.cast("t.AddMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True, reply="AddMembersReply")))
+        return typing.cast("t.AddMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True)))
 
     async def mute_members(
         self,
@@ -3522,7 +3618,7 @@ class AsyncOperations(ABC):
         :param until: When the members may write again, in Unix milliseconds. If absent, they are unmuted now.
         :param users: The members to mute. At most 1,000.
         """
-        return typing.cast("t.Results", await self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True, reply="Results")))
+        return typing.cast("t.Results", await self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True)))
 
     async def remove_members(
         self,
@@ -3547,7 +3643,7 @@ class AsyncOperations(ABC):
         :param until: When the ban ends, in Unix milliseconds. If absent, the ban is permanent.
         :param users: The users to remove. At most 1,000.
         """
-        return typing.cast("t.RemoveMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True, reply="RemoveMembersReply")))
+        return typing.cast("t.RemoveMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True)))
 
     async def history(
         self,
@@ -3578,7 +3674,7 @@ class AsyncOperations(ABC):
         replies that lack in_room. It works with after, before and at.
         :param thread: Return only the message at this offset and its replies. It works with after, before and at.
         """
-        return typing.cast("t.HistoryReply", await self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True, reply="HistoryReply")))
+        return typing.cast("t.HistoryReply", await self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True)))
 
     async def send(
         self,
@@ -3639,7 +3735,7 @@ class AsyncOperations(ABC):
         :param writer: With `open`: a random string of at most 64 bytes that identifies you as the stream's only
         writer. An `append` without the same `writer` then fails with `CONFLICT`.
         """
-        return typing.cast("t.SendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True, reply="SendReply")))
+        return typing.cast("t.SendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True)))
 
     async def delete_all(
         self,
@@ -3655,7 +3751,7 @@ class AsyncOperations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is
         applied only once, even if a copy of it arrives late.
         """
-        return typing.cast("t.DeleteAllReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True, reply="DeleteAllReply")))
+        return typing.cast("t.DeleteAllReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True)))
 
     async def delete(
         self,
@@ -3668,7 +3764,7 @@ class AsyncOperations(ABC):
         Delete a message. The message stays in the log as an entry without a body. The operation is idempotent.
         :param client_id: An idempotency key.
         """
-        return typing.cast("t.SendReply", await self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True, reply="SendReply")))
+        return typing.cast("t.SendReply", await self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True)))
 
     async def edit(
         self,
@@ -3697,7 +3793,7 @@ class AsyncOperations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.SendReply", await self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True, reply="SendReply")))
+        return typing.cast("t.SendReply", await self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True)))
 
     async def append(
         self,
@@ -3739,7 +3835,7 @@ class AsyncOperations(ABC):
         :param writer: Identifies the writer, as in `send`. If the stream has no writer yet, this becomes its
         writer. If it has another, the request fails with `CONFLICT`.
         """
-        return typing.cast("t.AppendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True, reply="AppendReply")))
+        return typing.cast("t.AppendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True)))
 
     async def message_files(
         self,
@@ -3749,7 +3845,7 @@ class AsyncOperations(ABC):
         """
         Get download URLs for a message's files.
         """
-        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True, reply="DownloadReply")))
+        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True)))
 
     async def unpin_message(
         self,
@@ -3791,7 +3887,7 @@ class AsyncOperations(ABC):
         :param key: List only the users who reacted with this key.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.ReactionsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True, reply="ReactionsReply")))
+        return typing.cast("t.ReactionsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True)))
 
     async def react(
         self,
@@ -3814,7 +3910,7 @@ class AsyncOperations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.Reacted", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True, reply="Reacted")))
+        return typing.cast("t.Reacted", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True)))
 
     async def receipts(
         self,
@@ -3824,7 +3920,7 @@ class AsyncOperations(ABC):
         """
         List a message's receipts.
         """
-        return typing.cast("t.ReceiptsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True, reply="ReceiptsReply")))
+        return typing.cast("t.ReceiptsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True)))
 
     async def pins(
         self,
@@ -3836,7 +3932,7 @@ class AsyncOperations(ABC):
         List a room's pinned messages. Returns the messages with their current content, most recently pinned first.
         :param skip: The number of pinned messages to skip. To get the next page, pass the previous reply's next.
         """
-        return typing.cast("t.PinsReply", await self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True, reply="PinsReply")))
+        return typing.cast("t.PinsReply", await self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True)))
 
     async def quit_room(
         self,
@@ -3863,7 +3959,7 @@ class AsyncOperations(ABC):
         only for a rejection.
         :param offset: The offset of the last entry that the user has seen.
         """
-        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="Conversation")))
+        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
 
     async def reserve(
         self,
@@ -3885,7 +3981,7 @@ class AsyncOperations(ABC):
         if they fit.
         :param users: The users to reserve seats for. At most 64. An existing reservation gets the new expiry time.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True)))
 
     async def search_room(
         self,
@@ -3915,7 +4011,7 @@ class AsyncOperations(ABC):
         :param min_at: Return only the messages that were sent at or after this time, in Unix milliseconds.
         :param max_at: Return only the messages that were sent at or before this time, in Unix milliseconds.
         """
-        return typing.cast("t.SearchReply", await self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True, reply="SearchReply")))
+        return typing.cast("t.SearchReply", await self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True)))
 
     async def seat(
         self,
@@ -3972,7 +4068,7 @@ class AsyncOperations(ABC):
         :param unread: If true, return only the threads that the user follows and that have unread replies, the
         latest unread reply first.
         """
-        return typing.cast("t.ThreadsReply", await self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True, reply="ThreadsReply")))
+        return typing.cast("t.ThreadsReply", await self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True)))
 
     async def follow_thread(
         self,
@@ -3988,7 +4084,7 @@ class AsyncOperations(ABC):
         applied only once, even if a copy of it arrives late.
         :param end: If true, unfollow the thread instead, until the user replies to it or is mentioned in it.
         """
-        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True, reply="RoomThread")))
+        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True)))
 
     async def read_thread(
         self,
@@ -4004,7 +4100,7 @@ class AsyncOperations(ABC):
         only for a rejection.
         :param offset: The offset of the last reply that the user has seen.
         """
-        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="RoomThread")))
+        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
 
     async def create_upload(
         self,
@@ -4026,7 +4122,7 @@ class AsyncOperations(ABC):
         :param type: The media type, such as `image/png` or `audio/webm;codecs=opus`. The default is
         `application/octet-stream`.
         """
-        return typing.cast("t.UploadReply", await self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True, reply="UploadReply")))
+        return typing.cast("t.UploadReply", await self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True)))
 
     async def usage(
         self,
@@ -4041,7 +4137,21 @@ class AsyncOperations(ABC):
         :param only_app: List only this app and its rooms. Totals, nodes and shards still cover all apps.
         :param limit: The maximum number of apps and of rooms to list.
         """
-        return typing.cast("t.DiskUsage", await self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit}, reply="DiskUsage")))
+        return typing.cast("t.DiskUsage", await self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit})))
+
+    async def list_users(
+        self,
+        *,
+        cursor: str | None = None,
+        limit: int | None = None,
+    ) -> t.UsersReply:
+        """
+        List an app's users. Returns everyone who has connected, or has a profile, a conversation or other data of
+        their own.
+        :param cursor: Pagination cursor: the cursor value of the previous page.
+        :param limit: The maximum number of IDs to return.
+        """
+        return typing.cast("t.UsersReply", await self._run(Call("GET", "/v1/users", [], {"cursor": cursor, "limit": limit})))
 
     async def erase_user(
         self,
@@ -4071,7 +4181,7 @@ class AsyncOperations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.User", await self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable}, reply="User")))
+        return typing.cast("t.User", await self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable})))
 
     async def report_activity(
         self,
@@ -4157,7 +4267,7 @@ class AsyncOperations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         :param remove: The users to unblock.
         """
-        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True, reply="Results")))
+        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True)))
 
     async def set_claim(
         self,
@@ -4221,7 +4331,7 @@ class AsyncOperations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of relationships to return.
         """
-        return typing.cast("t.ContactsReply", await self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit}, reply="ContactsReply")))
+        return typing.cast("t.ContactsReply", await self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit})))
 
     async def set_contacts(
         self,
@@ -4234,7 +4344,7 @@ class AsyncOperations(ABC):
         Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
         :param contacts: The relationships to set.
         """
-        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True, reply="Results")))
+        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True)))
 
     async def remove_contact(
         self,
@@ -4263,7 +4373,7 @@ class AsyncOperations(ABC):
         both directions and deletes the relationship.
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         """
-        return typing.cast("t.HandshakeReply", await self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True, reply="HandshakeReply")))
+        return typing.cast("t.HandshakeReply", await self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True)))
 
     async def remove_content(
         self,
@@ -4278,7 +4388,7 @@ class AsyncOperations(ABC):
         response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", await self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True, reply="Removal")))
+        return typing.cast("t.Removal", await self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True)))
 
     async def content_removal(
         self,
@@ -4290,7 +4400,7 @@ class AsyncOperations(ABC):
         Check whether a user's content is still being removed.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", await self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room}, reply="Removal")))
+        return typing.cast("t.Removal", await self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room})))
 
     async def conversations(
         self,
@@ -4311,7 +4421,7 @@ class AsyncOperations(ABC):
         :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
         reply then has partial.
         """
-        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial}, reply="ConversationsReply")))
+        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial})))
 
     async def conversation(
         self,
@@ -4383,7 +4493,7 @@ class AsyncOperations(ABC):
         :param room: The ID of an existing direct room, instead of `user`.
         :param user: The other user of the conversation.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True, reply="RoomState")))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True)))
 
     async def disconnect(
         self,
@@ -4444,7 +4554,7 @@ class AsyncOperations(ABC):
         """
         Get a user's notification level and quiet hours.
         """
-        return typing.cast("t.NotificationSettings", await self._run(Call("GET", "/v1/users/{id}/notifications", [user], {}, reply="NotificationSettings")))
+        return typing.cast("t.NotificationSettings", await self._run(Call("GET", "/v1/users/{id}/notifications", [user], {})))
 
     async def set_notification_settings(
         self,
@@ -4462,7 +4572,7 @@ class AsyncOperations(ABC):
         (mentions and direct messages) or `none`.
         :param quiet_hours: The daily period without push notifications. If absent, there is none.
         """
-        return typing.cast("t.NotificationSettings", await self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True, reply="NotificationSettings")))
+        return typing.cast("t.NotificationSettings", await self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True)))
 
     async def notify_when(
         self,
@@ -4498,7 +4608,7 @@ class AsyncOperations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("Any", await self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable}, reply="")))
+        return typing.cast("Any", await self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable})))
 
     async def purge_outbox(
         self,
@@ -4508,7 +4618,7 @@ class AsyncOperations(ABC):
         Purge a user's outbox. Deletes all entries and starts a new epoch. The user's devices receive a reset, which
         tells them that their position is invalid.
         """
-        return typing.cast("t.PurgeReply", await self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True, reply="PurgeReply")))
+        return typing.cast("t.PurgeReply", await self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True)))
 
     async def set_profile(
         self,
@@ -4528,7 +4638,7 @@ class AsyncOperations(ABC):
         removed.
         :param picture: The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
         """
-        return typing.cast("t.Profile", await self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True, reply="Profile")))
+        return typing.cast("t.Profile", await self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True)))
 
     async def test_push(
         self,
@@ -4539,7 +4649,7 @@ class AsyncOperations(ABC):
         of their presence and settings, and returns each provider's answer. It creates no event. The response is for
         debugging, and its fields can change.
         """
-        return typing.cast("Any", await self._run(Call("POST", "/v1/users/{id}/push/test", [user], {}, reply="")))
+        return typing.cast("Any", await self._run(Call("POST", "/v1/users/{id}/push/test", [user], {})))
 
     async def restrictions(
         self,
@@ -4553,7 +4663,7 @@ class AsyncOperations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.Restrictions", await self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable}, reply="Restrictions")))
+        return typing.cast("t.Restrictions", await self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable})))
 
     async def revoke(
         self,
@@ -4581,7 +4691,7 @@ class AsyncOperations(ABC):
         """
         List a user's scheduled messages.
         """
-        return typing.cast("t.ScheduledReply", await self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {}, reply="ScheduledReply")))
+        return typing.cast("t.ScheduledReply", await self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {})))
 
     async def scheduled(
         self,
@@ -4612,7 +4722,7 @@ class AsyncOperations(ABC):
         :param preview: The preview text that goes with the new `body`.
         :param room: List only the scheduled messages for this room. Required with `client_id`.
         """
-        return typing.cast("t.ScheduledReply", await self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True, reply="ScheduledReply")))
+        return typing.cast("t.ScheduledReply", await self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True)))
 
     async def search_conversations(
         self,
@@ -4646,7 +4756,7 @@ class AsyncOperations(ABC):
         :param sender: Return only the messages that this user sent.
         :param user: Search the direct room with this user, instead of naming a `room`.
         """
-        return typing.cast("t.SearchReply", await self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user}, reply="SearchReply")))
+        return typing.cast("t.SearchReply", await self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user})))
 
     async def user_seats(
         self,
@@ -4656,7 +4766,7 @@ class AsyncOperations(ABC):
         List a user's seats and tickets. Returns the user's matchmaking tickets and their seats in lobbies that have
         an exclusive group.
         """
-        return typing.cast("t.LobbyMineReply", await self._run(Call("GET", "/v1/users/{id}/seats", [user], {}, reply="LobbyMineReply")))
+        return typing.cast("t.LobbyMineReply", await self._run(Call("GET", "/v1/users/{id}/seats", [user], {})))
 
     async def set_status(
         self,
@@ -4719,7 +4829,7 @@ class AsyncOperations(ABC):
         latest unread reply first.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.UnreadThreadsReply", await self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after}, reply="UnreadThreadsReply")))
+        return typing.cast("t.UnreadThreadsReply", await self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after})))
 
     async def user_turns(
         self,
@@ -4733,7 +4843,7 @@ class AsyncOperations(ABC):
         :param all: If true, also list the games in which the user waits for others.
         :param finished: If true, also list the user's finished games that are kept: see the setting result_ms.
         """
-        return typing.cast("t.LobbyTurnsReply", await self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished}, reply="LobbyTurnsReply")))
+        return typing.cast("t.LobbyTurnsReply", await self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished})))
 
     async def webpush_key(
         self,
@@ -4741,4 +4851,4 @@ class AsyncOperations(ABC):
         """
         Get the public VAPID key for Web Push subscriptions.
         """
-        return typing.cast("t.WebpushKeyReply", await self._run(Call("GET", "/v1/webpush/key", [], {}, reply="WebpushKeyReply")))
+        return typing.cast("t.WebpushKeyReply", await self._run(Call("GET", "/v1/webpush/key", [], {})))

@@ -158,6 +158,10 @@ class AddMembersReply(TypedDict):
     """
     The room's settings.
     """
+    unclaimed: NotRequired[list[str]]
+    """
+    Those of `working` for which no worker is answering now. A `stale` push reports changes.
+    """
     ver: NotRequired[int]
     """
     The offset of the log entry that created the room or last changed its settings or document. Pass it as
@@ -167,6 +171,38 @@ class AddMembersReply(TypedDict):
     """
     The bots that are answering, or have yet to answer a message. `room.stop` stops them. A `stale` push for
     `room.get` reports each change.
+    """
+
+
+class AppStatus(TypedDict):
+    app: str
+    """
+    The app's name.
+    """
+    erased_at: NotRequired[int]
+    """
+    When the erasure began, in Unix milliseconds.
+    """
+    files: int
+    """
+    The number of attachments that it has left, including unsent ones.
+    """
+    messages: int
+    """
+    The number of messages in those rooms.
+    """
+    rooms: int
+    """
+    The number of persistent rooms that it has left.
+    """
+    shards_left: int
+    """
+    While it is being erased, how many of the 64 shards are still deleting its rows.
+    """
+    state: Literal["active", "erasing", "erased"]
+    """
+    erasing: the app is closed, and its data is being deleted. erased: its data and files are gone. Any other
+    name is active, even if it has no data.
     """
 
 
@@ -210,6 +246,17 @@ class AppendReply(TypedDict):
     outcome: NotRequired[Literal["done", "failed", "stopped", "abandoned"]]
     """
     How the stream ended. Absent while it is open.
+    """
+
+
+class AppsReply(TypedDict):
+    apps: list[str]
+    """
+    The names of the apps, shortest first.
+    """
+    cursor: NotRequired[str]
+    """
+    The cursor for the next page. Absent on the last page. Other pages can be short or empty.
     """
 
 
@@ -287,6 +334,10 @@ class BotClaimReply(TypedDict):
 class BotLease(TypedDict):
     """
     BotLease is the exclusive right to answer some messages of a room as a bot.
+    """
+    app: NotRequired[str]
+    """
+    With `all_apps`: the room's app. Make every request for this lease in that app.
     """
     attempt: int
     """
@@ -3123,6 +3174,10 @@ class RemoveMembersReply(TypedDict):
     """
     The room's settings.
     """
+    unclaimed: NotRequired[list[str]]
+    """
+    Those of `working` for which no worker is answering now. A `stale` push reports changes.
+    """
     ver: NotRequired[int]
     """
     The offset of the log entry that created the room or last changed its settings or document. Pass it as
@@ -3745,6 +3800,10 @@ class RoomState(TypedDict):
     settings: NotRequired[RoomSettings]
     """
     The room's settings.
+    """
+    unclaimed: NotRequired[list[str]]
+    """
+    Those of `working` for which no worker is answering now. A `stale` push reports changes.
     """
     ver: NotRequired[int]
     """
@@ -4696,6 +4755,17 @@ class User(TypedDict):
     ver: NotRequired[list[int]]
     """
     The version of this presence, as [term, version]. A greater version is newer.
+    """
+
+
+class UsersReply(TypedDict):
+    cursor: NotRequired[str]
+    """
+    The cursor for the next page. Absent on the last page. Other pages can be short or empty.
+    """
+    users: list[str]
+    """
+    The user IDs, shortest first.
     """
 
 

@@ -124,3 +124,21 @@ def test_a_handlers_mistake_counts_as_a_failed_attempt(play, mistake, caplog):
 
     play(story)
     assert "has failed" in caplog.text
+
+
+def test_one_worker_answers_in_all_apps(play, settings):
+    async def story(client):
+        other = client.in_app(settings["app"] + "-2")
+        await other.create_room(room=ROOM, members=["ann", "helper"])
+        await other.as_user("ann").send(ROOM, body="how?")
+        task = asyncio.create_task(
+            run_bot(client, "helper", lambda job, answer: answer.write(job["app"]), all_apps=True, grace=0)
+        )
+        try:
+            await until_answers(client, (settings["app"], "done"))
+            await until_answers(other, (settings["app"] + "-2", "done"))
+        finally:
+            task.cancel()
+            await asyncio.wait([task])
+
+    play(story)

@@ -9,6 +9,7 @@ package bots
 
 import (
 	"cmp"
+	"container/list"
 	"context"
 	"errors"
 	"slices"
@@ -29,9 +30,10 @@ var ErrNoAnswer = errors.New("a shard that may have work for the bot did not res
 type Dispatcher struct {
 	call func(*link.Up) *link.Down
 
-	mu       sync.Mutex
-	queues   map[botKey]*queue // only those with waiters or ready shards
-	watchers map[leaseKey]map[chan struct{}]bool
+	mu        sync.Mutex
+	queues    map[botKey]*queue    // only those with waiters or ready shards
+	rotations map[string]*rotation // by bot
+	watchers  map[leaseKey]map[chan struct{}]bool
 }
 
 type botKey struct{ app, bot string }
@@ -48,11 +50,15 @@ type queue struct {
 	next    uint32                // the shard to try first, so that a busy one starves no other
 	wake    chan struct{}         // holds a token while a shard may be ready, so each change wakes one waiter
 	waiters int
+	place   *list.Element // in the bot's rotation; may be nil
 }
 
 // New returns a Dispatcher. call sends a query to its shard, and returns nil at once if that has no leader.
 func New(call func(*link.Up) *link.Down) *Dispatcher {
-	return &Dispatcher{call: call, queues: map[botKey]*queue{}, watchers: map[leaseKey]map[chan struct{}]bool{}}
+	return &Dispatcher{
+		call: call, queues: map[botKey]*queue{}, rotations: map[string]*rotation{},
+		watchers: map[leaseKey]map[chan struct{}]bool{},
+	}
 }
 
 // Receive implements hub.Feature.Receive.
@@ -95,24 +101,36 @@ func (d *Dispatcher) Watch(app, room string, term uint64) (_ <-chan struct{}, st
 
 // Request is one worker's `bot.claim`.
 type Request struct {
-	App, Bot string
-	Limit    int
+	App   string // empty for all apps
+	Bot   string
+	Limit int
 	// Waiting ends when the worker wants an answer even without work, or is gone. Ready shards are still tried.
 	Waiting context.Context
 	// Gone ends when the worker can no longer receive a lease.
 	Gone context.Context
 	// Claim asks a room for a lease. It returns none if another worker was faster.
-	Claim func(room string) ([]*wire.BotLease, error)
+	Claim func(app, room string) ([]*wire.BotLease, error)
+	// Admit reports whether the bot may work in an app now. Only a request for all apps needs it.
+	Admit func(app string) bool
 }
 
 // Claim returns up to r.Limit leases as soon as there is one. If there is none in the end, it returns the error of its
 // last attempt, if that had one.
 func (d *Dispatcher) Claim(r *Request) (leases []*wire.BotLease, err error) {
-	key := botKey{r.App, r.Bot}
-	q := d.changeWaiters(key, 1)
-	defer d.changeWaiters(key, -1)
+	var takeTurns func() []turn
+	var wake <-chan struct{}
+	if r.App == "" {
+		apps := d.joinRotation(r.Bot)
+		defer d.leaveRotation(r.Bot)
+		takeTurns, wake = func() []turn { return d.takeAppTurns(r.Bot, r.Limit) }, apps.wake
+	} else {
+		key := botKey{r.App, r.Bot}
+		q := d.changeWaiters(key, 1)
+		defer d.changeWaiters(key, -1)
+		takeTurns, wake = func() []turn { return d.takeTurns(key, r.Limit) }, q.wake
+	}
 	for overtime := 0; len(leases) == 0 && r.Gone.Err() == nil && overtime < link.Shards; {
-		turns := d.takeTurns(q, r.Limit)
+		turns := takeTurns()
 		if r.Waiting.Err() != nil {
 			overtime++
 		}
@@ -131,7 +149,7 @@ func (d *Dispatcher) Claim(r *Request) (leases []*wire.BotLease, err error) {
 			return nil, err
 		default:
 			select {
-			case <-q.wake:
+			case <-wake:
 			case <-r.Waiting.Done():
 			}
 		}
@@ -144,9 +162,10 @@ func (d *Dispatcher) claimInShards(r *Request, turns []turn) (leases []*wire.Bot
 	var mu sync.Mutex
 	inParallel(len(turns), func(i int) {
 		t := turns[i]
+		defer d.changeWaiters(t.botKey, -1)
 		collect := func(got []*wire.BotLease, err error) {
 			if err != nil {
-				d.markReady(botKey{r.App, r.Bot}, t.shard, t.asker)
+				d.markReady(t.botKey, t.shard, t.asker)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -154,7 +173,7 @@ func (d *Dispatcher) claimInShards(r *Request, turns []turn) (leases []*wire.Bot
 		}
 		rooms, err := d.listRooms(r, t, (r.Limit+i)/len(turns))
 		collect(nil, err)
-		inParallel(len(rooms), func(i int) { collect(r.Claim(rooms[i])) })
+		inParallel(len(rooms), func(i int) { collect(r.Claim(t.app, rooms[i])) })
 	})
 	return leases, failure
 }
@@ -174,13 +193,17 @@ func inParallel(n int, run func(i int)) {
 // listRooms asks a shard for rooms with work.
 func (d *Dispatcher) listRooms(r *Request, t turn, limit int) ([]string, error) {
 	query := &link.BotRooms{Bot: r.Bot, Limit: uint32(limit), Asker: t.asker}
-	ask := &link.Ask{App: r.App, What: &link.Ask_BotRooms{BotRooms: query}}
+	ask := &link.Ask{App: t.app, What: &link.Ask_BotRooms{BotRooms: query}}
 	answer := d.call(&link.Up{Shard: t.shard, Body: &link.Up_Ask{Ask: ask}}).GetAnswer()
 	if answer == nil || answer.Code != link.Code_OK {
 		return nil, ErrNoAnswer
 	}
+	if r.App == "" && len(answer.BotRooms) > 0 && !r.Admit(t.app) {
+		time.AfterFunc(admitPause, func() { d.markReady(t.botKey, t.shard, t.asker) })
+		return nil, nil
+	}
 	if answer.More {
-		d.markReady(botKey{r.App, r.Bot}, t.shard, answer.BotAskers...)
+		d.markReady(t.botKey, t.shard, answer.BotAskers...)
 	}
 	return answer.BotRooms, nil
 }
@@ -202,7 +225,9 @@ func (d *Dispatcher) markReady(key botKey, shard uint32, askers ...uint64) {
 			q.ready[shard] = append(q.ready[shard], asker)
 		}
 	}
-	q.wakeIfReady()
+	if q.wakeIfReady() {
+		d.enterRotation(key, q)
+	}
 }
 
 func (d *Dispatcher) changeWaiters(key botKey, by int) *queue {
@@ -212,34 +237,47 @@ func (d *Dispatcher) changeWaiters(key botKey, by int) *queue {
 	q.waiters += by
 	if !q.wakeIfReady() && q.waiters == 0 { // a waiter that leaves may have taken the token
 		delete(d.queues, key)
+		d.removeFromRotation(key.bot, q)
 	}
 	return q
 }
 
 // turn is a shard to claim in, and the asker whose room it should offer first.
+// It counts as a waiter of its queue, which therefore remembers whom it has served.
 type turn struct {
+	botKey
 	shard uint32
 	asker uint64
 }
 
 // takeTurns returns up to limit ready shards. The caller must mark each of them again unless it claims all its rooms.
-func (d *Dispatcher) takeTurns(q *queue, limit int) (turns []turn) {
+func (d *Dispatcher) takeTurns(key botKey, limit int) (turns []turn) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	q := d.queues[key]
 	for len(turns) < limit {
-		t, found := q.nextTurn()
+		t, found := q.takeTurn(key)
 		if !found {
 			break
 		}
-		q.ready[t.shard] = nil
-		if t.asker <= q.served { // a new cycle
-			q.next++
-		}
-		q.served = t.asker
 		turns = append(turns, t)
 	}
 	q.wakeIfReady()
 	return turns
+}
+
+func (q *queue) takeTurn(key botKey) (t turn, found bool) {
+	if t, found = q.nextTurn(); !found {
+		return t, false
+	}
+	t.botKey = key
+	q.ready[t.shard] = nil
+	if t.asker <= q.served { // a new cycle
+		q.next++
+	}
+	q.served = t.asker
+	q.waiters++
+	return t, true
 }
 
 // nextTurn serves askers in the cyclic order of their hashes, so each has one turn however many rooms they wait in.
@@ -249,7 +287,7 @@ func (q *queue) nextTurn() (next turn, found bool) {
 		shard := (q.next + i) % link.Shards
 		for _, asker := range q.ready[shard] {
 			if !found || distance(asker) < distance(next.asker) {
-				next = turn{shard, asker}
+				next = turn{shard: shard, asker: asker}
 				found = true
 			}
 		}
@@ -262,9 +300,13 @@ func (q *queue) wakeIfReady() bool {
 	if !slices.ContainsFunc(q.ready[:], func(askers []uint64) bool { return askers != nil }) {
 		return false
 	}
+	wakeOne(q.wake)
+	return true
+}
+
+func wakeOne(wake chan struct{}) {
 	select {
-	case q.wake <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
-	return true
 }

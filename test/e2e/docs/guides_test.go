@@ -31,6 +31,7 @@ var guides = []struct {
 	{page: "guides/guests.md", pasted: testGuests},
 	{page: "guides/authentication.md"},
 	{page: "guides/migrating.md"},
+	{page: "guides/one-app-per-customer.md"},
 	{page: "getting-started/game.md", story: testGameGuide},
 	{page: "guides/ranked-matches.md", pasted: testRanked},
 	{page: "guides/turn-based-games.md", story: testTurnsGuide},

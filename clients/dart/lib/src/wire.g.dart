@@ -2410,6 +2410,7 @@ final class RoomState extends Message {
     this.existed = false,
     this.working = const [],
     this.questions = const [],
+    this.unclaimed = const [],
   });
 
   factory RoomState.fromJson(Json json) => RoomState(
@@ -2434,6 +2435,7 @@ final class RoomState extends Message {
     existed: readBool(json['existed']),
     working: readList(json['working'], (v) => readString(v)),
     questions: readList(json['questions'], (v) => readInt(v)),
+    unclaimed: readList(json['unclaimed'], (v) => readString(v)),
   );
 
   /// The room ID.
@@ -2499,6 +2501,9 @@ final class RoomState extends Message {
   /// The offsets of the user's own messages that a bot has yet to answer, oldest first. A `stale` push reports changes.
   final List<int> questions;
 
+  /// Those of `working` for which no worker is answering now. A `stale` push reports changes.
+  final List<String> unclaimed;
+
   /// Returns a copy in which the given fields are replaced.
   RoomState copyWith({
     String? room,
@@ -2522,6 +2527,7 @@ final class RoomState extends Message {
     bool? existed,
     List<String>? working,
     List<int>? questions,
+    List<String>? unclaimed,
   }) => RoomState(
     room: room ?? this.room,
     epoch: epoch ?? this.epoch,
@@ -2544,6 +2550,7 @@ final class RoomState extends Message {
     existed: existed ?? this.existed,
     working: working ?? this.working,
     questions: questions ?? this.questions,
+    unclaimed: unclaimed ?? this.unclaimed,
   );
 
   @override
@@ -2569,6 +2576,7 @@ final class RoomState extends Message {
     if (existed != false) 'existed': existed,
     if (working.isNotEmpty) 'working': [for (final v in working) v],
     if (questions.isNotEmpty) 'questions': [for (final v in questions) v],
+    if (unclaimed.isNotEmpty) 'unclaimed': [for (final v in unclaimed) v],
   };
 }
 
@@ -10490,6 +10498,7 @@ final class BotClaim extends Request<BotClaimReply> {
     this.clientId = '',
     this.perQuestion = false,
     this.context = 0,
+    this.allApps = false,
   });
 
   factory BotClaim.fromJson(Json json) => BotClaim(
@@ -10501,6 +10510,7 @@ final class BotClaim extends Request<BotClaimReply> {
     clientId: readString(json['client_id']),
     perQuestion: readBool(json['per_question']),
     context: readInt(json['context']),
+    allApps: readBool(json['all_apps']),
   );
 
   /// The bot's user ID, as in the setting `--bots`.
@@ -10527,6 +10537,9 @@ final class BotClaim extends Request<BotClaimReply> {
   /// How many earlier messages each lease has in its `context`. At most 100. By default there is no context.
   final int context;
 
+  /// Lease work in all apps, which take turns. It needs an API key that is not bound to an app, and a bot that is declared for all apps.
+  final bool allApps;
+
   @override
   RequestSpec<BotClaimReply> get spec => const RequestSpec('bot.claim', BotClaimReply.fromJson, Retry.never, writes: true, inRoom: true, callable: false);
 
@@ -10540,6 +10553,7 @@ final class BotClaim extends Request<BotClaimReply> {
     String? clientId,
     bool? perQuestion,
     int? context,
+    bool? allApps,
   }) => BotClaim(
     bot: bot ?? this.bot,
     limit: limit ?? this.limit,
@@ -10549,6 +10563,7 @@ final class BotClaim extends Request<BotClaimReply> {
     clientId: clientId ?? this.clientId,
     perQuestion: perQuestion ?? this.perQuestion,
     context: context ?? this.context,
+    allApps: allApps ?? this.allApps,
   );
 
   @override
@@ -10561,6 +10576,7 @@ final class BotClaim extends Request<BotClaimReply> {
     if (clientId != '') 'client_id': clientId,
     if (perQuestion != false) 'per_question': perQuestion,
     if (context != 0) 'context': context,
+    if (allApps != false) 'all_apps': allApps,
   };
 }
 
@@ -10606,6 +10622,7 @@ final class BotLease extends Message {
     this.wakeAt = 0,
     this.context = const [],
     this.checkpoints = false,
+    this.app = '',
   });
 
   factory BotLease.fromJson(Json json) => BotLease(
@@ -10622,6 +10639,7 @@ final class BotLease extends Message {
     wakeAt: readInt(json['wake_at']),
     context: readList(json['context'], (v) => RoomMessage.fromJson(readObject(v))),
     checkpoints: readBool(json['checkpoints']),
+    app: readString(json['app']),
   );
 
   /// The room ID.
@@ -10663,6 +10681,9 @@ final class BotLease extends Message {
   /// True if the cluster supports `checkpoint` in `append`.
   final bool checkpoints;
 
+  /// With `all_apps`: the room's app. Make every request for this lease in that app.
+  final String app;
+
   /// Returns a copy in which the given fields are replaced.
   BotLease copyWith({
     String? room,
@@ -10678,6 +10699,7 @@ final class BotLease extends Message {
     int? wakeAt,
     List<RoomMessage>? context,
     bool? checkpoints,
+    String? app,
   }) => BotLease(
     room: room ?? this.room,
     bot: bot ?? this.bot,
@@ -10692,6 +10714,7 @@ final class BotLease extends Message {
     wakeAt: wakeAt ?? this.wakeAt,
     context: context ?? this.context,
     checkpoints: checkpoints ?? this.checkpoints,
+    app: app ?? this.app,
   );
 
   @override
@@ -10709,6 +10732,7 @@ final class BotLease extends Message {
     if (wakeAt != 0) 'wake_at': wakeAt,
     if (context.isNotEmpty) 'context': [for (final v in context) v.toJson()],
     if (checkpoints != false) 'checkpoints': checkpoints,
+    if (app != '') 'app': app,
   };
 }
 

@@ -60,6 +60,25 @@ export abstract class Operations {
     return this.call({ method: "GET", path: "/v1/actions", query: ["before", "limit"], reply: "ActionPage" }, request, options);
   }
 
+  /** List apps. Returns the apps that have data, except those that are being erased. */
+  listApps(request?: ListAppsRequest, options?: CallOptions): Promise<AppsReply> {
+    return this.call({ method: "GET", path: "/v1/apps", query: ["cursor", "limit"] }, request, options);
+  }
+
+  /** Get an app's size, and the progress of its erasure. */
+  appStatus(name: string, options?: CallOptions): Promise<AppStatus> {
+    return this.call({ method: "GET", path: "/v1/apps/{name}", args: [name] }, undefined, options);
+  }
+
+  /**
+   * Erase an app with all of its data. Responds once the app is closed: its clients are disconnected, and its
+   * tokens and requests are rejected for good. The deletion then finishes by itself. The API key's scope must
+   * name erase-apps, because * allows only a dry run. The operation is idempotent.
+   */
+  eraseApp(name: string, request: EraseAppRequest, options?: CallOptions): Promise<AppStatus> {
+    return this.call({ method: "POST", path: "/v1/apps/{name}/erase", args: [name], body: true }, request, options);
+  }
+
   /**
    * Download a backup. Returns all shards of the cluster, each as a point-in-time snapshot, and the node's local
    * attachments unless you add ?no_files=true. Restore it with muster restore. If the backup fails partway, the
@@ -639,6 +658,14 @@ export abstract class Operations {
   }
 
   /**
+   * List an app's users. Returns everyone who has connected, or has a profile, a conversation or other data of
+   * their own.
+   */
+  listUsers(request?: ListUsersRequest, options?: CallOptions): Promise<UsersReply> {
+    return this.call({ method: "GET", path: "/v1/users", query: ["cursor", "limit"] }, request, options);
+  }
+
+  /**
    * Erase a user's data. Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules
    * and claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens
    * cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either kept
@@ -1021,6 +1048,8 @@ export interface AddMembersReply {
   self?: unknown;
   /** The room's settings. */
   settings?: RoomSettings;
+  /** Those of `working` for which no worker is answering now. A `stale` push reports changes. */
+  unclaimed?: string[];
   /**
    * The offset of the log entry that created the room or last changed its settings or document. Pass it as
    * `if_ver` to `room.set`.
@@ -1048,6 +1077,26 @@ export interface AddMembersRequest {
   role?: "member" | "moderator" | "owner";
   /** The users to add or update. At most 1,000. */
   users: string[];
+}
+
+export interface AppStatus {
+  /** The app's name. */
+  app: string;
+  /** When the erasure began, in Unix milliseconds. */
+  erased_at?: number;
+  /** The number of attachments that it has left, including unsent ones. */
+  files: number;
+  /** The number of messages in those rooms. */
+  messages: number;
+  /** The number of persistent rooms that it has left. */
+  rooms: number;
+  /** While it is being erased, how many of the 64 shards are still deleting its rows. */
+  shards_left: number;
+  /**
+   * erasing: the app is closed, and its data is being deleted. erased: its data and files are gone. Any other
+   * name is active, even if it has no data.
+   */
+  state: "active" | "erasing" | "erased";
 }
 
 export interface AppUsage {
@@ -1121,6 +1170,13 @@ export interface AppendRequest {
   writer?: string;
 }
 
+export interface AppsReply {
+  /** The names of the apps, shortest first. */
+  apps: string[];
+  /** The cursor for the next page. Absent on the last page. Other pages can be short or empty. */
+  cursor?: string;
+}
+
 /** Attachment describes a file of a message. */
 export interface Attachment {
   /** The file's ID. */
@@ -1168,6 +1224,8 @@ export interface BotClaimReply {
 
 /** BotLease is the exclusive right to answer some messages of a room as a bot. */
 export interface BotLease {
+  /** With `all_apps`: the room's app. Make every request for this lease in that app. */
+  app?: string;
   /** The number of this attempt, from 1 to 5. */
   attempt: number;
   /** The bot's user ID. Pass it as the query parameter `user` with each write. */
@@ -1267,6 +1325,11 @@ export interface CheckFileStoreRequest {
 
 /** ClaimBotWorkRequest holds the parameters of ClaimBotWork. */
 export interface ClaimBotWorkRequest {
+  /**
+   * Lease work in all apps, which take turns. It needs an API key that is not bound to an app, and a bot that is
+   * declared for all apps.
+   */
+  all_apps?: boolean;
   /**
    * An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases
    * expire.
@@ -1916,6 +1979,14 @@ export interface EndBotLeaseRequest {
    * replaces an earlier time.
    */
   wake_at?: number;
+}
+
+/** EraseAppRequest holds the parameters of EraseApp. */
+export interface EraseAppRequest {
+  /** The app's name again. */
+  confirm: string;
+  /** If true, only check the request and return what it would erase. */
+  dry_run?: boolean;
 }
 
 /** EraseUserRequest holds the parameters of EraseUser. */
@@ -2600,6 +2671,14 @@ export interface KeyReply {
   scope?: string;
 }
 
+/** ListAppsRequest holds the parameters of ListApps. */
+export interface ListAppsRequest {
+  /** Pagination cursor: the cursor value of the previous page. */
+  cursor?: string;
+  /** The maximum number of IDs to return. */
+  limit?: number;
+}
+
 /** ListLobbiesRequest holds the parameters of ListLobbies. */
 export interface ListLobbiesRequest {
   /** The pagination cursor: the `next` value of the previous page. */
@@ -2653,6 +2732,14 @@ export interface ListRoomsRequest {
   /** The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next. */
   after?: string;
   /** The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend. */
+  limit?: number;
+}
+
+/** ListUsersRequest holds the parameters of ListUsers. */
+export interface ListUsersRequest {
+  /** Pagination cursor: the cursor value of the previous page. */
+  cursor?: string;
+  /** The maximum number of IDs to return. */
   limit?: number;
 }
 
@@ -4057,6 +4144,8 @@ export interface RemoveMembersReply {
   self?: unknown;
   /** The room's settings. */
   settings?: RoomSettings;
+  /** Those of `working` for which no worker is answering now. A `stale` push reports changes. */
+  unclaimed?: string[];
   /**
    * The offset of the log entry that created the room or last changed its settings or document. Pass it as
    * `if_ver` to `room.set`.
@@ -4636,6 +4725,8 @@ export interface RoomState {
   self?: unknown;
   /** The room's settings. */
   settings?: RoomSettings;
+  /** Those of `working` for which no worker is answering now. A `stale` push reports changes. */
+  unclaimed?: string[];
   /**
    * The offset of the log entry that created the room or last changed its settings or document. Pass it as
    * `if_ver` to `room.set`.
@@ -5689,6 +5780,13 @@ export interface UserTurnsRequest {
   all?: boolean;
   /** If true, also list the user's finished games that are kept: see the setting result_ms. */
   finished?: boolean;
+}
+
+export interface UsersReply {
+  /** The cursor for the next page. Absent on the last page. Other pages can be short or empty. */
+  cursor?: string;
+  /** The user IDs, shortest first. */
+  users: string[];
 }
 
 /** Vacancy is a match's lobby that is waiting for backfill. */

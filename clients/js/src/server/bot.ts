@@ -24,6 +24,8 @@ export interface BotOptions {
   signal?: AbortSignal;
   /** Gives each question a job of its own. A room's threads and users are then answered side by side. */
   perQuestion?: boolean;
+  /** Serves all apps, which take turns. Each job names its `app`. */
+  allApps?: boolean;
   /** The number of earlier messages in each job's `context`, up to 100. */
   context?: number;
   /** The number of jobs that the worker answers at a time. Default: 16. */
@@ -64,7 +66,7 @@ export class BotWorker {
   #api: Caller;
   #bot: string;
   #handle: BotHandler;
-  #options: Required<Omit<BotOptions, "signal" | "perQuestion" | "context">> & BotOptions;
+  #options: Required<Omit<BotOptions, "signal" | "perQuestion" | "allApps" | "context">> & BotOptions;
   /** What aborts each running job at the end of the grace period, and the job's end. */
   #running = new Map<AbortController, Promise<void>>();
   #shutdown = new Abort("the worker is shutting down");
@@ -102,14 +104,15 @@ export class BotWorker {
 
   /** Claims leases for the free slots and starts their handlers, or waits for a free slot. */
   async #claimLeases(): Promise<void> {
-    const { concurrency, leaseMs, onError, signal, perQuestion, context } = this.#options;
+    const { concurrency, leaseMs, onError, signal, perQuestion, allApps, context } = this.#options;
     const limit = Math.min(concurrency - this.#running.size, maxClaim);
     if (limit <= 0)
       return new Promise((resolve) => {
         this.#slotFreed = resolve;
       });
     try {
-      const request = { limit, wait_ms: claimWaitMs, lease_ms: leaseMs, per_question: perQuestion, context };
+      const scope = { per_question: perQuestion, all_apps: allApps, context };
+      const request = { limit, wait_ms: claimWaitMs, lease_ms: leaseMs, ...scope };
       const { leases = [] } = await this.#api.withoutUserRights().claimBotWork(this.#bot, request, { signal });
       this.#accepted = true;
       for (const lease of leases) {
@@ -133,8 +136,9 @@ export class BotWorker {
     const { leaseMs, onError } = this.#options;
     const { room, term } = lease;
     const wait_ms = Math.floor(Math.min(leaseMs / 3, claimWaitMs));
+    const inApp = lease.app ? this.#api.inApp(lease.app) : this.#api;
     // Retry for at least the length of the lease, and abandon a frozen node early enough to renew it at another.
-    const api = this.#api.as(this.#bot).withTimeouts(leaseMs, wait_ms + Math.max(leaseMs / 6, 1000));
+    const api = inApp.as(this.#bot).withTimeouts(leaseMs, wait_ms + Math.max(leaseMs / 6, 1000));
     const leases = api.withoutUserRights(); // only messages can have a user's rights
     const [handler, renewing] = [new AbortController(), new AbortController()];
     const job = { ...lease, messages: lease.messages ?? [], signal: handler.signal };

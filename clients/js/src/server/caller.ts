@@ -85,6 +85,12 @@ export class Caller extends Operations {
     return this.#with({ userRights: true });
   }
 
+  /** Returns a client that acts in another app. It throws if the name is empty, so that a bug cannot use "default". */
+  inApp(app: string): this {
+    if (!app) throw new TypeError("inApp: the app's name must not be empty");
+    return this.#with({}, { app });
+  }
+
   /** @internal Undoes {@link withUserRights}. */
   withoutUserRights(): this {
     return this.#with({ userRights: false });
@@ -99,8 +105,8 @@ export class Caller extends Operations {
     return other;
   }
 
-  #with(acting: Acting): this {
-    const other = new (this.constructor as new (options: BackendOptions) => this)(this.#options);
+  #with(acting: Acting, options?: Partial<BackendOptions>): this {
+    const other = new (this.constructor as new (options: BackendOptions) => this)({ ...this.#options, ...options });
     other.#current = this.#current;
     other.#acting = { ...this.#acting, ...acting };
     return other;

@@ -23,16 +23,35 @@ export function useRoomId(place: Place): string | undefined {
   return typeof place === "string" ? place : items.find(({ user }) => user === place.user)?.room;
 }
 
+/** How long a bot without a worker still counts as answering, so that the status doesn't flicker before each answer. */
+const claimMs = 5000;
+
+/** Returns whether a room has been passed for `claimMs` without a change. */
+function useOverdue(room: string | undefined): boolean {
+  const [overdue, setOverdue] = useState(false);
+  useEffect(() => {
+    const timer = room ? setTimeout(() => setOverdue(true), claimMs) : undefined;
+    return () => {
+      clearTimeout(timer);
+      setOverdue(false);
+    };
+  }, [room]);
+  return overdue;
+}
+
 /**
- * The bots that are answering in a room, and a button that stops the user's own questions. Without any, it stops all
- * for a moderator, or for the bot's only peer.
+ * The bots that are answering in a room, or else those that lack a worker, and a button that stops the user's own
+ * questions. Without any, it stops all for a moderator, or for the bot's only peer.
  */
 export const BotStatus = replaceable<{ room: string }>("BotStatus", ({ room }) => {
   const muster = useMuster();
   const { strings, format, attempt } = useKit();
   const state = useStoreOf(roomStore, room);
   const can = useStoreOf(permissionsStore, room);
-  const names = useNames(state?.working ?? []);
+  const { working = [], unclaimed = [] } = state ?? {};
+  const overdue = useOverdue(unclaimed.length > 0 ? room : undefined);
+  const answering = working.filter((bot) => !(overdue && unclaimed.includes(bot)));
+  const names = useNames(answering.length > 0 ? answering : working);
   const { questions = [], role, members } = state ?? {};
   const stopsAll = role === "moderator" || role === "owner" || members === 2;
   const stop = () => attempt(async () => {
@@ -42,7 +61,11 @@ export const BotStatus = replaceable<{ room: string }>("BotStatus", ({ room }) =
   });
   return names.length > 0 && (
     <div className="mu-working">
-      <span className="mu-typing" role="status"><Dots />{strings.answering(format.list(names), names.length)}</span>
+      <span className="mu-typing" role="status">
+        {answering.length > 0
+          ? <><Dots />{strings.answering(format.list(names), names.length)}</>
+          : strings.waitingForBot(format.list(names))}
+      </span>
       {can.stopBots && (questions.length > 0 || stopsAll) &&
         <Button onClick={stop}><Icon name="stop" />{strings.stop}</Button>}
     </div>

@@ -220,6 +220,7 @@ export const strings: AllStrings = {
   others: plural({ one: "شخص آخر", two: "شخصان آخران", few: "# أشخاص آخرين", many: "# شخصًا آخر", other: "# شخص آخر" }),
   renamed: (title: string) => `أصبح اسم المجموعة «${title}»`,
   answering: (names, count) => (count === 1 ? `${names} يجيب` : count === 2 ? `${names} يجيبان` : `${names} يجيبون`),
+  waitingForBot: (names) => `في انتظار ${names}`,
   stop: "إيقاف",
   answerStopped: "تم الإيقاف",
   answerIncomplete: "هذه الإجابة غير مكتملة",

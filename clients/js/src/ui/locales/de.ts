@@ -200,6 +200,7 @@ export const strings: AllStrings = {
   others: plural({ one: "# weitere Person", other: "# weitere Personen" }),
   renamed: (title: string) => `Die Gruppe heißt jetzt „${title}“`,
   answering: (names, count) => (count === 1 ? `${names} antwortet` : `${names} antworten`),
+  waitingForBot: (names) => `Warten auf ${names}`,
   stop: "Stoppen",
   answerStopped: "Gestoppt",
   answerIncomplete: "Diese Antwort ist unvollständig",

@@ -203,6 +203,7 @@ export const strings: AllStrings = {
   others: plural({ one: "# persona más", other: "# personas más" }),
   renamed: (title: string) => `El grupo ahora se llama «${title}»`,
   answering: (names, count) => (count === 1 ? `${names} está respondiendo` : `${names} están respondiendo`),
+  waitingForBot: (names) => `Esperando a ${names}`,
   stop: "Detener",
   answerStopped: "Detenida",
   answerIncomplete: "Esta respuesta está incompleta",

@@ -199,6 +199,7 @@ export const strings: AllStrings = {
   others: plural({ one: "# autre", other: "# autres" }),
   renamed: (title: string) => `Le groupe s’appelle désormais « ${title} »`,
   answering: (names, count) => (count === 1 ? `${names} répond` : `${names} répondent`),
+  waitingForBot: (names) => `En attente de ${names}`,
   stop: "Arrêter",
   answerStopped: "Arrêtée",
   answerIncomplete: "Cette réponse est incomplète",

@@ -199,6 +199,7 @@ export const strings: AllStrings = {
   others: plural({ one: "# altra persona", other: "altre # persone" }),
   renamed: (title: string) => `Il gruppo ora si chiama «${title}»`,
   answering: (names, count) => (count === 1 ? `${names} sta rispondendo` : `${names} stanno rispondendo`),
+  waitingForBot: (names) => `In attesa di ${names}`,
   stop: "Interrompi",
   answerStopped: "Interrotta",
   answerIncomplete: "Questa risposta è incompleta",

@@ -199,6 +199,7 @@ export const strings: AllStrings = {
   others: plural({ one: "mais # pessoa", other: "mais # pessoas" }),
   renamed: (title: string) => `O grupo agora se chama “${title}”`,
   answering: (names, count) => (count === 1 ? `${names} está respondendo` : `${names} estão respondendo`),
+  waitingForBot: (names) => `Aguardando ${names}`,
   stop: "Parar",
   answerStopped: "Interrompida",
   answerIncomplete: "Esta resposta está incompleta",

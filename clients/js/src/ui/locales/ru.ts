@@ -210,6 +210,7 @@ export const strings: AllStrings = {
   others: plural({ other: "ещё #" }),
   renamed: (title: string) => `Группа теперь называется «${title}»`,
   answering: (names, count) => (count === 1 ? `${names} отвечает` : `${names} отвечают`),
+  waitingForBot: (names) => `Ожидание ответа: ${names}`,
   stop: "Остановить",
   answerStopped: "Остановлено",
   answerIncomplete: "Этот ответ не завершён",

@@ -192,6 +192,7 @@ export const strings: AllStrings = {
   others: plural({ other: "其他 # 人" }),
   renamed: (title: string) => `群组已更名为“${title}”`,
   answering: (names) => `${names}正在回答`,
+  waitingForBot: (names) => `正在等待${names}`,
   stop: "停止",
   answerStopped: "已停止",
   answerIncomplete: "此回答不完整",
