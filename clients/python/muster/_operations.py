@@ -28,7 +28,7 @@ class Operations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit})))
+        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
 
     def list_apps(
         self,
@@ -41,7 +41,7 @@ class Operations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of IDs to return.
         """
-        return typing.cast("t.AppsReply", self._run(Call("GET", "/v1/apps", [], {"cursor": cursor, "limit": limit})))
+        return typing.cast("t.AppsReply", self._run(Call("GET", "/v1/apps", [], {"cursor": cursor, "limit": limit}, reply="AppsReply")))
 
     def app_status(
         self,
@@ -50,7 +50,7 @@ class Operations(ABC):
         """
         Get an app's size, and the progress of its erasure.
         """
-        return typing.cast("t.AppStatus", self._run(Call("GET", "/v1/apps/{name}", [name], {})))
+        return typing.cast("t.AppStatus", self._run(Call("GET", "/v1/apps/{name}", [name], {}, reply="AppStatus")))
 
     def erase_app(
         self,
@@ -66,7 +66,7 @@ class Operations(ABC):
         :param confirm: The app's name again.
         :param dry_run: If true, only check the request and return what it would erase.
         """
-        return typing.cast("t.AppStatus", self._run(Call("POST", "/v1/apps/{name}/erase", [name], {}, {"confirm": confirm, "dry_run": dry_run})))
+        return typing.cast("t.AppStatus", self._run(Call("POST", "/v1/apps/{name}/erase", [name], {}, {"confirm": confirm, "dry_run": dry_run}, reply="AppStatus")))
 
     def claim_bot_work(
         self,
@@ -99,7 +99,7 @@ class Operations(ABC):
         :param room: Lease only this room, without waiting, for example in a function that a webhook has started.
         :param wait_ms: How long to wait if there is no work, in milliseconds. At most 60,000; defaults to 10,000.
         """
-        return typing.cast("t.BotClaimReply", self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"all_apps": all_apps, "client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms})))
+        return typing.cast("t.BotClaimReply", self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"all_apps": all_apps, "client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms}, reply="BotClaimReply")))
 
     def cluster(
         self,
@@ -110,7 +110,7 @@ class Operations(ABC):
         Get the cluster's nodes and shards.
         :param counters: Include each node's counters.
         """
-        return typing.cast("t.ClusterDoc", self._run(Call("GET", "/v1/cluster", [], {"counters": counters})))
+        return typing.cast("t.ClusterDoc", self._run(Call("GET", "/v1/cluster", [], {"counters": counters}, reply="ClusterDoc")))
 
     def cluster_actions(
         self,
@@ -124,7 +124,7 @@ class Operations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit})))
+        return typing.cast("t.ActionPage", self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
 
     def set_copies(
         self,
@@ -149,7 +149,7 @@ class Operations(ABC):
         same generation and applied index. The request reads every row of the selected groups.
         :param shard: Return only this shard: 0 to 63, or meta. Defaults to all.
         """
-        return typing.cast("t.ReplicasDoc", self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard})))
+        return typing.cast("t.ReplicasDoc", self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard}, reply="ReplicasDoc")))
 
     def import_contacts(
         self,
@@ -162,7 +162,7 @@ class Operations(ABC):
         over any number of requests. The operation is idempotent.
         :param rows: The relationships to import, in the order in which they are applied.
         """
-        return typing.cast("t.ImportReply", self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True)))
+        return typing.cast("t.ImportReply", self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True, reply="ImportReply")))
 
     def counts(
         self,
@@ -170,7 +170,7 @@ class Operations(ABC):
         """
         Count users by state and by node.
         """
-        return typing.cast("t.CountsReply", self._run(Call("GET", "/v1/counts", [], {})))
+        return typing.cast("t.CountsReply", self._run(Call("GET", "/v1/counts", [], {}, reply="CountsReply")))
 
     def events(
         self,
@@ -191,7 +191,7 @@ class Operations(ABC):
         :param limit: The maximum number of events to return.
         :param types: Return only these event types, separated by commas.
         """
-        return typing.cast("t.EventsReply", self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types})))
+        return typing.cast("t.EventsReply", self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types}, reply="EventsReply")))
 
     def dead_events(
         self,
@@ -204,7 +204,7 @@ class Operations(ABC):
         :param cursor: The cursor of the previous response. If absent, reading starts at the oldest retained event.
         :param limit: The maximum number of events to return.
         """
-        return typing.cast("t.DeadReply", self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit})))
+        return typing.cast("t.DeadReply", self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit}, reply="DeadReply")))
 
     def replay_events(
         self,
@@ -218,7 +218,7 @@ class Operations(ABC):
         :param cursor: Deliver all events after this cursor again. Use a cursor from /v1/events, or the replay value
         from /v1/events/dead.
         """
-        return typing.cast("t.ReplayReply", self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor})))
+        return typing.cast("t.ReplayReply", self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor}, reply="ReplayReply")))
 
     def explain(
         self,
@@ -232,7 +232,7 @@ class Operations(ABC):
         hide which fields. The response is for debugging, and its fields can change.
         :param watcher: Also report which privacy rules hide which fields from this user.
         """
-        return typing.cast("Any", self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher})))
+        return typing.cast("Any", self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher}, reply="")))
 
     def check_file_store(
         self,
@@ -244,7 +244,7 @@ class Operations(ABC):
         each failure. The request succeeds even if there are problems. It takes at most 40 seconds.
         :param origin: Check CORS for this origin instead of the setting origin.
         """
-        return typing.cast("t.FileStoreCheck", self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin})))
+        return typing.cast("t.FileStoreCheck", self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin}, reply="FileStoreCheck")))
 
     def restore_file_store(
         self,
@@ -253,7 +253,7 @@ class Operations(ABC):
         Restore the attachments that the bucket lacks. Copies them from the backup location, and responds when that
         is done.
         """
-        return typing.cast("t.FileRestoreDoc", self._run(Call("POST", "/v1/file-store/restore", [], {})))
+        return typing.cast("t.FileRestoreDoc", self._run(Call("POST", "/v1/file-store/restore", [], {}, reply="FileRestoreDoc")))
 
     def ghosts(
         self,
@@ -262,7 +262,7 @@ class Operations(ABC):
         Audit online users against open sockets. Compares the users who are shown as online with the sockets that
         exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
         """
-        return typing.cast("t.GhostAudit", self._run(Call("GET", "/v1/ghosts", [], {})))
+        return typing.cast("t.GhostAudit", self._run(Call("GET", "/v1/ghosts", [], {}, reply="GhostAudit")))
 
     def key(
         self,
@@ -270,7 +270,7 @@ class Operations(ABC):
         """
         Get the name, app and permissions of the API key. Every key may call this operation.
         """
-        return typing.cast("t.KeyReply", self._run(Call("GET", "/v1/key", [], {})))
+        return typing.cast("t.KeyReply", self._run(Call("GET", "/v1/key", [], {}, reply="KeyReply")))
 
     def find_lobby(
         self,
@@ -315,7 +315,7 @@ class Operations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def list_lobbies(
         self,
@@ -345,7 +345,7 @@ class Operations(ABC):
         :param sort: Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for
         descending order. Ties go to the oldest lobby.
         """
-        return typing.cast("t.LobbyPage", self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort})))
+        return typing.cast("t.LobbyPage", self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort}, reply="LobbyPage")))
 
     def lobby_move(
         self,
@@ -403,7 +403,7 @@ class Operations(ABC):
         :param turn: The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result
         from your backend, any turn of the current game is accepted.
         """
-        return typing.cast("t.LobbyMoveReply", self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True)))
+        return typing.cast("t.LobbyMoveReply", self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True, reply="LobbyMoveReply")))
 
     def lobby_owner(
         self,
@@ -423,7 +423,7 @@ class Operations(ABC):
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         :param user: The member who becomes the owner. If absent, the request only sets `successors`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def lobby_ready(
         self,
@@ -442,7 +442,7 @@ class Operations(ABC):
         someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set
         it for you.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def lobby_server(
         self,
@@ -469,7 +469,7 @@ class Operations(ABC):
         :param launch: If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def lobby_start(
         self,
@@ -490,7 +490,7 @@ class Operations(ABC):
         :param seen: Like `seen` in `lobby.ready`, because starting also marks the user as ready.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def lobby_token(
         self,
@@ -499,7 +499,7 @@ class Operations(ABC):
         """
         Get a member's join token for the game server. The token is valid for one minute.
         """
-        return typing.cast("t.JoinToken", self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True)))
+        return typing.cast("t.JoinToken", self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True, reply="JoinToken")))
 
     def drain_node(
         self,
@@ -534,7 +534,7 @@ class Operations(ABC):
         time.
         :param wait_ms: How long to wait for it, in milliseconds.
         """
-        return typing.cast("t.StopCheckDoc", self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms})))
+        return typing.cast("t.StopCheckDoc", self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms}, reply="StopCheckDoc")))
 
     def undrain_node(
         self,
@@ -559,7 +559,7 @@ class Operations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of users to return.
         """
-        return typing.cast("t.OnlineReply", self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit})))
+        return typing.cast("t.OnlineReply", self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit}, reply="OnlineReply")))
 
     def list_pools(
         self,
@@ -567,7 +567,7 @@ class Operations(ABC):
         """
         List the matchmaking pools.
         """
-        return typing.cast("t.PoolList", self._run(Call("GET", "/v1/pools", [], {})))
+        return typing.cast("t.PoolList", self._run(Call("GET", "/v1/pools", [], {}, reply="PoolList")))
 
     def pool_status(
         self,
@@ -576,7 +576,7 @@ class Operations(ABC):
         """
         Get a pool's length and expected wait.
         """
-        return typing.cast("t.PoolStatus", self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True)))
+        return typing.cast("t.PoolStatus", self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True, reply="PoolStatus")))
 
     def claim_tickets(
         self,
@@ -592,7 +592,7 @@ class Operations(ABC):
         applied only once, even if a copy of it arrives late.
         :param limit: The maximum number of tickets to lease. At most 200; defaults to 100.
         """
-        return typing.cast("t.QueueClaimReply", self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True)))
+        return typing.cast("t.QueueClaimReply", self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True, reply="QueueClaimReply")))
 
     def commit_match(
         self,
@@ -615,7 +615,7 @@ class Operations(ABC):
         of a new lobby's.
         :param tickets: The tickets that form the match.
         """
-        return typing.cast("t.QueueCommitReply", self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets})))
+        return typing.cast("t.QueueCommitReply", self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets}, reply="QueueCommitReply")))
 
     def release_tickets(
         self,
@@ -680,7 +680,7 @@ class Operations(ABC):
         Defaults to 300,000 (5 minutes). In a pool with `accept=auto` that keeps offline players, the limit is 30
         days and the default 7 days.
         """
-        return typing.cast("t.Ticket", self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Ticket", self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True, reply="Ticket")))
 
     def presence(
         self,
@@ -696,7 +696,7 @@ class Operations(ABC):
         the request fails with a retryable error.
         :param users: The users to look up. A repeated ID is returned once.
         """
-        return typing.cast("t.PresenceReply", self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True)))
+        return typing.cast("t.PresenceReply", self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True, reply="PresenceReply")))
 
     def profiles(
         self,
@@ -712,7 +712,7 @@ class Operations(ABC):
         :param watch: If true, changes to these profiles arrive as pushes until the socket closes. A session can
         watch 5,000 profiles.
         """
-        return typing.cast("t.ProfilesReply", self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True)))
+        return typing.cast("t.ProfilesReply", self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True, reply="ProfilesReply")))
 
     def promote(
         self,
@@ -754,7 +754,7 @@ class Operations(ABC):
         :param ttl_ms: How long the entry waits for delivery, in milliseconds. At least 10,000; defaults to 7 days.
         :param users: The recipients.
         """
-        return typing.cast("t.PublishReply", self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True)))
+        return typing.cast("t.PublishReply", self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True, reply="PublishReply")))
 
     def purge(
         self,
@@ -765,7 +765,7 @@ class Operations(ABC):
         with much data. Each node also does this by itself every 12 hours. Attachments are included unless you add
         ?no_files=true.
         """
-        return typing.cast("t.PurgeDoc", self._run(Call("POST", "/v1/purge", [], {})))
+        return typing.cast("t.PurgeDoc", self._run(Call("POST", "/v1/purge", [], {}, reply="PurgeDoc")))
 
     def list_reports(
         self,
@@ -782,7 +782,7 @@ class Operations(ABC):
         :param reported: Return only the reports whose user is this user.
         :param room: Return only the reports whose room is this room.
         """
-        return typing.cast("t.ReportListReply", self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room})))
+        return typing.cast("t.ReportListReply", self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room}, reply="ReportListReply")))
 
     def report(
         self,
@@ -811,7 +811,7 @@ class Operations(ABC):
         :param user: The user to report. With `offset`, it selects the direct room with this user, instead of naming
         a `room`.
         """
-        return typing.cast("t.ReportReply", self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True)))
+        return typing.cast("t.ReportReply", self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True, reply="ReportReply")))
 
     def get_report(
         self,
@@ -820,7 +820,7 @@ class Operations(ABC):
         """
         Get an open report.
         """
-        return typing.cast("t.OpenReport", self._run(Call("GET", "/v1/reports/{report}", [report], {})))
+        return typing.cast("t.OpenReport", self._run(Call("GET", "/v1/reports/{report}", [report], {}, reply="OpenReport")))
 
     def report_files(
         self,
@@ -829,7 +829,7 @@ class Operations(ABC):
         """
         Get download URLs for a report's files.
         """
-        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/reports/{report}/files", [report], {})))
+        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/reports/{report}/files", [report], {}, reply="DownloadReply")))
 
     def resolve_reports(
         self,
@@ -871,7 +871,7 @@ class Operations(ABC):
         page's next.
         :param limit: The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
         """
-        return typing.cast("t.RoomListReply", self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True)))
+        return typing.cast("t.RoomListReply", self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True, reply="RoomListReply")))
 
     def create_room(
         self,
@@ -903,7 +903,7 @@ class Operations(ABC):
         taken. Otherwise such a seat causes the error `ELSEWHERE`.
         :param type: For a lobby, the seat type (team) of the creator.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def occupants(
         self,
@@ -918,7 +918,7 @@ class Operations(ABC):
         :param after: Pagination cursor: the last user ID of the previous page.
         :param limit: The maximum number of occupants to return. Defaults to 500.
         """
-        return typing.cast("t.OccupantsReply", self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True)))
+        return typing.cast("t.OccupantsReply", self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True, reply="OccupantsReply")))
 
     def end_room(
         self,
@@ -940,7 +940,7 @@ class Operations(ABC):
         """
         Get a persistent room.
         """
-        return typing.cast("t.RoomState", self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True, reply="RoomState")))
 
     def set_room(
         self,
@@ -970,7 +970,7 @@ class Operations(ABC):
         :param settings: The settings to change. Omitted settings keep their values.
         :param term: For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def end_bot_lease(
         self,
@@ -1014,7 +1014,7 @@ class Operations(ABC):
         :param wait_ms: How long to wait for the lease to end, in milliseconds. At most a third of `lease_ms`, and
         at most 10,000. Defaults to that maximum, so you can renew in a loop without a pause.
         """
-        return typing.cast("t.BotRenewReply", self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True)))
+        return typing.cast("t.BotRenewReply", self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True, reply="BotRenewReply")))
 
     def cast(
         self,
@@ -1053,7 +1053,7 @@ class Operations(ABC):
         applied only once, even if a copy of it arrives late.
         :param offset: The offset of the last entry to hide. Defaults to the latest entry.
         """
-        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True, reply="Conversation")))
 
     def explain_lobby(
         self,
@@ -1063,7 +1063,7 @@ class Operations(ABC):
         Explain a lobby's state. Returns the lobby's node, seats, invites and waitlist, and its last 500 changes
         with the cause of each. The response is for debugging, and its fields can change.
         """
-        return typing.cast("Any", self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {})))
+        return typing.cast("Any", self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {}, reply="")))
 
     def invite(
         self,
@@ -1135,7 +1135,7 @@ class Operations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def members(
         self,
@@ -1157,7 +1157,7 @@ class Operations(ABC):
         :param query: Search for members: each word must be part of their name or start their ID.
         :param users: List only these users, separated by commas.
         """
-        return typing.cast("t.RoomMembersReply", self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True)))
+        return typing.cast("t.RoomMembersReply", self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True, reply="RoomMembersReply")))
 
     def add_members(
         self,
@@ -1176,7 +1176,7 @@ class Operations(ABC):
         owner a moderator.
         :param users: The users to add or update. At most 1,000.
         """
-        return typing.cast("t.AddMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.AddMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True, reply="AddMembersReply")))
 
     def mute_members(
         self,
@@ -1196,7 +1196,7 @@ class Operations(ABC):
         :param until: When the members may write again, in Unix milliseconds. If absent, they are unmuted now.
         :param users: The members to mute. At most 1,000.
         """
-        return typing.cast("t.Results", self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Results", self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True, reply="Results")))
 
     def remove_members(
         self,
@@ -1221,7 +1221,7 @@ class Operations(ABC):
         :param until: When the ban ends, in Unix milliseconds. If absent, the ban is permanent.
         :param users: The users to remove. At most 1,000.
         """
-        return typing.cast("t.RemoveMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RemoveMembersReply", self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True, reply="RemoveMembersReply")))
 
     def history(
         self,
@@ -1252,7 +1252,7 @@ class Operations(ABC):
         replies that lack in_room. It works with after, before and at.
         :param thread: Return only the message at this offset and its replies. It works with after, before and at.
         """
-        return typing.cast("t.HistoryReply", self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True)))
+        return typing.cast("t.HistoryReply", self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True, reply="HistoryReply")))
 
     def send(
         self,
@@ -1313,7 +1313,7 @@ class Operations(ABC):
         :param writer: With `open`: a random string of at most 64 bytes that identifies you as the stream's only
         writer. An `append` without the same `writer` then fails with `CONFLICT`.
         """
-        return typing.cast("t.SendReply", self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True)))
+        return typing.cast("t.SendReply", self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True, reply="SendReply")))
 
     def delete_all(
         self,
@@ -1329,7 +1329,7 @@ class Operations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is
         applied only once, even if a copy of it arrives late.
         """
-        return typing.cast("t.DeleteAllReply", self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True)))
+        return typing.cast("t.DeleteAllReply", self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True, reply="DeleteAllReply")))
 
     def delete(
         self,
@@ -1342,7 +1342,7 @@ class Operations(ABC):
         Delete a message. The message stays in the log as an entry without a body. The operation is idempotent.
         :param client_id: An idempotency key.
         """
-        return typing.cast("t.SendReply", self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True)))
+        return typing.cast("t.SendReply", self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True, reply="SendReply")))
 
     def edit(
         self,
@@ -1371,7 +1371,7 @@ class Operations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.SendReply", self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.SendReply", self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True, reply="SendReply")))
 
     def append(
         self,
@@ -1413,7 +1413,7 @@ class Operations(ABC):
         :param writer: Identifies the writer, as in `send`. If the stream has no writer yet, this becomes its
         writer. If it has another, the request fails with `CONFLICT`.
         """
-        return typing.cast("t.AppendReply", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True)))
+        return typing.cast("t.AppendReply", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True, reply="AppendReply")))
 
     def message_files(
         self,
@@ -1423,7 +1423,7 @@ class Operations(ABC):
         """
         Get download URLs for a message's files.
         """
-        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True)))
+        return typing.cast("t.DownloadReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True, reply="DownloadReply")))
 
     def unpin_message(
         self,
@@ -1465,7 +1465,7 @@ class Operations(ABC):
         :param key: List only the users who reacted with this key.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.ReactionsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True)))
+        return typing.cast("t.ReactionsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True, reply="ReactionsReply")))
 
     def react(
         self,
@@ -1488,7 +1488,7 @@ class Operations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.Reacted", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Reacted", self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True, reply="Reacted")))
 
     def receipts(
         self,
@@ -1498,7 +1498,7 @@ class Operations(ABC):
         """
         List a message's receipts.
         """
-        return typing.cast("t.ReceiptsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True)))
+        return typing.cast("t.ReceiptsReply", self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True, reply="ReceiptsReply")))
 
     def pins(
         self,
@@ -1510,7 +1510,7 @@ class Operations(ABC):
         List a room's pinned messages. Returns the messages with their current content, most recently pinned first.
         :param skip: The number of pinned messages to skip. To get the next page, pass the previous reply's next.
         """
-        return typing.cast("t.PinsReply", self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True)))
+        return typing.cast("t.PinsReply", self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True, reply="PinsReply")))
 
     def quit_room(
         self,
@@ -1537,7 +1537,7 @@ class Operations(ABC):
         only for a rejection.
         :param offset: The offset of the last entry that the user has seen.
         """
-        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
+        return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="Conversation")))
 
     def reserve(
         self,
@@ -1559,7 +1559,7 @@ class Operations(ABC):
         if they fit.
         :param users: The users to reserve seats for. At most 64. An existing reservation gets the new expiry time.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True, reply="RoomState")))
 
     def search_room(
         self,
@@ -1589,7 +1589,7 @@ class Operations(ABC):
         :param min_at: Return only the messages that were sent at or after this time, in Unix milliseconds.
         :param max_at: Return only the messages that were sent at or before this time, in Unix milliseconds.
         """
-        return typing.cast("t.SearchReply", self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True)))
+        return typing.cast("t.SearchReply", self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True, reply="SearchReply")))
 
     def seat(
         self,
@@ -1646,7 +1646,7 @@ class Operations(ABC):
         :param unread: If true, return only the threads that the user follows and that have unread replies, the
         latest unread reply first.
         """
-        return typing.cast("t.ThreadsReply", self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True)))
+        return typing.cast("t.ThreadsReply", self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True, reply="ThreadsReply")))
 
     def follow_thread(
         self,
@@ -1662,7 +1662,7 @@ class Operations(ABC):
         applied only once, even if a copy of it arrives late.
         :param end: If true, unfollow the thread instead, until the user replies to it or is mentioned in it.
         """
-        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True, reply="RoomThread")))
 
     def read_thread(
         self,
@@ -1678,7 +1678,7 @@ class Operations(ABC):
         only for a rejection.
         :param offset: The offset of the last reply that the user has seen.
         """
-        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
+        return typing.cast("t.RoomThread", self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="RoomThread")))
 
     def create_upload(
         self,
@@ -1700,7 +1700,7 @@ class Operations(ABC):
         :param type: The media type, such as `image/png` or `audio/webm;codecs=opus`. The default is
         `application/octet-stream`.
         """
-        return typing.cast("t.UploadReply", self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True)))
+        return typing.cast("t.UploadReply", self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True, reply="UploadReply")))
 
     def usage(
         self,
@@ -1715,7 +1715,7 @@ class Operations(ABC):
         :param only_app: List only this app and its rooms. Totals, nodes and shards still cover all apps.
         :param limit: The maximum number of apps and of rooms to list.
         """
-        return typing.cast("t.DiskUsage", self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit})))
+        return typing.cast("t.DiskUsage", self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit}, reply="DiskUsage")))
 
     def list_users(
         self,
@@ -1729,7 +1729,7 @@ class Operations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of IDs to return.
         """
-        return typing.cast("t.UsersReply", self._run(Call("GET", "/v1/users", [], {"cursor": cursor, "limit": limit})))
+        return typing.cast("t.UsersReply", self._run(Call("GET", "/v1/users", [], {"cursor": cursor, "limit": limit}, reply="UsersReply")))
 
     def erase_user(
         self,
@@ -1759,7 +1759,7 @@ class Operations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.User", self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable})))
+        return typing.cast("t.User", self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable}, reply="User")))
 
     def report_activity(
         self,
@@ -1845,7 +1845,7 @@ class Operations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         :param remove: The users to unblock.
         """
-        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True)))
+        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True, reply="Results")))
 
     def set_claim(
         self,
@@ -1909,7 +1909,7 @@ class Operations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of relationships to return.
         """
-        return typing.cast("t.ContactsReply", self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit})))
+        return typing.cast("t.ContactsReply", self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit}, reply="ContactsReply")))
 
     def set_contacts(
         self,
@@ -1922,7 +1922,7 @@ class Operations(ABC):
         Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
         :param contacts: The relationships to set.
         """
-        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True)))
+        return typing.cast("t.Results", self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True, reply="Results")))
 
     def remove_contact(
         self,
@@ -1951,7 +1951,7 @@ class Operations(ABC):
         both directions and deletes the relationship.
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         """
-        return typing.cast("t.HandshakeReply", self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True)))
+        return typing.cast("t.HandshakeReply", self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True, reply="HandshakeReply")))
 
     def remove_content(
         self,
@@ -1966,7 +1966,7 @@ class Operations(ABC):
         response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True)))
+        return typing.cast("t.Removal", self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True, reply="Removal")))
 
     def content_removal(
         self,
@@ -1978,7 +1978,7 @@ class Operations(ABC):
         Check whether a user's content is still being removed.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room})))
+        return typing.cast("t.Removal", self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room}, reply="Removal")))
 
     def conversations(
         self,
@@ -1999,7 +1999,7 @@ class Operations(ABC):
         :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
         reply then has partial.
         """
-        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial})))
+        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial}, reply="ConversationsReply")))
 
     def conversation(
         self,
@@ -2071,7 +2071,7 @@ class Operations(ABC):
         :param room: The ID of an existing direct room, instead of `user`.
         :param user: The other user of the conversation.
         """
-        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True)))
+        return typing.cast("t.RoomState", self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True, reply="RoomState")))
 
     def disconnect(
         self,
@@ -2132,7 +2132,7 @@ class Operations(ABC):
         """
         Get a user's notification level and quiet hours.
         """
-        return typing.cast("t.NotificationSettings", self._run(Call("GET", "/v1/users/{id}/notifications", [user], {})))
+        return typing.cast("t.NotificationSettings", self._run(Call("GET", "/v1/users/{id}/notifications", [user], {}, reply="NotificationSettings")))
 
     def set_notification_settings(
         self,
@@ -2150,7 +2150,7 @@ class Operations(ABC):
         (mentions and direct messages) or `none`.
         :param quiet_hours: The daily period without push notifications. If absent, there is none.
         """
-        return typing.cast("t.NotificationSettings", self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True)))
+        return typing.cast("t.NotificationSettings", self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True, reply="NotificationSettings")))
 
     def notify_when(
         self,
@@ -2186,7 +2186,7 @@ class Operations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("Any", self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable})))
+        return typing.cast("Any", self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable}, reply="")))
 
     def purge_outbox(
         self,
@@ -2196,7 +2196,7 @@ class Operations(ABC):
         Purge a user's outbox. Deletes all entries and starts a new epoch. The user's devices receive a reset, which
         tells them that their position is invalid.
         """
-        return typing.cast("t.PurgeReply", self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True)))
+        return typing.cast("t.PurgeReply", self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True, reply="PurgeReply")))
 
     def set_profile(
         self,
@@ -2216,7 +2216,7 @@ class Operations(ABC):
         removed.
         :param picture: The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
         """
-        return typing.cast("t.Profile", self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True)))
+        return typing.cast("t.Profile", self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True, reply="Profile")))
 
     def test_push(
         self,
@@ -2227,7 +2227,7 @@ class Operations(ABC):
         of their presence and settings, and returns each provider's answer. It creates no event. The response is for
         debugging, and its fields can change.
         """
-        return typing.cast("Any", self._run(Call("POST", "/v1/users/{id}/push/test", [user], {})))
+        return typing.cast("Any", self._run(Call("POST", "/v1/users/{id}/push/test", [user], {}, reply="")))
 
     def restrictions(
         self,
@@ -2241,7 +2241,7 @@ class Operations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.Restrictions", self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable})))
+        return typing.cast("t.Restrictions", self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable}, reply="Restrictions")))
 
     def revoke(
         self,
@@ -2269,7 +2269,7 @@ class Operations(ABC):
         """
         List a user's scheduled messages.
         """
-        return typing.cast("t.ScheduledReply", self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {})))
+        return typing.cast("t.ScheduledReply", self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {}, reply="ScheduledReply")))
 
     def scheduled(
         self,
@@ -2300,7 +2300,7 @@ class Operations(ABC):
         :param preview: The preview text that goes with the new `body`.
         :param room: List only the scheduled messages for this room. Required with `client_id`.
         """
-        return typing.cast("t.ScheduledReply", self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True)))
+        return typing.cast("t.ScheduledReply", self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True, reply="ScheduledReply")))
 
     def search_conversations(
         self,
@@ -2334,7 +2334,7 @@ class Operations(ABC):
         :param sender: Return only the messages that this user sent.
         :param user: Search the direct room with this user, instead of naming a `room`.
         """
-        return typing.cast("t.SearchReply", self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user})))
+        return typing.cast("t.SearchReply", self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user}, reply="SearchReply")))
 
     def user_seats(
         self,
@@ -2344,7 +2344,7 @@ class Operations(ABC):
         List a user's seats and tickets. Returns the user's matchmaking tickets and their seats in lobbies that have
         an exclusive group.
         """
-        return typing.cast("t.LobbyMineReply", self._run(Call("GET", "/v1/users/{id}/seats", [user], {})))
+        return typing.cast("t.LobbyMineReply", self._run(Call("GET", "/v1/users/{id}/seats", [user], {}, reply="LobbyMineReply")))
 
     def set_status(
         self,
@@ -2407,7 +2407,7 @@ class Operations(ABC):
         latest unread reply first.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.UnreadThreadsReply", self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after})))
+        return typing.cast("t.UnreadThreadsReply", self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after}, reply="UnreadThreadsReply")))
 
     def user_turns(
         self,
@@ -2421,7 +2421,7 @@ class Operations(ABC):
         :param all: If true, also list the games in which the user waits for others.
         :param finished: If true, also list the user's finished games that are kept: see the setting result_ms.
         """
-        return typing.cast("t.LobbyTurnsReply", self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished})))
+        return typing.cast("t.LobbyTurnsReply", self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished}, reply="LobbyTurnsReply")))
 
     def webpush_key(
         self,
@@ -2429,7 +2429,7 @@ class Operations(ABC):
         """
         Get the public VAPID key for Web Push subscriptions.
         """
-        return typing.cast("t.WebpushKeyReply", self._run(Call("GET", "/v1/webpush/key", [], {})))
+        return typing.cast("t.WebpushKeyReply", self._run(Call("GET", "/v1/webpush/key", [], {}, reply="WebpushKeyReply")))
 
 
 class AsyncOperations(ABC):
@@ -2450,7 +2450,7 @@ class AsyncOperations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit})))
+        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
 
     async def list_apps(
         self,
@@ -2463,7 +2463,7 @@ class AsyncOperations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of IDs to return.
         """
-        return typing.cast("t.AppsReply", await self._run(Call("GET", "/v1/apps", [], {"cursor": cursor, "limit": limit})))
+        return typing.cast("t.AppsReply", await self._run(Call("GET", "/v1/apps", [], {"cursor": cursor, "limit": limit}, reply="AppsReply")))
 
     async def app_status(
         self,
@@ -2472,7 +2472,7 @@ class AsyncOperations(ABC):
         """
         Get an app's size, and the progress of its erasure.
         """
-        return typing.cast("t.AppStatus", await self._run(Call("GET", "/v1/apps/{name}", [name], {})))
+        return typing.cast("t.AppStatus", await self._run(Call("GET", "/v1/apps/{name}", [name], {}, reply="AppStatus")))
 
     async def erase_app(
         self,
@@ -2488,7 +2488,7 @@ class AsyncOperations(ABC):
         :param confirm: The app's name again.
         :param dry_run: If true, only check the request and return what it would erase.
         """
-        return typing.cast("t.AppStatus", await self._run(Call("POST", "/v1/apps/{name}/erase", [name], {}, {"confirm": confirm, "dry_run": dry_run})))
+        return typing.cast("t.AppStatus", await self._run(Call("POST", "/v1/apps/{name}/erase", [name], {}, {"confirm": confirm, "dry_run": dry_run}, reply="AppStatus")))
 
     async def claim_bot_work(
         self,
@@ -2521,7 +2521,7 @@ class AsyncOperations(ABC):
         :param room: Lease only this room, without waiting, for example in a function that a webhook has started.
         :param wait_ms: How long to wait if there is no work, in milliseconds. At most 60,000; defaults to 10,000.
         """
-        return typing.cast("t.BotClaimReply", await self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"all_apps": all_apps, "client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms})))
+        return typing.cast("t.BotClaimReply", await self._run(Call("POST", "/v1/bots/{bot}/claim", [bot], {}, {"all_apps": all_apps, "client_id": client_id, "context": context, "lease_ms": lease_ms, "limit": limit, "per_question": per_question, "room": room, "wait_ms": wait_ms}, reply="BotClaimReply")))
 
     async def cluster(
         self,
@@ -2532,7 +2532,7 @@ class AsyncOperations(ABC):
         Get the cluster's nodes and shards.
         :param counters: Include each node's counters.
         """
-        return typing.cast("t.ClusterDoc", await self._run(Call("GET", "/v1/cluster", [], {"counters": counters})))
+        return typing.cast("t.ClusterDoc", await self._run(Call("GET", "/v1/cluster", [], {"counters": counters}, reply="ClusterDoc")))
 
     async def cluster_actions(
         self,
@@ -2546,7 +2546,7 @@ class AsyncOperations(ABC):
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
-        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit})))
+        return typing.cast("t.ActionPage", await self._run(Call("GET", "/v1/cluster/actions", [], {"before": before, "limit": limit}, reply="ActionPage")))
 
     async def set_copies(
         self,
@@ -2571,7 +2571,7 @@ class AsyncOperations(ABC):
         same generation and applied index. The request reads every row of the selected groups.
         :param shard: Return only this shard: 0 to 63, or meta. Defaults to all.
         """
-        return typing.cast("t.ReplicasDoc", await self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard})))
+        return typing.cast("t.ReplicasDoc", await self._run(Call("GET", "/v1/cluster/replicas", [], {"shard": shard}, reply="ReplicasDoc")))
 
     async def import_contacts(
         self,
@@ -2584,7 +2584,7 @@ class AsyncOperations(ABC):
         over any number of requests. The operation is idempotent.
         :param rows: The relationships to import, in the order in which they are applied.
         """
-        return typing.cast("t.ImportReply", await self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True)))
+        return typing.cast("t.ImportReply", await self._run(Call("POST", "/v1/contacts/import", [], {}, {"rows": rows}, keyed=True, reply="ImportReply")))
 
     async def counts(
         self,
@@ -2592,7 +2592,7 @@ class AsyncOperations(ABC):
         """
         Count users by state and by node.
         """
-        return typing.cast("t.CountsReply", await self._run(Call("GET", "/v1/counts", [], {})))
+        return typing.cast("t.CountsReply", await self._run(Call("GET", "/v1/counts", [], {}, reply="CountsReply")))
 
     async def events(
         self,
@@ -2613,7 +2613,7 @@ class AsyncOperations(ABC):
         :param limit: The maximum number of events to return.
         :param types: Return only these event types, separated by commas.
         """
-        return typing.cast("t.EventsReply", await self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types})))
+        return typing.cast("t.EventsReply", await self._run(Call("GET", "/v1/events", [], {"cursor": cursor, "limit": limit, "types": types}, reply="EventsReply")))
 
     async def dead_events(
         self,
@@ -2626,7 +2626,7 @@ class AsyncOperations(ABC):
         :param cursor: The cursor of the previous response. If absent, reading starts at the oldest retained event.
         :param limit: The maximum number of events to return.
         """
-        return typing.cast("t.DeadReply", await self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit})))
+        return typing.cast("t.DeadReply", await self._run(Call("GET", "/v1/events/dead", [], {"cursor": cursor, "limit": limit}, reply="DeadReply")))
 
     async def replay_events(
         self,
@@ -2640,7 +2640,7 @@ class AsyncOperations(ABC):
         :param cursor: Deliver all events after this cursor again. Use a cursor from /v1/events, or the replay value
         from /v1/events/dead.
         """
-        return typing.cast("t.ReplayReply", await self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor})))
+        return typing.cast("t.ReplayReply", await self._run(Call("POST", "/v1/events/replay", [], {}, {"cursor": cursor}, reply="ReplayReply")))
 
     async def explain(
         self,
@@ -2654,7 +2654,7 @@ class AsyncOperations(ABC):
         hide which fields. The response is for debugging, and its fields can change.
         :param watcher: Also report which privacy rules hide which fields from this user.
         """
-        return typing.cast("Any", await self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher})))
+        return typing.cast("Any", await self._run(Call("GET", "/v1/explain/{user}", [user], {"watcher": watcher}, reply="")))
 
     async def check_file_store(
         self,
@@ -2666,7 +2666,7 @@ class AsyncOperations(ABC):
         each failure. The request succeeds even if there are problems. It takes at most 40 seconds.
         :param origin: Check CORS for this origin instead of the setting origin.
         """
-        return typing.cast("t.FileStoreCheck", await self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin})))
+        return typing.cast("t.FileStoreCheck", await self._run(Call("POST", "/v1/file-store/check", [], {"origin": origin}, reply="FileStoreCheck")))
 
     async def restore_file_store(
         self,
@@ -2675,7 +2675,7 @@ class AsyncOperations(ABC):
         Restore the attachments that the bucket lacks. Copies them from the backup location, and responds when that
         is done.
         """
-        return typing.cast("t.FileRestoreDoc", await self._run(Call("POST", "/v1/file-store/restore", [], {})))
+        return typing.cast("t.FileRestoreDoc", await self._run(Call("POST", "/v1/file-store/restore", [], {}, reply="FileRestoreDoc")))
 
     async def ghosts(
         self,
@@ -2684,7 +2684,7 @@ class AsyncOperations(ABC):
         Audit online users against open sockets. Compares the users who are shown as online with the sockets that
         exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
         """
-        return typing.cast("t.GhostAudit", await self._run(Call("GET", "/v1/ghosts", [], {})))
+        return typing.cast("t.GhostAudit", await self._run(Call("GET", "/v1/ghosts", [], {}, reply="GhostAudit")))
 
     async def key(
         self,
@@ -2692,7 +2692,7 @@ class AsyncOperations(ABC):
         """
         Get the name, app and permissions of the API key. Every key may call this operation.
         """
-        return typing.cast("t.KeyReply", await self._run(Call("GET", "/v1/key", [], {})))
+        return typing.cast("t.KeyReply", await self._run(Call("GET", "/v1/key", [], {}, reply="KeyReply")))
 
     async def find_lobby(
         self,
@@ -2737,7 +2737,7 @@ class AsyncOperations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/join", [], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "room": room, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def list_lobbies(
         self,
@@ -2767,7 +2767,7 @@ class AsyncOperations(ABC):
         :param sort: Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for
         descending order. Ties go to the oldest lobby.
         """
-        return typing.cast("t.LobbyPage", await self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort})))
+        return typing.cast("t.LobbyPage", await self._run(Call("POST", "/v1/lobbies/list", [], {}, {"after": after, "filters": filters, "full": full, "kind": kind, "limit": limit, "locked": locked, "partial": partial, "running": running, "sort": sort}, reply="LobbyPage")))
 
     async def lobby_move(
         self,
@@ -2825,7 +2825,7 @@ class AsyncOperations(ABC):
         :param turn: The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result
         from your backend, any turn of the current game is accepted.
         """
-        return typing.cast("t.LobbyMoveReply", await self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True)))
+        return typing.cast("t.LobbyMoveReply", await self._run(Call("POST", "/v1/lobbies/{room}/moves", [room], {}, {"admit": admit, "body": body, "call": call, "client_id": client_id, "correct": correct, "draw": draw, "next": next, "proposal_kind": proposal_kind, "resign": resign, "result": result, "reverse": reverse, "show": show, "state": state, "transfer": transfer, "turn": turn}, deduplicated=True, as_user=True, reply="LobbyMoveReply")))
 
     async def lobby_owner(
         self,
@@ -2845,7 +2845,7 @@ class AsyncOperations(ABC):
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         :param user: The member who becomes the owner. If absent, the request only sets `successors`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/owner", [room], {}, {"client_id": client_id, "successors": successors, "term": term, "user": user}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def lobby_ready(
         self,
@@ -2864,7 +2864,7 @@ class AsyncOperations(ABC):
         someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set
         it for you.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/ready", [room], {}, {"client_id": client_id, "ready": ready, "seen": seen}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def lobby_server(
         self,
@@ -2891,7 +2891,7 @@ class AsyncOperations(ABC):
         :param launch: If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/server", [room], {}, {"address": address, "backfill": backfill, "client_id": client_id, "data": data, "end": end, "launch": launch, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def lobby_start(
         self,
@@ -2912,7 +2912,7 @@ class AsyncOperations(ABC):
         :param seen: Like `seen` in `lobby.ready`, because starting also marks the user as ready.
         :param term: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/lobbies/{room}/start", [room], {}, {"cancel": cancel, "client_id": client_id, "seen": seen, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def lobby_token(
         self,
@@ -2921,7 +2921,7 @@ class AsyncOperations(ABC):
         """
         Get a member's join token for the game server. The token is valid for one minute.
         """
-        return typing.cast("t.JoinToken", await self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True)))
+        return typing.cast("t.JoinToken", await self._run(Call("POST", "/v1/lobbies/{room}/token", [room], {}, as_user=True, reply="JoinToken")))
 
     async def drain_node(
         self,
@@ -2956,7 +2956,7 @@ class AsyncOperations(ABC):
         time.
         :param wait_ms: How long to wait for it, in milliseconds.
         """
-        return typing.cast("t.StopCheckDoc", await self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms})))
+        return typing.cast("t.StopCheckDoc", await self._run(Call("GET", "/v1/nodes/{name}/safe-to-stop", [name], {"wait_ms": wait_ms}, reply="StopCheckDoc")))
 
     async def undrain_node(
         self,
@@ -2981,7 +2981,7 @@ class AsyncOperations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of users to return.
         """
-        return typing.cast("t.OnlineReply", await self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit})))
+        return typing.cast("t.OnlineReply", await self._run(Call("GET", "/v1/online", [], {"prefix": prefix, "cursor": cursor, "limit": limit}, reply="OnlineReply")))
 
     async def list_pools(
         self,
@@ -2989,7 +2989,7 @@ class AsyncOperations(ABC):
         """
         List the matchmaking pools.
         """
-        return typing.cast("t.PoolList", await self._run(Call("GET", "/v1/pools", [], {})))
+        return typing.cast("t.PoolList", await self._run(Call("GET", "/v1/pools", [], {}, reply="PoolList")))
 
     async def pool_status(
         self,
@@ -2998,7 +2998,7 @@ class AsyncOperations(ABC):
         """
         Get a pool's length and expected wait.
         """
-        return typing.cast("t.PoolStatus", await self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True)))
+        return typing.cast("t.PoolStatus", await self._run(Call("GET", "/v1/pools/{pool}", [pool], {}, as_user=True, reply="PoolStatus")))
 
     async def claim_tickets(
         self,
@@ -3014,7 +3014,7 @@ class AsyncOperations(ABC):
         applied only once, even if a copy of it arrives late.
         :param limit: The maximum number of tickets to lease. At most 200; defaults to 100.
         """
-        return typing.cast("t.QueueClaimReply", await self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True)))
+        return typing.cast("t.QueueClaimReply", await self._run(Call("POST", "/v1/pools/{pool}/claim", [pool], {}, {"client_id": client_id, "limit": limit}, deduplicated=True, reply="QueueClaimReply")))
 
     async def commit_match(
         self,
@@ -3037,7 +3037,7 @@ class AsyncOperations(ABC):
         of a new lobby's.
         :param tickets: The tickets that form the match.
         """
-        return typing.cast("t.QueueCommitReply", await self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets})))
+        return typing.cast("t.QueueCommitReply", await self._run(Call("POST", "/v1/pools/{pool}/commit", [pool], {}, {"claim": claim, "client_id": client_id, "region": region, "room": room, "tickets": tickets}, reply="QueueCommitReply")))
 
     async def release_tickets(
         self,
@@ -3102,7 +3102,7 @@ class AsyncOperations(ABC):
         Defaults to 300,000 (5 minutes). In a pool with `accept=auto` that keeps offline players, the limit is 30
         days and the default 7 days.
         """
-        return typing.cast("t.Ticket", await self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Ticket", await self._run(Call("POST", "/v1/pools/{pool}/tickets", [pool], {}, {"attributes": attributes, "client_id": client_id, "members": members, "party": party, "regions": regions, "roles": roles, "switch": switch, "ttl_ms": ttl_ms}, deduplicated=True, as_user=True, reply="Ticket")))
 
     async def presence(
         self,
@@ -3118,7 +3118,7 @@ class AsyncOperations(ABC):
         the request fails with a retryable error.
         :param users: The users to look up. A repeated ID is returned once.
         """
-        return typing.cast("t.PresenceReply", await self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True)))
+        return typing.cast("t.PresenceReply", await self._run(Call("POST", "/v1/presence", [], {"linearizable": linearizable}, {"users": users}, as_user=True, reply="PresenceReply")))
 
     async def profiles(
         self,
@@ -3134,7 +3134,7 @@ class AsyncOperations(ABC):
         :param watch: If true, changes to these profiles arrive as pushes until the socket closes. A session can
         watch 5,000 profiles.
         """
-        return typing.cast("t.ProfilesReply", await self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True)))
+        return typing.cast("t.ProfilesReply", await self._run(Call("POST", "/v1/profiles", [], {}, {"unwatch": unwatch, "users": users, "watch": watch}, as_user=True, reply="ProfilesReply")))
 
     async def promote(
         self,
@@ -3176,7 +3176,7 @@ class AsyncOperations(ABC):
         :param ttl_ms: How long the entry waits for delivery, in milliseconds. At least 10,000; defaults to 7 days.
         :param users: The recipients.
         """
-        return typing.cast("t.PublishReply", await self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True)))
+        return typing.cast("t.PublishReply", await self._run(Call("POST", "/v1/publish", [], {}, {"ack_mode": ack_mode, "body": body, "class": class_, "client_id": client_id, "collapse_key": collapse_key, "ttl_ms": ttl_ms, "users": users}, deduplicated=True, reply="PublishReply")))
 
     async def purge(
         self,
@@ -3187,7 +3187,7 @@ class AsyncOperations(ABC):
         with much data. Each node also does this by itself every 12 hours. Attachments are included unless you add
         ?no_files=true.
         """
-        return typing.cast("t.PurgeDoc", await self._run(Call("POST", "/v1/purge", [], {})))
+        return typing.cast("t.PurgeDoc", await self._run(Call("POST", "/v1/purge", [], {}, reply="PurgeDoc")))
 
     async def list_reports(
         self,
@@ -3204,7 +3204,7 @@ class AsyncOperations(ABC):
         :param reported: Return only the reports whose user is this user.
         :param room: Return only the reports whose room is this room.
         """
-        return typing.cast("t.ReportListReply", await self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room})))
+        return typing.cast("t.ReportListReply", await self._run(Call("GET", "/v1/reports", [], {"after": after, "limit": limit, "reported": reported, "room": room}, reply="ReportListReply")))
 
     async def report(
         self,
@@ -3233,7 +3233,7 @@ class AsyncOperations(ABC):
         :param user: The user to report. With `offset`, it selects the direct room with this user, instead of naming
         a `room`.
         """
-        return typing.cast("t.ReportReply", await self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True)))
+        return typing.cast("t.ReportReply", await self._run(Call("POST", "/v1/reports", [], {}, {"client_id": client_id, "comment": comment, "offset": offset, "reaction": reaction, "reactor": reactor, "reason": reason, "room": room, "user": user}, deduplicated=True, as_user=True, reply="ReportReply")))
 
     async def get_report(
         self,
@@ -3242,7 +3242,7 @@ class AsyncOperations(ABC):
         """
         Get an open report.
         """
-        return typing.cast("t.OpenReport", await self._run(Call("GET", "/v1/reports/{report}", [report], {})))
+        return typing.cast("t.OpenReport", await self._run(Call("GET", "/v1/reports/{report}", [report], {}, reply="OpenReport")))
 
     async def report_files(
         self,
@@ -3251,7 +3251,7 @@ class AsyncOperations(ABC):
         """
         Get download URLs for a report's files.
         """
-        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/reports/{report}/files", [report], {})))
+        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/reports/{report}/files", [report], {}, reply="DownloadReply")))
 
     async def resolve_reports(
         self,
@@ -3293,7 +3293,7 @@ class AsyncOperations(ABC):
         page's next.
         :param limit: The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
         """
-        return typing.cast("t.RoomListReply", await self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True)))
+        return typing.cast("t.RoomListReply", await self._run(Call("GET", "/v1/rooms", [], {"kind": kind, "prefix": prefix, "member": member, "creator": creator, "after": after, "limit": limit}, as_user=True, reply="RoomListReply")))
 
     async def create_room(
         self,
@@ -3325,7 +3325,7 @@ class AsyncOperations(ABC):
         taken. Otherwise such a seat causes the error `ELSEWHERE`.
         :param type: For a lobby, the seat type (team) of the creator.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms", [], {}, {"client_id": client_id, "data": data, "document": document, "kind": kind, "members": members, "room": room, "settings": settings, "switch": switch, "type": type}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def occupants(
         self,
@@ -3340,7 +3340,7 @@ class AsyncOperations(ABC):
         :param after: Pagination cursor: the last user ID of the previous page.
         :param limit: The maximum number of occupants to return. Defaults to 500.
         """
-        return typing.cast("t.OccupantsReply", await self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True)))
+        return typing.cast("t.OccupantsReply", await self._run(Call("GET", "/v1/rooms/{id}/occupants", [room], {"after": after, "limit": limit}, as_user=True, reply="OccupantsReply")))
 
     async def end_room(
         self,
@@ -3362,7 +3362,7 @@ class AsyncOperations(ABC):
         """
         Get a persistent room.
         """
-        return typing.cast("t.RoomState", await self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("GET", "/v1/rooms/{room}", [room], {}, as_user=True, reply="RoomState")))
 
     async def set_room(
         self,
@@ -3392,7 +3392,7 @@ class AsyncOperations(ABC):
         :param settings: The settings to change. Omitted settings keep their values.
         :param term: For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}", [room], {}, {"client_id": client_id, "document": document, "final": final, "if_epoch": if_epoch, "if_ver": if_ver, "settings": settings, "term": term}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def end_bot_lease(
         self,
@@ -3436,7 +3436,7 @@ class AsyncOperations(ABC):
         :param wait_ms: How long to wait for the lease to end, in milliseconds. At most a third of `lease_ms`, and
         at most 10,000. Defaults to that maximum, so you can renew in a loop without a pause.
         """
-        return typing.cast("t.BotRenewReply", await self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True)))
+        return typing.cast("t.BotRenewReply", await self._run(Call("POST", "/v1/rooms/{room}/bot/renew", [room], {}, {"client_id": client_id, "term": term, "wait_ms": wait_ms}, as_user=True, reply="BotRenewReply")))
 
     async def cast(
         self,
@@ -3475,7 +3475,7 @@ class AsyncOperations(ABC):
         applied only once, even if a copy of it arrives late.
         :param offset: The offset of the last entry to hide. Defaults to the latest entry.
         """
-        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/clear", [room], {}, {"client_id": client_id, "offset": offset}, deduplicated=True, as_user=True, reply="Conversation")))
 
     async def explain_lobby(
         self,
@@ -3485,7 +3485,7 @@ class AsyncOperations(ABC):
         Explain a lobby's state. Returns the lobby's node, seats, invites and waitlist, and its last 500 changes
         with the cause of each. The response is for debugging, and its fields can change.
         """
-        return typing.cast("Any", await self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {})))
+        return typing.cast("Any", await self._run(Call("GET", "/v1/rooms/{room}/explain", [room], {}, reply="")))
 
     async def invite(
         self,
@@ -3557,7 +3557,7 @@ class AsyncOperations(ABC):
         Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with
         a new `client_id`. During a game, the user waits for backfill or for the end of the game.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/join", [room], {}, {"build": build, "client_id": client_id, "code": code, "data": data, "friend": friend, "others": others, "party": party, "quick": quick, "switch": switch, "type": type, "wait": wait}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def members(
         self,
@@ -3579,7 +3579,7 @@ class AsyncOperations(ABC):
         :param query: Search for members: each word must be part of their name or start their ID.
         :param users: List only these users, separated by commas.
         """
-        return typing.cast("t.RoomMembersReply", await self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True)))
+        return typing.cast("t.RoomMembersReply", await self._run(Call("GET", "/v1/rooms/{room}/members", [room], {"after": after, "limit": limit, "banned": banned, "asking": asking, "query": query, "users": users}, as_user=True, reply="RoomMembersReply")))
 
     async def add_members(
         self,
@@ -3598,7 +3598,7 @@ class AsyncOperations(ABC):
         owner a moderator.
         :param users: The users to add or update. At most 1,000.
         """
-        return typing.cast("t.AddMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.AddMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members", [room], {}, {"client_id": client_id, "role": role, "users": users}, deduplicated=True, as_user=True, reply="AddMembersReply")))
 
     async def mute_members(
         self,
@@ -3618,7 +3618,7 @@ class AsyncOperations(ABC):
         :param until: When the members may write again, in Unix milliseconds. If absent, they are unmuted now.
         :param users: The members to mute. At most 1,000.
         """
-        return typing.cast("t.Results", await self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Results", await self._run(Call("POST", "/v1/rooms/{room}/members/mute", [room], {}, {"client_id": client_id, "final": final, "until": until, "users": users}, deduplicated=True, as_user=True, reply="Results")))
 
     async def remove_members(
         self,
@@ -3643,7 +3643,7 @@ class AsyncOperations(ABC):
         :param until: When the ban ends, in Unix milliseconds. If absent, the ban is permanent.
         :param users: The users to remove. At most 1,000.
         """
-        return typing.cast("t.RemoveMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RemoveMembersReply", await self._run(Call("POST", "/v1/rooms/{room}/members/remove", [room], {}, {"ban": ban, "client_id": client_id, "final": final, "term": term, "until": until, "users": users}, deduplicated=True, as_user=True, reply="RemoveMembersReply")))
 
     async def history(
         self,
@@ -3674,7 +3674,7 @@ class AsyncOperations(ABC):
         replies that lack in_room. It works with after, before and at.
         :param thread: Return only the message at this offset and its replies. It works with after, before and at.
         """
-        return typing.cast("t.HistoryReply", await self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True)))
+        return typing.cast("t.HistoryReply", await self._run(Call("GET", "/v1/rooms/{room}/messages", [room], {"after": after, "before": before, "limit": limit, "reply_to": reply_to, "oldest": oldest, "at": at, "messages_only": messages_only, "top_level": top_level, "thread": thread}, as_user=True, reply="HistoryReply")))
 
     async def send(
         self,
@@ -3735,7 +3735,7 @@ class AsyncOperations(ABC):
         :param writer: With `open`: a random string of at most 64 bytes that identifies you as the stream's only
         writer. An `append` without the same `writer` then fails with `CONFLICT`.
         """
-        return typing.cast("t.SendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True)))
+        return typing.cast("t.SendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages", [room], {}, {"body": body, "client_id": client_id, "done": done, "due": due, "files": files, "forward": forward, "in_room": in_room, "mentions": mentions, "only": only, "open": open, "preview": preview, "read": read, "reply_to": reply_to, "term": term, "to": to, "writer": writer}, deduplicated=True, as_user=True, reply="SendReply")))
 
     async def delete_all(
         self,
@@ -3751,7 +3751,7 @@ class AsyncOperations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is
         applied only once, even if a copy of it arrives late.
         """
-        return typing.cast("t.DeleteAllReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True)))
+        return typing.cast("t.DeleteAllReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/delete", [room], {}, {"author": author, "client_id": client_id}, deduplicated=True, as_user=True, reply="DeleteAllReply")))
 
     async def delete(
         self,
@@ -3764,7 +3764,7 @@ class AsyncOperations(ABC):
         Delete a message. The message stays in the log as an entry without a body. The operation is idempotent.
         :param client_id: An idempotency key.
         """
-        return typing.cast("t.SendReply", await self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True)))
+        return typing.cast("t.SendReply", await self._run(Call("DELETE", "/v1/rooms/{room}/messages/{offset}", [room, offset], {"client_id": client_id}, as_user=True, reply="SendReply")))
 
     async def edit(
         self,
@@ -3793,7 +3793,7 @@ class AsyncOperations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.SendReply", await self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.SendReply", await self._run(Call("PUT", "/v1/rooms/{room}/messages/{offset}", [room, offset], {}, {"body": body, "clear_text": clear_text, "client_id": client_id, "keep_text": keep_text, "preview": preview, "term": term}, deduplicated=True, as_user=True, reply="SendReply")))
 
     async def append(
         self,
@@ -3835,7 +3835,7 @@ class AsyncOperations(ABC):
         :param writer: Identifies the writer, as in `send`. If the stream has no writer yet, this becomes its
         writer. If it has another, the request fails with `CONFLICT`.
         """
-        return typing.cast("t.AppendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True)))
+        return typing.cast("t.AppendReply", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/append", [room, offset], {}, {"at": at, "body": body, "checkpoint": checkpoint, "client_id": client_id, "done": done, "end": end, "outcome": outcome, "preview": preview, "term": term, "text": text, "writer": writer}, as_user=True, reply="AppendReply")))
 
     async def message_files(
         self,
@@ -3845,7 +3845,7 @@ class AsyncOperations(ABC):
         """
         Get download URLs for a message's files.
         """
-        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True)))
+        return typing.cast("t.DownloadReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/files", [room, offset], {}, as_user=True, reply="DownloadReply")))
 
     async def unpin_message(
         self,
@@ -3887,7 +3887,7 @@ class AsyncOperations(ABC):
         :param key: List only the users who reacted with this key.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.ReactionsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True)))
+        return typing.cast("t.ReactionsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {"key": key, "after": after}, as_user=True, reply="ReactionsReply")))
 
     async def react(
         self,
@@ -3910,7 +3910,7 @@ class AsyncOperations(ABC):
         :param term: For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and
         fails with `EXPIRED` once the lease has ended.
         """
-        return typing.cast("t.Reacted", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True)))
+        return typing.cast("t.Reacted", await self._run(Call("POST", "/v1/rooms/{room}/messages/{offset}/reactions", [room, offset], {}, {"client_id": client_id, "end": end, "key": key, "term": term}, deduplicated=True, as_user=True, reply="Reacted")))
 
     async def receipts(
         self,
@@ -3920,7 +3920,7 @@ class AsyncOperations(ABC):
         """
         List a message's receipts.
         """
-        return typing.cast("t.ReceiptsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True)))
+        return typing.cast("t.ReceiptsReply", await self._run(Call("GET", "/v1/rooms/{room}/messages/{offset}/receipts", [room, offset], {}, as_user=True, reply="ReceiptsReply")))
 
     async def pins(
         self,
@@ -3932,7 +3932,7 @@ class AsyncOperations(ABC):
         List a room's pinned messages. Returns the messages with their current content, most recently pinned first.
         :param skip: The number of pinned messages to skip. To get the next page, pass the previous reply's next.
         """
-        return typing.cast("t.PinsReply", await self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True)))
+        return typing.cast("t.PinsReply", await self._run(Call("GET", "/v1/rooms/{room}/pins", [room], {"skip": skip}, as_user=True, reply="PinsReply")))
 
     async def quit_room(
         self,
@@ -3959,7 +3959,7 @@ class AsyncOperations(ABC):
         only for a rejection.
         :param offset: The offset of the last entry that the user has seen.
         """
-        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
+        return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="Conversation")))
 
     async def reserve(
         self,
@@ -3981,7 +3981,7 @@ class AsyncOperations(ABC):
         if they fit.
         :param users: The users to reserve seats for. At most 64. An existing reservation gets the new expiry time.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/rooms/{room}/reservations", [room], {}, {"client_id": client_id, "end": end, "ttl_ms": ttl_ms, "type": type, "users": users}, deduplicated=True, as_user=True, reply="RoomState")))
 
     async def search_room(
         self,
@@ -4011,7 +4011,7 @@ class AsyncOperations(ABC):
         :param min_at: Return only the messages that were sent at or after this time, in Unix milliseconds.
         :param max_at: Return only the messages that were sent at or before this time, in Unix milliseconds.
         """
-        return typing.cast("t.SearchReply", await self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True)))
+        return typing.cast("t.SearchReply", await self._run(Call("GET", "/v1/rooms/{room}/search", [room], {"query": query, "limit": limit, "after": after, "sender": sender, "mentions": mentions, "has_files": has_files, "min_at": min_at, "max_at": max_at}, as_user=True, reply="SearchReply")))
 
     async def seat(
         self,
@@ -4068,7 +4068,7 @@ class AsyncOperations(ABC):
         :param unread: If true, return only the threads that the user follows and that have unread replies, the
         latest unread reply first.
         """
-        return typing.cast("t.ThreadsReply", await self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True)))
+        return typing.cast("t.ThreadsReply", await self._run(Call("GET", "/v1/rooms/{room}/threads", [room], {"before": before, "unread": unread}, as_user=True, reply="ThreadsReply")))
 
     async def follow_thread(
         self,
@@ -4084,7 +4084,7 @@ class AsyncOperations(ABC):
         applied only once, even if a copy of it arrives late.
         :param end: If true, unfollow the thread instead, until the user replies to it or is mentioned in it.
         """
-        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True)))
+        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/follow", [room, reply_to], {}, {"client_id": client_id, "end": end}, deduplicated=True, as_user=True, reply="RoomThread")))
 
     async def read_thread(
         self,
@@ -4100,7 +4100,7 @@ class AsyncOperations(ABC):
         only for a rejection.
         :param offset: The offset of the last reply that the user has seen.
         """
-        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True)))
+        return typing.cast("t.RoomThread", await self._run(Call("POST", "/v1/rooms/{room}/threads/{reply_to}/read", [room, reply_to], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="RoomThread")))
 
     async def create_upload(
         self,
@@ -4122,7 +4122,7 @@ class AsyncOperations(ABC):
         :param type: The media type, such as `image/png` or `audio/webm;codecs=opus`. The default is
         `application/octet-stream`.
         """
-        return typing.cast("t.UploadReply", await self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True)))
+        return typing.cast("t.UploadReply", await self._run(Call("POST", "/v1/rooms/{room}/uploads", [room], {}, {"client_id": client_id, "name": name, "size": size, "type": type}, deduplicated=True, as_user=True, reply="UploadReply")))
 
     async def usage(
         self,
@@ -4137,7 +4137,7 @@ class AsyncOperations(ABC):
         :param only_app: List only this app and its rooms. Totals, nodes and shards still cover all apps.
         :param limit: The maximum number of apps and of rooms to list.
         """
-        return typing.cast("t.DiskUsage", await self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit})))
+        return typing.cast("t.DiskUsage", await self._run(Call("GET", "/v1/usage", [], {"only_app": only_app, "limit": limit}, reply="DiskUsage")))
 
     async def list_users(
         self,
@@ -4151,7 +4151,7 @@ class AsyncOperations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of IDs to return.
         """
-        return typing.cast("t.UsersReply", await self._run(Call("GET", "/v1/users", [], {"cursor": cursor, "limit": limit})))
+        return typing.cast("t.UsersReply", await self._run(Call("GET", "/v1/users", [], {"cursor": cursor, "limit": limit}, reply="UsersReply")))
 
     async def erase_user(
         self,
@@ -4181,7 +4181,7 @@ class AsyncOperations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.User", await self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable})))
+        return typing.cast("t.User", await self._run(Call("GET", "/v1/users/{id}", [user], {"linearizable": linearizable}, reply="User")))
 
     async def report_activity(
         self,
@@ -4267,7 +4267,7 @@ class AsyncOperations(ABC):
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         :param remove: The users to unblock.
         """
-        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True)))
+        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/blocks", [user], {}, {"add": add, "client_id": client_id, "remove": remove}, deduplicated=True, reply="Results")))
 
     async def set_claim(
         self,
@@ -4331,7 +4331,7 @@ class AsyncOperations(ABC):
         :param cursor: Pagination cursor: the cursor value of the previous page.
         :param limit: The maximum number of relationships to return.
         """
-        return typing.cast("t.ContactsReply", await self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit})))
+        return typing.cast("t.ContactsReply", await self._run(Call("GET", "/v1/users/{id}/contacts", [user], {"linearizable": linearizable, "cursor": cursor, "limit": limit}, reply="ContactsReply")))
 
     async def set_contacts(
         self,
@@ -4344,7 +4344,7 @@ class AsyncOperations(ABC):
         Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
         :param contacts: The relationships to set.
         """
-        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True)))
+        return typing.cast("t.Results", await self._run(Call("POST", "/v1/users/{id}/contacts", [user], {}, {"contacts": contacts}, keyed=True, reply="Results")))
 
     async def remove_contact(
         self,
@@ -4373,7 +4373,7 @@ class AsyncOperations(ABC):
         both directions and deletes the relationship.
         :param client_id: An optional idempotency key: a UUIDv7 or ULID.
         """
-        return typing.cast("t.HandshakeReply", await self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True)))
+        return typing.cast("t.HandshakeReply", await self._run(Call("POST", "/v1/users/{id}/contacts/{contact}", [user, contact], {}, {"action": action, "client_id": client_id}, deduplicated=True, reply="HandshakeReply")))
 
     async def remove_content(
         self,
@@ -4388,7 +4388,7 @@ class AsyncOperations(ABC):
         response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", await self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True)))
+        return typing.cast("t.Removal", await self._run(Call("DELETE", "/v1/users/{id}/content", [user], {"room": room}, keyed=True, reply="Removal")))
 
     async def content_removal(
         self,
@@ -4400,7 +4400,7 @@ class AsyncOperations(ABC):
         Check whether a user's content is still being removed.
         :param room: Only this room. By default, the whole app.
         """
-        return typing.cast("t.Removal", await self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room})))
+        return typing.cast("t.Removal", await self._run(Call("GET", "/v1/users/{id}/content/removal", [user], {"room": room}, reply="Removal")))
 
     async def conversations(
         self,
@@ -4421,7 +4421,7 @@ class AsyncOperations(ABC):
         :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
         reply then has partial.
         """
-        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial})))
+        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "limit": limit, "hidden": hidden, "partial": partial}, reply="ConversationsReply")))
 
     async def conversation(
         self,
@@ -4493,7 +4493,7 @@ class AsyncOperations(ABC):
         :param room: The ID of an existing direct room, instead of `user`.
         :param user: The other user of the conversation.
         """
-        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True)))
+        return typing.cast("t.RoomState", await self._run(Call("POST", "/v1/users/{id}/direct", [user_id], {}, {"client_id": client_id, "room": room, "user": user}, deduplicated=True, reply="RoomState")))
 
     async def disconnect(
         self,
@@ -4554,7 +4554,7 @@ class AsyncOperations(ABC):
         """
         Get a user's notification level and quiet hours.
         """
-        return typing.cast("t.NotificationSettings", await self._run(Call("GET", "/v1/users/{id}/notifications", [user], {})))
+        return typing.cast("t.NotificationSettings", await self._run(Call("GET", "/v1/users/{id}/notifications", [user], {}, reply="NotificationSettings")))
 
     async def set_notification_settings(
         self,
@@ -4572,7 +4572,7 @@ class AsyncOperations(ABC):
         (mentions and direct messages) or `none`.
         :param quiet_hours: The daily period without push notifications. If absent, there is none.
         """
-        return typing.cast("t.NotificationSettings", await self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True)))
+        return typing.cast("t.NotificationSettings", await self._run(Call("PUT", "/v1/users/{id}/notifications", [user], {}, {"client_id": client_id, "level": level, "quiet_hours": quiet_hours}, deduplicated=True, reply="NotificationSettings")))
 
     async def notify_when(
         self,
@@ -4608,7 +4608,7 @@ class AsyncOperations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("Any", await self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable})))
+        return typing.cast("Any", await self._run(Call("GET", "/v1/users/{id}/outbox", [user], {"linearizable": linearizable}, reply="")))
 
     async def purge_outbox(
         self,
@@ -4618,7 +4618,7 @@ class AsyncOperations(ABC):
         Purge a user's outbox. Deletes all entries and starts a new epoch. The user's devices receive a reset, which
         tells them that their position is invalid.
         """
-        return typing.cast("t.PurgeReply", await self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True)))
+        return typing.cast("t.PurgeReply", await self._run(Call("POST", "/v1/users/{id}/outbox/purge", [user], {}, keyed=True, reply="PurgeReply")))
 
     async def set_profile(
         self,
@@ -4638,7 +4638,7 @@ class AsyncOperations(ABC):
         removed.
         :param picture: The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
         """
-        return typing.cast("t.Profile", await self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True)))
+        return typing.cast("t.Profile", await self._run(Call("PUT", "/v1/users/{id}/profile", [user], {}, {"client_id": client_id, "data": data, "name": name, "picture": picture}, deduplicated=True, reply="Profile")))
 
     async def test_push(
         self,
@@ -4649,7 +4649,7 @@ class AsyncOperations(ABC):
         of their presence and settings, and returns each provider's answer. It creates no event. The response is for
         debugging, and its fields can change.
         """
-        return typing.cast("Any", await self._run(Call("POST", "/v1/users/{id}/push/test", [user], {})))
+        return typing.cast("Any", await self._run(Call("POST", "/v1/users/{id}/push/test", [user], {}, reply="")))
 
     async def restrictions(
         self,
@@ -4663,7 +4663,7 @@ class AsyncOperations(ABC):
         includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm,
         the request fails with a retryable error.
         """
-        return typing.cast("t.Restrictions", await self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable})))
+        return typing.cast("t.Restrictions", await self._run(Call("GET", "/v1/users/{id}/restrictions", [user], {"linearizable": linearizable}, reply="Restrictions")))
 
     async def revoke(
         self,
@@ -4691,7 +4691,7 @@ class AsyncOperations(ABC):
         """
         List a user's scheduled messages.
         """
-        return typing.cast("t.ScheduledReply", await self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {})))
+        return typing.cast("t.ScheduledReply", await self._run(Call("GET", "/v1/users/{id}/scheduled", [user], {}, reply="ScheduledReply")))
 
     async def scheduled(
         self,
@@ -4722,7 +4722,7 @@ class AsyncOperations(ABC):
         :param preview: The preview text that goes with the new `body`.
         :param room: List only the scheduled messages for this room. Required with `client_id`.
         """
-        return typing.cast("t.ScheduledReply", await self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True)))
+        return typing.cast("t.ScheduledReply", await self._run(Call("POST", "/v1/users/{id}/scheduled", [user], {}, {"after": after, "body": body, "cancel": cancel, "change_id": change_id, "client_id": client_id, "due": due, "limit": limit, "preview": preview, "room": room}, keyed=True, reply="ScheduledReply")))
 
     async def search_conversations(
         self,
@@ -4756,7 +4756,7 @@ class AsyncOperations(ABC):
         :param sender: Return only the messages that this user sent.
         :param user: Search the direct room with this user, instead of naming a `room`.
         """
-        return typing.cast("t.SearchReply", await self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user})))
+        return typing.cast("t.SearchReply", await self._run(Call("POST", "/v1/users/{id}/search", [user_id], {}, {"after": after, "has_files": has_files, "limit": limit, "max_at": max_at, "mentions": mentions, "min_at": min_at, "query": query, "room": room, "sender": sender, "user": user}, reply="SearchReply")))
 
     async def user_seats(
         self,
@@ -4766,7 +4766,7 @@ class AsyncOperations(ABC):
         List a user's seats and tickets. Returns the user's matchmaking tickets and their seats in lobbies that have
         an exclusive group.
         """
-        return typing.cast("t.LobbyMineReply", await self._run(Call("GET", "/v1/users/{id}/seats", [user], {})))
+        return typing.cast("t.LobbyMineReply", await self._run(Call("GET", "/v1/users/{id}/seats", [user], {}, reply="LobbyMineReply")))
 
     async def set_status(
         self,
@@ -4829,7 +4829,7 @@ class AsyncOperations(ABC):
         latest unread reply first.
         :param after: The pagination cursor: the next value of the previous page.
         """
-        return typing.cast("t.UnreadThreadsReply", await self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after})))
+        return typing.cast("t.UnreadThreadsReply", await self._run(Call("GET", "/v1/users/{id}/threads", [user], {"after": after}, reply="UnreadThreadsReply")))
 
     async def user_turns(
         self,
@@ -4843,7 +4843,7 @@ class AsyncOperations(ABC):
         :param all: If true, also list the games in which the user waits for others.
         :param finished: If true, also list the user's finished games that are kept: see the setting result_ms.
         """
-        return typing.cast("t.LobbyTurnsReply", await self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished})))
+        return typing.cast("t.LobbyTurnsReply", await self._run(Call("GET", "/v1/users/{id}/turns", [user], {"all": all, "finished": finished}, reply="LobbyTurnsReply")))
 
     async def webpush_key(
         self,
@@ -4851,4 +4851,4 @@ class AsyncOperations(ABC):
         """
         Get the public VAPID key for Web Push subscriptions.
         """
-        return typing.cast("t.WebpushKeyReply", await self._run(Call("GET", "/v1/webpush/key", [], {})))
+        return typing.cast("t.WebpushKeyReply", await self._run(Call("GET", "/v1/webpush/key", [], {}, reply="WebpushKeyReply")))

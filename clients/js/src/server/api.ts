@@ -62,12 +62,12 @@ export abstract class Operations {
 
   /** List apps. Returns the apps that have data, except those that are being erased. */
   listApps(request?: ListAppsRequest, options?: CallOptions): Promise<AppsReply> {
-    return this.call({ method: "GET", path: "/v1/apps", query: ["cursor", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/apps", query: ["cursor", "limit"], reply: "AppsReply" }, request, options);
   }
 
   /** Get an app's size, and the progress of its erasure. */
   appStatus(name: string, options?: CallOptions): Promise<AppStatus> {
-    return this.call({ method: "GET", path: "/v1/apps/{name}", args: [name] }, undefined, options);
+    return this.call({ method: "GET", path: "/v1/apps/{name}", args: [name], reply: "AppStatus" }, undefined, options);
   }
 
   /**
@@ -76,7 +76,7 @@ export abstract class Operations {
    * name erase-apps, because * allows only a dry run. The operation is idempotent.
    */
   eraseApp(name: string, request: EraseAppRequest, options?: CallOptions): Promise<AppStatus> {
-    return this.call({ method: "POST", path: "/v1/apps/{name}/erase", args: [name], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/apps/{name}/erase", args: [name], body: true, reply: "AppStatus" }, request, options);
   }
 
   /**
@@ -662,7 +662,7 @@ export abstract class Operations {
    * their own.
    */
   listUsers(request?: ListUsersRequest, options?: CallOptions): Promise<UsersReply> {
-    return this.call({ method: "GET", path: "/v1/users", query: ["cursor", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users", query: ["cursor", "limit"], reply: "UsersReply" }, request, options);
   }
 
   /**
