@@ -60,12 +60,13 @@ func (w *worker) encodeRequest(events []*link.Event, missed *gap) (request, erro
 }
 
 // sendBatch retries the first of some events until the receiver accepts them. If it fails for too long, all of the
-// events become dead letters. So does, at once, an event that can never be delivered.
+// events become dead letters. So does, much sooner, an event that can never be delivered.
 func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (outcome, error) {
 	log := d.cfg.Log.With("shard", w.shard)
 	newest := time.UnixMilli(events[len(events)-1].At)
 	var failingSince time.Time // when the first failed attempt began
 	defer w.failure.Store(nil)
+	evidence := diagnosis{Dispatcher: d, worker: w}
 	for try := 1; ; try++ {
 		r, err := w.encodeRequest(events, missed)
 		if err != nil {
@@ -85,9 +86,18 @@ func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (ou
 			return outcome{finished: r.events}, nil
 		case w.ctx.Err() != nil:
 			return outcome{}, w.ctx.Err()
-		case r.events == 1 && IsTooLarge(err, len(r.body)):
+		}
+		tooLarge := evidence.exceedsLimit(r, err)
+		switch {
+		case tooLarge && r.events == 1:
 			log.Error("webhook: an event is too large for the receiver; see /v1/events/dead",
 				"id", r.id, "type", events[0].Type, "bytes", len(r.body))
+			return d.abandon(events[:1]), nil
+		case tooLarge:
+			w.limit = (r.events + 1) / 2
+		case evidence.alwaysTimesOut(r, err):
+			log.Error("webhook: an event always times out, although the receiver accepts others; see /v1/events/dead",
+				"id", r.id, "type", events[0].Type, "tries", try)
 			return d.abandon(events[:1]), nil
 		}
 		w.recordFailure(err)
@@ -123,6 +133,7 @@ func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (ou
 		if err := w.wait(retryAfter, held); err != nil { // if it wakes early, the gate still blocks the request
 			return outcome{}, err
 		}
+		evidence.probeBeforeRetry(events[0])
 		w.reloadEvents(events)
 	}
 }

@@ -6,7 +6,8 @@
 // because each shard has only one batch in flight. Each event is delivered at least once, even if a node crashes, and
 // nothing is queued in memory.
 //
-// Batches are bounded by bytes, and shrink after a failure, so that a backlog drains whatever the receiver's limits.
+// Batches are bounded by bytes, and shrink after a failure, so that a backlog drains whatever the receiver's limits. An
+// event that is too large, or that alone times out, becomes a dead letter within minutes (diagnose.go).
 //
 // A batch that fails for a day is stored as dead letters, in the write that advances the cursor. It therefore neither
 // blocks later events forever nor gets lost.
