@@ -61,7 +61,7 @@ func isBadRequest(err error) bool {
 // alwaysTimesOut records a failure, and reports whether the request's only event is to blame for it.
 func (g *diagnosis) alwaysTimesOut(r request, err error) bool {
 	switch {
-	case IsBackingOff(err):
+	case isInconclusive(err):
 		return false
 	case r.events > 1 || !isTimeout(err):
 		g.timeouts, g.contrasts, g.overtaker = 0, 0, 0
@@ -70,6 +70,10 @@ func (g *diagnosis) alwaysTimesOut(r request, err error) bool {
 	g.timeouts++
 	return g.overtaker != 0
 }
+
+// isInconclusive reports whether the receiver has not looked at a request. The backend packages return 409 while they
+// are still handling an earlier one, such as one that has timed out.
+func isInconclusive(err error) bool { return IsBackingOff(err) || statusOf(err) == http.StatusConflict }
 
 // probeBeforeRetry checks whether the receiver works, if an event keeps timing out.
 //
@@ -81,7 +85,7 @@ func (g *diagnosis) probeBeforeRetry(suspect *link.Event) {
 		return
 	}
 	if err := g.send(g.probe(0)); err != nil {
-		if !IsBackingOff(err) {
+		if !isInconclusive(err) {
 			g.contrasts = 0
 		}
 		return

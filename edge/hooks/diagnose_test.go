@@ -22,6 +22,22 @@ func hangOn(status int, seqs ...uint64) func(*http.Request, *batch) int {
 	}
 }
 
+// failSlowlyOn works on an event for 40 s and then fails. Like the backend packages, it returns 409 meanwhile.
+func failSlowlyOn(seq uint64) func(*http.Request, *batch) int {
+	var busyUntil time.Time
+	return func(r *http.Request, b *batch) int {
+		began := time.Now()
+		if began.Before(busyUntil) {
+			return http.StatusConflict
+		}
+		status := hangOn(0, seq)(r, b)
+		if status != http.StatusOK {
+			busyUntil = began.Add(40 * time.Second)
+		}
+		return status
+	}
+}
+
 func deadSeqs(s *store) (seqs []uint64) {
 	for _, e := range s.dead() {
 		seqs = append(seqs, e.Seq)
@@ -38,6 +54,7 @@ func TestEventThatAlwaysFailsHoldsUpNoOthers(t *testing.T) {
 		"too large, reported as 400": {rejectAbove(20<<10, 400), time.Minute, "[1 2 5 6]", "[3 4]"},
 		"no response":                {hangOn(0, 3), 6 * time.Minute, "[1 2 4 5 6]", "[3]"},
 		"504":                        {hangOn(504, 3), 6 * time.Minute, "[1 2 4 5 6]", "[3]"},
+		"409 between the timeouts":   {failSlowlyOn(3), 15 * time.Minute, "[1 2 4 5 6]", "[3]"},
 		"two in a row":               {hangOn(0, 3, 4), 15 * time.Minute, "[1 2 5 6]", "[3 4]"},
 	} {
 		t.Run(name, func(t *testing.T) {
