@@ -81,6 +81,21 @@ func (s *step) finishDeletions(m *Deleted) {
 			s.planDeletion(o.after(laterDeletions[i]), o)
 		}
 	}
+	if m.Failed {
+		s.requeueFirstDeletion()
+	}
+}
+
+// requeueFirstDeletion moves the first deletion behind the others that are due. A batch ends at its first failure, so
+// an object that the store never deletes would otherwise keep all later ones.
+func (s *step) requeueFirstDeletion() {
+	due, _ := s.timedRows(OfDeletion, s.Now, 2)
+	if len(due) < 2 {
+		return
+	}
+	o := core.Read[Object](s.Rows, due[0])
+	s.Rows.Write(due[0], nil)
+	s.planDeletion(s.Now+1, o)
 }
 
 func (o *Object) after(d time.Duration) int64 { return o.UploadUntil + d.Milliseconds() }

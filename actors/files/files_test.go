@@ -2,6 +2,7 @@ package files_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -232,5 +233,26 @@ func TestFilesThatAnEarlierLeaderLeftAreDeleted(t *testing.T) {
 	w.step(room, &kernel.Input{Timer: true}, nil)
 	if w.pass(time.Second); len(w.store) != 1 || !w.store[kept] || len(w.messages()) != 1 {
 		t.Errorf("%d objects and %d messages with files remain", len(w.store), len(w.messages()))
+	}
+}
+
+func TestUndeletableObjectKeepsNoOthers(t *testing.T) {
+	w := newWorld(1)
+	var offsets []uint64
+	for range 3 {
+		id := w.upload(t, "ann", 1)
+		w.locked = cmp.Or(w.locked, id)
+		offsets = append(offsets, w.want(t, core.OK, w.post("ann", id)).GetSend().Offset)
+	}
+	for _, offset := range offsets {
+		w.want(t, core.OK, w.do(room, "ann", `"delete":{"offset":%d}`, offset))
+		w.pass(time.Second)
+	}
+	if w.pass(3 * time.Minute); len(w.store) != 1 {
+		t.Errorf("%d objects remain, want only the locked one", len(w.store))
+	}
+	w.locked = ""
+	if w.pass(24 * time.Hour); len(w.store) != 0 || w.usage("ann").Files != 0 {
+		t.Errorf("%d objects remain, and the usage is %v", len(w.store), w.usage("ann"))
 	}
 }

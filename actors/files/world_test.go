@@ -53,6 +53,7 @@ type world struct {
 	timers    []timer
 	store     map[string]bool // by file ID
 	storeDown bool
+	locked    string // the ID of a file that the store refuses to delete
 
 	actors  map[core.Actor]kernel.Actor
 	waiting map[core.Actor][]*call
@@ -184,6 +185,9 @@ func (w *world) deleteObjects(deletions []files.Deletion) {
 	n := len(deletions)
 	if w.storeDown {
 		n = w.rand.IntN(n)
+	}
+	if i := slices.IndexFunc(deletions[:n], func(d files.Deletion) bool { return d.File == w.locked }); i >= 0 {
+		n = i
 	}
 	for _, d := range deletions[:n] {
 		delete(w.store, d.File)
