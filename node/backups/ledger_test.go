@@ -168,6 +168,31 @@ func TestRecorder(t *testing.T) {
 	})
 }
 
+// damagedShards cannot read the entries of shard 0.
+type damagedShards struct{ *fakeShards }
+
+func (s damagedShards) ReadLedger(shard uint32, limit int) ([]*ledger.Entry, error) {
+	if shard == 0 {
+		return nil, errors.New("damaged")
+	}
+	return s.fakeShards.ReadLedger(shard, limit)
+}
+
+func TestUnreadableShardHoldsUpNoOtherEntries(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
+		r, s := NewRecorder(), &fakeShards{rows: map[uint32][]*ledger.Entry{1: {{At: 1}}}}
+		r.Notify(0)
+		r.Notify(1)
+		go r.Run(t.Context(), damagedShards{s}, s.record, slog.New(slog.DiscardHandler))
+		synctest.Wait()
+		s.Lock()
+		defer s.Unlock()
+		if s.stored != 1 || r.idle() {
+			t.Errorf("%d entries are stored; the damaged shard counts as done: %t", s.stored, r.idle())
+		}
+	})
+}
+
 // fakeRows is a restored store.
 type fakeRows [link.Shards]map[string][]byte
 

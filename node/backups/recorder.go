@@ -119,14 +119,18 @@ func (r *Recorder) Run(ctx context.Context, shards Shards, record func(context.C
 func (r *Recorder) sendBatch(ctx context.Context, shards Shards,
 	record func(context.Context, []*ledger.Entry) error) (sent int, err error) {
 	var all []*ledger.Entry
+	var unreadable error // of a shard, which must not hold up the others
 	byShard, drained := map[uint32][]*ledger.Entry{}, map[uint32]uint64{}
 	for shard := uint32(0); shard < link.Shards && len(all) < maxBatch; shard++ {
 		notified, limit := r.notified[shard].Load(), maxBatch-len(all)
 		if notified > r.drained[shard].Load() && shards.Serves(shard) {
-			if byShard[shard], err = shards.ReadLedger(shard, limit); err != nil {
-				return 0, err
+			entries, err := shards.ReadLedger(shard, limit)
+			if err != nil {
+				unreadable = err
+				continue
 			}
-			all = append(all, byShard[shard]...)
+			byShard[shard] = entries
+			all = append(all, entries...)
 		}
 		if len(byShard[shard]) < limit {
 			drained[shard] = notified
@@ -157,5 +161,5 @@ func (r *Recorder) sendBatch(ctx context.Context, shards Shards,
 	for shard, notified := range drained {
 		r.drained[shard].Store(notified)
 	}
-	return len(all), nil
+	return len(all), unreadable
 }

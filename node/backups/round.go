@@ -91,12 +91,7 @@ func (r *round) backUp(ctx context.Context, last *Backup) (*Backup, error) {
 		return r.writeFull(ctx)
 	}
 	if r.fullIsDue(last.chain()) {
-		beside, stop := context.WithCancel(ctx)
-		var increments sync.WaitGroup
-		increments.Go(func() { r.continueChain(beside, last, manifest) })
-		defer increments.Wait()
-		defer stop()
-		return r.writeFull(ctx)
+		return r.replaceChain(ctx, last, manifest)
 	}
 	r.term.fullFailed = false
 	b, _, err := r.write(ctx, last, manifest)
@@ -120,21 +115,39 @@ func (r *round) writeFull(ctx context.Context) (*Backup, error) {
 	return b, err
 }
 
-// continueChain writes increments on schedule until ctx ends, because a full backup can take hours.
-func (r *round) continueChain(ctx context.Context, last *Backup, manifest *persistence.Manifest) {
-	pause := min(quickFull, r.cfg.Interval)
-	for len(last.chain()) < maxOpenFiles && sleep.For(ctx, max(pause, r.dueIn(last))) {
-		b, next, err := r.write(ctx, last, manifest)
-		switch {
-		case err == nil:
-			last = b
-			manifest = next
-			r.reportGood(b)
-		case ctx.Err() == nil:
-			r.Failures.Add(1)
-			r.cfg.Log.Error("scheduled backup failed", "location", r.cfg.Location, "error", err)
+// replaceChain writes a full backup. The old chain continues on schedule until that succeeds, because it can take
+// hours, or fail again and again, as at a location that has no room for it.
+func (r *round) replaceChain(ctx context.Context, last *Backup, manifest *persistence.Manifest) (*Backup, error) {
+	canGrow := func() bool { return len(last.chain()) < maxOpenFiles }
+	beside, stop := context.WithCancel(ctx)
+	var increments sync.WaitGroup
+	increments.Go(func() {
+		for pause := min(quickFull, r.cfg.Interval); canGrow() && sleep.For(beside, max(pause, r.dueIn(last))); {
+			last, manifest = r.extendChain(beside, last, manifest)
 		}
+	})
+	full, err := r.writeFull(ctx)
+	stop()
+	increments.Wait()
+	if err != nil && ctx.Err() == nil && canGrow() && r.dueIn(last) <= 0 {
+		r.extendChain(ctx, last, manifest)
 	}
+	return full, err
+}
+
+// extendChain tries to write an increment, and returns the chain's last backup and its manifest.
+func (r *round) extendChain(ctx context.Context, last *Backup,
+	manifest *persistence.Manifest) (*Backup, *persistence.Manifest) {
+	b, next, err := r.write(ctx, last, manifest)
+	if err == nil {
+		r.reportGood(b)
+		return b, next
+	}
+	if ctx.Err() == nil {
+		r.Failures.Add(1)
+		r.cfg.Log.Error("scheduled backup failed", "location", r.cfg.Location, "error", err)
+	}
+	return last, manifest
 }
 
 // copyFiles copies waiting attachments for about as long as limit, and reports what is left.

@@ -120,6 +120,31 @@ func TestIncrementsContinueDuringAFullBackup(t *testing.T) {
 	}
 }
 
+func TestIncrementsContinueWhileFullBackupsFail(t *testing.T) {
+	w := newWorld(t)
+	l := w.newLeader(w.newCluster("a"))
+	l.rounds(3)
+	w.location.store = hookedStore{w.dir, func(method, key string) error {
+		if method == "put" && strings.Contains(key, "-full.") {
+			return fs.ErrPermission
+		}
+		return nil
+	}}
+	for range 2 {
+		l.fails(fs.ErrPermission)
+		l.fails(fs.ErrPermission) // no increment is due yet
+		w.now = w.now.Add(day + time.Second)
+	}
+	if chains := w.catalog().Chains(); len(chains) != 1 || len(chains[0]) != 5 {
+		t.Fatalf("want two more increments: %v", chains)
+	}
+	w.location.store = w.dir
+	l.rounds(1)
+	if chains := w.catalog().Chains(); len(chains) != 2 {
+		t.Errorf("want a new chain: %v", chains)
+	}
+}
+
 func TestFailedDeletionIsReported(t *testing.T) {
 	w := newWorld(t)
 	l := w.newLeader(w.newCluster("a"))
