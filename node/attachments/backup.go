@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -50,7 +51,35 @@ type Restorer struct {
 	Report func(key string, lost error)
 }
 
-// Run restores the files of some shards. It can be interrupted and repeated.
+// maxFailures is the number of copies that fail in a row before a restore assumes that all of them would.
+const maxFailures = 32
+
+// failures tracks the copies that have failed in one restore. It is safe for concurrent use.
+type failures struct {
+	mu     sync.Mutex
+	first  error
+	inARow int
+}
+
+func (f *failures) recordSuccess() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.inARow = 0
+}
+
+// record notes a failure, and returns an error if the restore should stop.
+func (f *failures) record(err error) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.first = cmp.Or(f.first, err)
+	f.inARow++
+	if f.inARow < maxFailures {
+		return nil
+	}
+	return f.first
+}
+
+// Run restores the files of some shards. It can be interrupted and repeated. A file that fails holds up no others.
 func (r Restorer) Run(ctx context.Context, shards []uint32) error {
 	present := inventory{}
 	for o, err := range r.Bucket.List(ctx, "app-") {
@@ -59,21 +88,23 @@ func (r Restorer) Run(ctx context.Context, shards []uint32) error {
 		}
 		present.add(o.Key, kept)
 	}
-	for _, shard := range shards {
+	var failed failures
+	for _, i := range rand.Perm(len(shards)) { // so that the same failures do not end every attempt
+		shard := shards[i]
 		absent, err := r.findAbsent(shard, present)
-		if err != nil {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}
 		if len(absent) == 0 {
 			continue
 		}
-		err = r.putBack(ctx, absent)
+		err = r.putBack(ctx, absent, &failed)
 		undoErr := r.deleteAgain(context.WithoutCancel(ctx), shard, present, absent)
 		if err := cmp.Or(err, undoErr); err != nil {
 			return err
 		}
 	}
-	return nil
+	return failed.first
 }
 
 // findAbsent returns the files that a shard keeps and that are not present.
@@ -90,7 +121,7 @@ func (r Restorer) findAbsent(shard uint32, present inventory) (map[string]state,
 	return absent, err
 }
 
-func (r Restorer) putBack(ctx context.Context, absent map[string]state) error {
+func (r Restorer) putBack(ctx context.Context, absent map[string]state, failed *failures) error {
 	var reporting sync.Mutex
 	copies, each := errgroup.WithContext(ctx)
 	copies.SetLimit(workers)
@@ -102,8 +133,9 @@ func (r Restorer) putBack(ctx context.Context, absent map[string]state) error {
 			err := r.copyFile(each, key)
 			lost := errors.Is(err, fs.ErrNotExist) || errors.Is(err, persistence.ErrBackup)
 			if err != nil && !lost {
-				return fmt.Errorf("%s: %w", key, err)
+				return failed.record(fmt.Errorf("%s: %w", key, err))
 			}
+			failed.recordSuccess()
 			if lost && (s == unsent || r.exists(each, key)) { // it was never uploaded, or only after the listing
 				return nil
 			}

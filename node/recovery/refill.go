@@ -18,7 +18,11 @@ import (
 // restoreFilesMethod has a core node restore the files of its replicas. It takes and returns a Refill.
 const restoreFilesMethod = "restore-files"
 
-const refillTimeout = time.Hour // the longest call between nodes
+const (
+	refillTimeout = time.Hour // the longest call between nodes
+	// refillWait is how long a takeover waits for the attachments. The rest follow while the cluster serves.
+	refillWait = 5 * time.Second
+)
 
 // Refill is a restore of attachments, which passes from node to node.
 type Refill struct {
@@ -28,7 +32,7 @@ type Refill struct {
 }
 
 // Refiller puts the attachments that the bucket lacks back from the backup location. Its bucket bypasses the gate,
-// because a takeover refills before it opens that. Any other caller must check the gate first.
+// because a takeover starts before it opens that. Any other caller must check the gate first.
 type Refiller struct {
 	*Host
 	Bucket *bucket.Bucket                                           // or nil
@@ -50,6 +54,9 @@ func (f *Refiller) refillBucket(ctx context.Context) bool {
 	}
 	f.Log.Info("restoring the attachments that the bucket lacks")
 	done, err := f.Run(ctx)
+	if err != nil && ctx.Err() != nil {
+		return false
+	}
 	if err != nil {
 		f.Log.Error("cannot restore all attachments yet", "error", err)
 		return false
@@ -58,11 +65,19 @@ func (f *Refiller) refillBucket(ctx context.Context) bool {
 	return true
 }
 
-// keepRefilling retries a failed refillBucket, also after a restart.
+// refillBriefly is refillBucket for a node whose clients are waiting.
+func (f *Refiller) refillBriefly(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, refillWait)
+	defer cancel()
+	return f.refillBucket(ctx)
+}
+
+// keepRefilling continues an unfinished refill, also after a restart.
 func (f *Refiller) keepRefilling(ctx context.Context) {
 	if f.Gate.Standing() != owner.Refilling {
 		return
 	}
+	f.Log.Warn("some attachments cannot be downloaded until they are restored")
 	for pause := time.Second; sleep.For(ctx, pause); pause = min(2*pause, time.Minute) {
 		if f.refillBucket(ctx) {
 			_ = f.Store.SetStanding(string(owner.Owner)) // otherwise the next start looks again

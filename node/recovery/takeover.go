@@ -75,7 +75,7 @@ func (t *Takeover) decide(ctx context.Context) error {
 	case err != nil:
 		return err
 	}
-	if !t.Refiller.refillBucket(ctx) { // chat works without attachments
+	if !t.Refiller.refillBriefly(ctx) { // chat works without attachments
 		return t.Gate.Set(owner.Refilling, t.Store)
 	}
 	return t.Gate.Set(owner.Owner, t.Store)

@@ -68,6 +68,7 @@ func TestAttachments(t *testing.T) {
 		"client": testBucketClient, "wrong secret": testWrongSecret, "growth": testGrowth,
 		"lose all disks": loseAllDisks, "faults of scheduled backups": survivesBackupFaults,
 		"drill": drillBesideProduction, "lose disks and files": loseDisksAndFiles, "late refill": refillAfterAnOutage,
+		"slow refill": chatDuringARefill,
 		"ignored":     func(t *testing.T, s3 *testkit.S3) { testStoreWithoutConditions(t, s3, filestore.Ignored) },
 		"unsupported": func(t *testing.T, s3 *testkit.S3) { testStoreWithoutConditions(t, s3, filestore.Unsupported) },
 	} {

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -223,4 +224,59 @@ func refillAfterAnOutage(t *testing.T, s3 *testkit.S3) {
 	site.intercept.Store(nil)
 	wait.Until(t, "the attachment", func() bool { return len(s3.Keys("late/files/app-default")) == 1 })
 	s.connect("ann").wantContent(room, offset, "a picture")
+}
+
+// chatDuringARefill restores a node whose attachments come back slowly, and one of them not at all.
+func chatDuringARefill(t *testing.T, s3 *testkit.S3) {
+	site := newSite(t, s3, "slow/backups")
+	s := server{t: t}
+	var p *testkit.Process
+	serve := func(data string) {
+		p, s.url, s.api = testkit.Serve(t, append(s3.Flags("slow/files"), "--config", site.config,
+			"--backup-interval", "1s", "--data", data)...)
+	}
+	serve(t.TempDir())
+	ann := s.connect("ann")
+	const pictures = 12
+	var room string
+	for range pictures { // in several shards
+		room = in(ann.createRoom("team", ""))
+		ann.send("", room, ann.upload(room, "a picture"))
+	}
+	site.awaitBackup(s.api)
+	p.Kill()
+	emptyBucket(t, s3, "slow/files")
+
+	data := t.TempDir()
+	site.run("", "restore", "--identity", site.identity, "--data", data)
+	stalled, resume := context.WithCancel(t.Context())
+	defer resume()
+	var denied atomic.Pointer[string]
+	site.intercept.Store(new(func(w http.ResponseWriter, r *http.Request) bool {
+		if !strings.Contains(r.URL.Path, "/backups/files/") {
+			return false
+		}
+		<-stalled.Done()
+		denied.CompareAndSwap(nil, &r.URL.Path)
+		if *denied.Load() != r.URL.Path {
+			return false
+		}
+		w.WriteHeader(http.StatusForbidden)
+		return true
+	}))
+	restored := func() int { return len(s3.Keys("slow/files/app-default")) }
+	serve(data)
+	ann = s.connect("ann")
+	ann.call("", `"send":{NEW_ID,%s,"body":"is anyone there?"}`, room)
+	if p.WaitLine("until they are restored"); strings.Contains(p.Output(), "cannot restore all") || restored() > 0 {
+		t.Errorf("the node has waited for the outcome of the refill:\n%s", p.Output())
+	}
+
+	resume()
+	p.WaitLine("cannot restore all attachments yet")
+	if got := restored(); got != pictures-1 {
+		t.Errorf("%d of %d attachments are back after the first attempt, want all but one", got, pictures)
+	}
+	site.intercept.Store(nil)
+	wait.Until(t, "the last attachment", func() bool { return restored() == pictures })
 }
