@@ -11,6 +11,9 @@ origins: ["https://app.example"]
 
 # Any other settings for all nodes, by the name of their flag, such as `push: true`.
 # To read one from a Secret, write `webhook-secret: {secretKeyRef: {name: muster, key: webhook-secret}}`.
+#
+# Rooms delete messages after 90 days, and beyond 1 GiB per room. To keep everything, add
+# `room-defaults: ["*:keep_ms=forever"]`. A change affects only new rooms until you run `muster retention`.
 settings: {}
 
 # Further environment variables for all nodes, as in a container's `env`, such as secrets.

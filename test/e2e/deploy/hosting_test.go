@@ -141,6 +141,32 @@ func TestRecipesKeepTheLimits(t *testing.T) {
 	}
 }
 
+func TestNewConfigurationsStateTheRetention(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "etc")
+	if _, err := testkit.Run(t, "init", dir); err != nil {
+		t.Fatal(err)
+	}
+	settings, err := os.ReadFile(filepath.Join(dir, "muster.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	configurations := map[string]string{"muster init": string(settings)}
+	for _, file := range []string{"compose.yaml", "compose.cluster.yaml", "kubernetes.yaml", "chart/values.yaml"} {
+		configurations[file] = testkit.ReadFile(t, "deploy/"+file)
+	}
+	for _, block := range testkit.CodeBlocks(t, "docs/operations/hosting.md") {
+		if strings.Contains(block.Text, "muster.yaml <<") {
+			configurations[fmt.Sprint("hosting.md:", block.Line)] = block.Text
+		}
+	}
+	for name, text := range configurations {
+		if !strings.Contains(text, "*:keep_ms=") {
+			t.Errorf("%s does not state the retention", name)
+		}
+	}
+}
+
 func TestOneVM(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
