@@ -54,6 +54,9 @@ func (c *Config) Check() error {
 	if err := c.checkCluster(); err != nil {
 		return err
 	}
+	if err := c.checkHoldLevel(); err != nil {
+		return err
+	}
 	if c.Dev {
 		if err := c.checkDev(); err != nil {
 			return err

@@ -88,6 +88,8 @@ type NodeDoc struct {
 	Waits   string `json:"waits,omitempty" doc:"Why the node's shards cannot be moved away, and what to do about it."`
 	Problem string `json:"problem,omitempty" doc:"Why the node gives up leadership or is refused, such as: is low on disk space."`
 
+	HoldLevel string `json:"hold_level,omitempty" doc:"The node's setting hold-level, if that is below its release."`
+
 	Sick *SickDoc `json:"sick,omitempty" doc:"The verdict of the node's peers. Absent if the node is healthy."`
 
 	Counters *CountersDoc `json:"counters,omitempty" doc:"The node's counters, if you passed ?counters and the node responded."`
@@ -154,6 +156,9 @@ func (n *Node) standaloneDoc() ClusterDoc {
 			node.Leads++
 		}
 		doc.Shards = append(doc.Shards, d)
+	}
+	if n.level() < n.cfg.release() {
+		node.HoldLevel, doc.LevelHeldBy = n.cfg.HoldLevel, []string{name}
 	}
 	doc.Nodes = []NodeDoc{node}
 	return doc

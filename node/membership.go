@@ -93,7 +93,7 @@ func (n *Node) startMembers(store *persistence.Store) (err error) {
 		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Lowest), Needs: needs,
 		Setting: setting, Fatal: n.failMembership, Replay: n.replayLocal,
 		Settings: n.agreement.announcement, Quota: n.quotas.Cluster, Isolated: n.gate.Isolated,
-		Backups: func() *persistence.Store { return n.durable.Store },
+		Highest: c.highestLevel(), Backups: func() *persistence.Store { return n.durable.Store },
 	})
 	return Fault(err)
 }

@@ -72,6 +72,8 @@ type Node struct {
 
 	hashing sync.Mutex // held by the request that is hashing the replicas
 
+	defaultsChanged chan struct{} // wakes watchRetention; nil on an edge node
+
 	storedLevel release.Level // of the data directory, when it was opened
 
 	tracer   *tracing.Tracer // nil if tracing is off, as is exporter
@@ -182,6 +184,7 @@ func (n *Node) open(start, ctx context.Context) error {
 		return err
 	}
 	close(n.edgeStarted)
+	n.reportHold()
 	n.startRecovery(ctx)
 	n.startMemoryGuard(ctx)
 	if err := n.startHTTP(ctx); err != nil {

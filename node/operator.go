@@ -44,6 +44,7 @@ func (n *Node) OperatorCalls(a *api.API) {
 	addStopCheckRoute(a, n)
 	n.addGhostsRoute(a)
 	n.addUsageRoute(a)
+	n.addRetentionRoute(a)
 	addPurgeRoute(a, n)
 	addRestoreFileRoute(a, n.files)
 	n.addFileCheckRoute(a)

@@ -44,6 +44,12 @@ func (n *Node) Reload(cfg Config) (Changes, error) {
 	}
 	n.current.Store(&next)
 	n.agreement.announce(&next, n.tokenKeyFile)
+	if slices.Contains(changes.Applied, "room-defaults") {
+		select {
+		case n.defaultsChanged <- struct{}{}:
+		default:
+		}
+	}
 	return changes, nil
 }
 

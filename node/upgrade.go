@@ -1,6 +1,7 @@
 package node
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -15,6 +16,42 @@ func (c *Config) release() release.Level { return release.Level(int(release.Curr
 
 // Records returns the oldest and the newest record version of a cluster that this process can join.
 func (c *Config) Records() meta.Versions { return meta.Versions{1, c.release().Records()} }
+
+// highestLevel returns the highest cluster level that this node allows.
+func (c *Config) highestLevel() release.Level {
+	if previous := c.release() - 1; c.HoldLevel == previous.String() {
+		return previous
+	}
+	return c.release()
+}
+
+// checkHoldLevel validates hold-level. It may name this release, which holds the level during the next upgrade.
+func (c *Config) checkHoldLevel() error {
+	if c.HoldLevel == "" {
+		return nil
+	}
+	if c.HoldLevel != c.highestLevel().String() {
+		return fmt.Errorf("hold-level: release %v cannot run at level %q; use %v to allow a rollback, or remove the "+
+			"setting", c.release(), c.HoldLevel, c.release()-1)
+	}
+	if need, setting := c.neededLevel(); need > c.highestLevel() {
+		return fmt.Errorf("hold-level: the setting %s needs level %v; remove one of them", setting, need)
+	}
+	return nil
+}
+
+// reportHold reminds the operator of an unfinished upgrade, or warns that hold-level has come too late.
+func (n *Node) reportHold() {
+	switch held := n.cfg.highestLevel(); {
+	case held == n.cfg.release():
+	case n.level() > held:
+		n.log.Warn("hold-level: has no effect, because the level has already risen; a rollback needs a backup",
+			"cluster_level", n.level())
+	default:
+		n.log.Warn("hold-level: this release's new features are off until you restart all nodes without the setting",
+			"cluster_level", held)
+	}
+}
 
 // neededLevel returns the cluster level that the settings need, and the name of one that needs it.
 func (c *Config) neededLevel() (need release.Level, setting string) {
@@ -34,7 +71,13 @@ func (n *Node) explainUpgrade(doc *ClusterDoc, cores []meta.Node) {
 	doc.LevelHeldBy = n.members.LevelHolders(cores)
 	for _, m := range n.members.Members() {
 		i := slices.IndexFunc(doc.Nodes, func(d NodeDoc) bool { return d.ID == nodeID(m.Node) })
-		if err := n.members.Refusal(m); err != nil && i >= 0 {
+		if i < 0 {
+			continue
+		}
+		if m.Hold != 0 {
+			doc.Nodes[i].HoldLevel = m.Hold.String()
+		}
+		if err := n.members.Refusal(m); err != nil {
 			doc.Nodes[i].Problem = "is refused: " + strings.TrimPrefix(err.Error(), meta.ErrVersion.Error()+": ")
 		}
 	}
@@ -51,7 +94,7 @@ func (n *Node) level() release.Level {
 
 // loadLevel reads the level that the data directory has reached, and rejects a directory that is too new. Only replicas
 // of the meta group know the cluster's current level; other nodes learn it when they join. A standalone node has no
-// other node to wait for, so it raises the level at once.
+// other node to wait for, so it raises the level at once, as far as hold-level allows.
 func (n *Node) loadLevel() error {
 	store := n.durable.Store
 	state, err := meta.Load(store)
@@ -64,8 +107,8 @@ func (n *Node) loadLevel() error {
 	}
 	n.storedLevel = release.OfRecords(records)
 	restored := state.Cluster.ID != store.Identity().Cluster // the listed nodes are those of the backup's cluster
-	if !n.cfg.clustered() && (len(state.Nodes) <= 1 || restored) && n.storedLevel != n.cfg.release() {
-		n.storedLevel = n.cfg.release()
+	if !n.cfg.clustered() && (len(state.Nodes) <= 1 || restored) && n.storedLevel < n.cfg.highestLevel() {
+		n.storedLevel = n.cfg.highestLevel()
 		n.log.Info("the data directory now needs this release or a later one", "cluster_level", n.storedLevel)
 	}
 	return Fault(store.RaiseFormat(n.storedLevel))

@@ -26,7 +26,10 @@ func (n *Node) startUsage(ctx context.Context) {
 	n.meter = usage.NewMeter(n.durable.Store)
 	if n.members != nil {
 		n.members.HandleCoreCall(usageMethod, n.meter.Serve)
+		n.members.HandleCoreCall(retentionMethod, n.serveRetention)
 	}
+	n.defaultsChanged = make(chan struct{}, 1)
+	n.serving.Go(func() { n.watchRetention(ctx) })
 	collector := usage.NewCollector(n.meter)
 	n.registry.MustRegister(collector)
 	n.serving.Go(func() {
@@ -48,13 +51,13 @@ func (n *Node) addUsageRoute(a *api.API) {
 		if n.meter == nil {
 			return usage.DiskUsage{}, noDataError()
 		}
-		return usage.Gather(ctx, n.usageCores(), *query), nil
+		return usage.Gather(ctx, n.coresServing(usageMethod, n.meter.Serve), *query), nil
 	})
 }
 
-// usageCores lists this node and the other core nodes.
-func (n *Node) usageCores() []usage.Core {
-	cores := []usage.Core{{Name: n.cfg.NodeName, Call: n.meter.Serve}}
+// coresServing lists this node and then the other core nodes. Their Call leads to a method, whose handler here is own.
+func (n *Node) coresServing(method string, own func(context.Context, []byte) ([]byte, error)) []usage.Core {
+	cores := []usage.Core{{Name: n.cfg.NodeName, Call: own}}
 	if n.members == nil {
 		return cores
 	}
@@ -63,7 +66,7 @@ func (n *Node) usageCores() []usage.Core {
 			continue
 		}
 		call := func(ctx context.Context, request []byte) ([]byte, error) {
-			return n.members.CallCore(ctx, other.ID, usageMethod, request)
+			return n.members.CallCore(ctx, other.ID, method, request)
 		}
 		cores = append(cores, usage.Core{Name: other.Name, Call: call})
 	}

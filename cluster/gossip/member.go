@@ -53,6 +53,7 @@ type Member struct {
 	Draining    bool
 	Release     release.Level // of its build; 0 before 0.4
 	Level       release.Level // the cluster level, as far as it knows; 0 before 0.4
+	Hold        release.Level // the level above which its operator forbids a rise; 0 if there is none
 	Isolated    bool          // its cluster is a restored copy, as far as it knows
 }
 
@@ -140,6 +141,7 @@ const (
 	fieldRelease
 	fieldLevel
 	fieldIsolated
+	fieldHold
 )
 
 // encodeMeta encodes a member, except for the name, incarnation and gossip address, which memberlist carries itself.
@@ -168,6 +170,7 @@ func encodeMeta(m *Member, leaving bool) ([]byte, error) {
 	number(fieldRelease, uint64(m.Release))
 	number(fieldLevel, uint64(m.Level))
 	number(fieldIsolated, protowire.EncodeBool(m.Isolated))
+	number(fieldHold, uint64(m.Hold))
 	if len(b) > memberlist.MetaMaxSize {
 		return nil, fmt.Errorf("gossip: the metadata of node %s has %d bytes, but the maximum is %d; shorten one "+
 			"of these: zone (%d bytes), version (%d), actor address (%d), raft address (%d), cluster id (%d)",
@@ -233,6 +236,8 @@ func (m *Member) set(f protowire.Number, number uint64, text string) (leaving bo
 		m.Level = release.Level(number)
 	case fieldIsolated:
 		m.Isolated = number != 0
+	case fieldHold:
+		m.Hold = release.Level(number)
 	case fieldLeaving:
 		return number != 0
 	}

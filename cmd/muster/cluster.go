@@ -88,9 +88,7 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 	}
 	t.Render()
 	printSurvival(out, doc)
-	if len(doc.LevelHeldBy) > 0 {
-		fmt.Fprintf(out, "the level is held at %s by %s\n", doc.Level, strings.Join(doc.LevelHeldBy, ", "))
-	}
+	printLevelHolders(out, doc)
 	for _, n := range doc.Nodes {
 		if n.Problem != "" {
 			fmt.Fprintf(out, "%s %s%s\n", n.Name, n.Problem, describeVerdict(n.Sick))
@@ -111,6 +109,22 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 		fmt.Fprintln(out, owner.ErrCopy)
 	} else if doc.Backup != nil {
 		printBackup(out, doc.Backup)
+	}
+}
+
+func printLevelHolders(out io.Writer, doc node.ClusterDoc) {
+	if len(doc.LevelHeldBy) == 0 {
+		return
+	}
+	fmt.Fprintf(out, "the level is held at %s by %s\n", doc.Level, strings.Join(doc.LevelHeldBy, ", "))
+	var holding []string
+	for _, n := range doc.Nodes {
+		if n.HoldLevel != "" {
+			holding = append(holding, n.Name)
+		}
+	}
+	if len(holding) > 0 {
+		fmt.Fprintf(out, "to finish the upgrade, restart %s without hold-level\n", strings.Join(holding, ", "))
 	}
 }
 

@@ -65,7 +65,7 @@ func TestIgnoredFlagsWarn(t *testing.T) {
 
 // A command that calls only routes without an app must use addClusterAPIFlags.
 func TestCommandsThatTakeAnApp(t *testing.T) {
-	const want = "bench explain export import inspect push test restore token usage"
+	const want = "bench explain export import inspect push test restore retention token usage"
 	var got []string
 	visitCommands(newRoot(), func(cmd *cobra.Command) {
 		if f := cmd.Flag("app"); f != nil && !f.Hidden {

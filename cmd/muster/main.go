@@ -63,7 +63,7 @@ func newRoot() *cobra.Command {
 		pushCommand(), inspectCommand())
 	addGroup(root, "Manage a cluster", clusterCommand(), safeToStopCommand(), drainCommand(), removeCommand(),
 		copiesCommand())
-	addGroup(root, "Manage storage", diskUsageCommand(), filesCommand(), purgeCommand())
+	addGroup(root, "Manage storage", diskUsageCommand(), retentionCommand(), filesCommand(), purgeCommand())
 	addGroup(root, "Back up and restore", backupCommand(), verifyCommand(), restoreCommand(), rehearseCommand(),
 		promoteCommand(), unsafeRecoverCommand())
 	addGroup(root, "Import and export", importCommand(), exportCommand(), convertSlackCommand())

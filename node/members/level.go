@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -13,11 +14,15 @@ import (
 )
 
 // The meta group raises the cluster level once its core nodes allow it. It does not know the edge nodes, so its leader
-// holds the level back for a while after gossip has last shown an older one.
+// holds the level back for a while after gossip has last shown an older one. A node with hold-level counts as one
+// of that release.
 const (
 	seenHold = 10 * time.Second // long enough for a node to restart, or to find this one after its start
 	lostHold = 2 * time.Minute  // for a node that vanished without leaving, as in a partition
 )
+
+// highestLevelOf returns the highest cluster level that a node allows.
+func highestLevelOf(m gossip.Member) release.Level { return cmp.Or(m.Hold, releaseOf(m.Release)) }
 
 // level tracks the cluster level, as far as this node knows it.
 type level struct {
@@ -101,7 +106,7 @@ func (n *Node) observeReleases(members []gossip.Member) {
 			n.level.raise(m.Level)
 		}
 		if n.Level() < n.cfg.Release {
-			n.level.hold(m.Name, releaseOf(m.Release), seenHold)
+			n.level.hold(m.Name, highestLevelOf(m), seenHold)
 		}
 	}
 }
@@ -112,13 +117,16 @@ func (n *Node) observeReleases(members []gossip.Member) {
 func (n *Node) assumePreviousLevel() { n.level.raise(release.Previous) }
 
 // mayRaise implements meta.Config.MayRaise.
-func (n *Node) mayRaise(records uint8) bool { return n.level.allows(release.OfRecords(records)) }
+func (n *Node) mayRaise(records uint8) bool {
+	to := release.OfRecords(records)
+	return to <= highestLevelOf(n.self) && n.level.allows(to)
+}
 
-// foundingLevel returns the level of a cluster that this node creates: the oldest release among the founders.
+// foundingLevel returns the level of a cluster that this node creates: the highest that all founders allow.
 func (n *Node) foundingLevel() release.Level {
-	oldest := n.cfg.Release
+	oldest := highestLevelOf(n.self)
 	for _, m := range n.gossip.Members() {
-		oldest = min(oldest, releaseOf(m.Release))
+		oldest = min(oldest, highestLevelOf(m))
 	}
 	return max(oldest, n.Level())
 }

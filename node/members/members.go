@@ -43,6 +43,7 @@ type Config struct {
 	CA      func() ([]byte, error) // returns PEM for stream.KeysFromCA, or nil to derive the CA from the secrets
 
 	Release release.Level // of this build
+	Highest release.Level // the highest cluster level that this node allows; 0 means Release
 	Level   release.Level // the cluster level that the data directory has reached
 	// Needs is the level that this node's settings need, and Setting is the name of one that does.
 	Needs   release.Level
@@ -134,6 +135,9 @@ func Start(cfg Config) (_ *Node, err error) {
 	n.self = gossip.Member{
 		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone,
 		Version: cfg.Version, Expect: cfg.Expect, Release: cfg.Release, Isolated: n.isolated(),
+	}
+	if cfg.Highest < cfg.Release {
+		n.self.Hold = cfg.Highest
 	}
 	n.checker.monitor = health.NewMonitor(health.Peer{Name: cfg.Name, Core: cfg.Core})
 	n.checker.own = health.Status{Incarnation: n.self.Incarnation, Clients: cfg.Edge}

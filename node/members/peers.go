@@ -221,7 +221,7 @@ func (n *Node) memberDead(m gossip.Member, left bool) {
 	if left {
 		n.withMonitor(func(monitor *health.Monitor, _ time.Duration) { monitor.Leaving(m.Name, m.Incarnation) })
 	} else {
-		n.level.hold(m.Name, releaseOf(m.Release), lostHold)
+		n.level.hold(m.Name, highestLevelOf(m), lostHold)
 	}
 	n.reconciling.Lock()
 	defer n.reconciling.Unlock()

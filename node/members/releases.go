@@ -58,11 +58,10 @@ func (n *Node) checkCluster(members []gossip.Member) error {
 		if m.Cluster == "" || m.Role&gossip.Core == 0 && m.Incarnation > n.self.Incarnation {
 			continue
 		}
-		r := releaseOf(m.Release)
-		if err := n.checkRelease(m.Name, r); err != nil {
+		if err := n.Refusal(m); err != nil {
 			return err
 		}
-		if err := r.Require(n.cfg.Needs, "the setting "+n.cfg.Setting); err != nil {
+		if err := highestLevelOf(m).Require(n.cfg.Needs, "the setting "+n.cfg.Setting); err != nil {
 			return fmt.Errorf("%w: %w", meta.ErrVersion, err)
 		}
 	}

@@ -11,4 +11,6 @@
 //	meter.go    measures the replicas in this node's store
 //	gather.go   asks every core node, and merges one replica of each shard into a report
 //	metrics.go  exports this node's measurements to Prometheus
+//
+// retention.go uses the same scan to find the rooms that keep less history than their kind.
 package usage

@@ -17,6 +17,7 @@ import (
 
 const (
 	inventoryTimeout = 2 * time.Second  // for a node to list its shards
+	retentionTimeout = 3 * time.Second  // for a node to read a RetentionPage
 	reportTimeout    = 25 * time.Second // for the whole report; the HTTP server allows 30 s
 )
 

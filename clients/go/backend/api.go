@@ -532,6 +532,16 @@ func (c *Client) ResolveReports(ctx context.Context, r ResolveReportsRequest) er
 	})
 }
 
+// Retention calls GET /v1/retention. List the rooms that keep less history than their kind. A change of
+// room-defaults affects only new rooms. This lists the existing ones, in all apps, whose keep_ms or keep_bytes
+// is lower than a new room's. It can lag behind recent changes.
+func (c *Client) Retention(ctx context.Context, r RetentionRequest) (RetentionPage, error) {
+	return ask[RetentionPage](ctx, c, call{
+		method: "GET", path: "/v1/retention",
+		query: map[string]any{"after": r.After},
+	})
+}
+
 // ListRooms calls GET /v1/rooms. List persistent rooms. Returns all rooms of the app, sorted by ID, or those
 // of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be
 // short or empty, so continue until next is absent.
@@ -3506,6 +3516,8 @@ type NodeDoc struct {
 	Address string `json:"address,omitzero"`
 	// The node's counters, if you passed ?counters and the node responded.
 	Counters *CountersDoc `json:"counters,omitzero"`
+	// The node's setting hold-level, if that is below its release.
+	HoldLevel string `json:"hold_level,omitzero"`
 	// The number of shards in which the node is a voter.
 	Holds int64  `json:"holds"`
 	ID    string `json:"id"`
@@ -4369,6 +4381,26 @@ type Results struct {
 	Results []Result `json:"results"`
 }
 
+type Retention struct {
+	// How much, in bytes. 9,007,199,254,740,991 means no limit.
+	KeepBytes int64 `json:"keep_bytes"`
+	// For how long, in milliseconds. 9,007,199,254,740,991 means forever.
+	KeepMs int64 `json:"keep_ms"`
+}
+
+type RetentionPage struct {
+	// Pass it as after to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+	// The rooms. A page can be empty without being the last.
+	Rooms []RoomRetention `json:"rooms"`
+}
+
+// RetentionRequest holds the parameters of Retention.
+type RetentionRequest struct {
+	// The value of next from the previous page.
+	After string `json:"-"`
+}
+
 // RevokeRequest holds the parameters of Revoke.
 type RevokeRequest struct {
 	// Revoke the user's tokens that were issued (iat) before this time, in Unix seconds. This also revokes all of
@@ -4534,6 +4566,17 @@ type RoomMessage struct {
 	// True if this reply was sent only to its thread, in a room with the setting `threads`. It does not change a
 	// conversation's `unread`, `mentions` or `last`.
 	ThreadOnly bool `json:"thread_only,omitzero"`
+}
+
+type RoomRetention struct {
+	App string `json:"app"`
+	// What the room keeps.
+	Current Retention `json:"current"`
+	// What a new room of its kind keeps.
+	Default Retention `json:"default"`
+	Room    string    `json:"room"`
+	// The version of the room's settings. Pass it as if_ver when you change them.
+	Ver int64 `json:"ver"`
 }
 
 // RoomSettings holds the permissions and limits of a persistent room. An omitted setting keeps its current or

@@ -529,6 +529,13 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
+	retention(request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/retention",
+			query: ["after"]
+		}, request, options);
+	}
 	listRooms(request, options) {
 		return this.call({
 			method: "GET",

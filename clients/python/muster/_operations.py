@@ -849,6 +849,19 @@ class Operations(ABC):
         """
         self._run(Call("POST", "/v1/resolutions", [], {}, {"client_id": client_id, "note": note, "reports": reports}, deduplicated=True))
 
+    def retention(
+        self,
+        *,
+        after: str | None = None,
+    ) -> t.RetentionPage:
+        """
+        List the rooms that keep less history than their kind. A change of room-defaults affects only new rooms.
+        This lists the existing ones, in all apps, whose keep_ms or keep_bytes is lower than a new room's. It can
+        lag behind recent changes.
+        :param after: The value of next from the previous page.
+        """
+        return typing.cast("t.RetentionPage", self._run(Call("GET", "/v1/retention", [], {"after": after})))
+
     def list_rooms(
         self,
         *,
@@ -3270,6 +3283,19 @@ class AsyncOperations(ABC):
         resolved.
         """
         await self._run(Call("POST", "/v1/resolutions", [], {}, {"client_id": client_id, "note": note, "reports": reports}, deduplicated=True))
+
+    async def retention(
+        self,
+        *,
+        after: str | None = None,
+    ) -> t.RetentionPage:
+        """
+        List the rooms that keep less history than their kind. A change of room-defaults affects only new rooms.
+        This lists the existing ones, in all apps, whose keep_ms or keep_bytes is lower than a new room's. It can
+        lag behind recent changes.
+        :param after: The value of next from the previous page.
+        """
+        return typing.cast("t.RetentionPage", await self._run(Call("GET", "/v1/retention", [], {"after": after})))
 
     async def list_rooms(
         self,

@@ -2342,6 +2342,10 @@ class NodeDoc(TypedDict):
     """
     The node's counters, if you passed ?counters and the node responded.
     """
+    hold_level: NotRequired[str]
+    """
+    The node's setting hold-level, if that is below its release.
+    """
     holds: int
     """
     The number of shards in which the node is a voter.
@@ -3363,6 +3367,28 @@ class Results(TypedDict):
     """
 
 
+class Retention(TypedDict):
+    keep_bytes: int
+    """
+    How much, in bytes. 9,007,199,254,740,991 means no limit.
+    """
+    keep_ms: int
+    """
+    For how long, in milliseconds. 9,007,199,254,740,991 means forever.
+    """
+
+
+class RetentionPage(TypedDict):
+    next: NotRequired[str]
+    """
+    Pass it as after to get the next page. Absent on the last page.
+    """
+    rooms: list[RoomRetention]
+    """
+    The rooms. A page can be empty without being the last.
+    """
+
+
 class RoomChange(TypedDict):
     """
     RoomChange describes an update to a room, in the format of the `room.set` command.
@@ -3637,6 +3663,23 @@ class RoomMessage(_RoomMessage):
     """
     True if this reply was sent only to its thread, in a room with the setting `threads`. It does not change a
     conversation's `unread`, `mentions` or `last`.
+    """
+
+
+class RoomRetention(TypedDict):
+    app: str
+    current: Retention
+    """
+    What the room keeps.
+    """
+    default: Retention
+    """
+    What a new room of its kind keeps.
+    """
+    room: str
+    ver: int
+    """
+    The version of the room's settings. Pass it as if_ver when you change them.
     """
 
 

@@ -409,6 +409,15 @@ export abstract class Operations {
   }
 
   /**
+   * List the rooms that keep less history than their kind. A change of room-defaults affects only new rooms.
+   * This lists the existing ones, in all apps, whose keep_ms or keep_bytes is lower than a new room's. It can
+   * lag behind recent changes.
+   */
+  retention(request?: RetentionRequest, options?: CallOptions): Promise<RetentionPage> {
+    return this.call({ method: "GET", path: "/v1/retention", query: ["after"] }, request, options);
+  }
+
+  /**
    * List persistent rooms. Returns all rooms of the app, sorted by ID, or those of one kind, member or creator.
    * With user, it returns the open rooms that this user can list. A page can be short or empty, so continue
    * until next is absent.
@@ -3438,6 +3447,8 @@ export interface NodeDoc {
   address?: string;
   /** The node's counters, if you passed ?counters and the node responded. */
   counters?: CountersDoc;
+  /** The node's setting hold-level, if that is below its release. */
+  hold_level?: string;
   /** The number of shards in which the node is a voter. */
   holds: number;
   id: string;
@@ -4396,6 +4407,26 @@ export interface Results {
   results: Result[];
 }
 
+export interface Retention {
+  /** How much, in bytes. 9,007,199,254,740,991 means no limit. */
+  keep_bytes: number;
+  /** For how long, in milliseconds. 9,007,199,254,740,991 means forever. */
+  keep_ms: number;
+}
+
+export interface RetentionPage {
+  /** Pass it as after to get the next page. Absent on the last page. */
+  next?: string;
+  /** The rooms. A page can be empty without being the last. */
+  rooms: RoomRetention[];
+}
+
+/** RetentionRequest holds the parameters of Retention. */
+export interface RetentionRequest {
+  /** The value of next from the previous page. */
+  after?: string;
+}
+
 /** RevokeRequest holds the parameters of Revoke. */
 export interface RevokeRequest {
   /**
@@ -4598,6 +4629,17 @@ export interface RoomMessage {
    * conversation's `unread`, `mentions` or `last`.
    */
   thread_only?: boolean;
+}
+
+export interface RoomRetention {
+  app: string;
+  /** What the room keeps. */
+  current: Retention;
+  /** What a new room of its kind keeps. */
+  default: Retention;
+  room: string;
+  /** The version of the room's settings. Pass it as if_ver when you change them. */
+  ver: number;
 }
 
 /**

@@ -1,0 +1,57 @@
+package usage
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"muster/actors/chat/schema"
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/test/testkit/virtualtime"
+)
+
+var keepForever = map[string]*wire.RoomSettings{"team": {KeepMs: new(uint64(wire.NoEnd))}}
+
+func (n *testNode) retentionCore() Core {
+	return Core{Name: n.name, Call: func(ctx context.Context, cursor []byte) ([]byte, error) {
+		return n.meter.ServeRetention(ctx, cursor, keepForever)
+	}}
+}
+
+func TestRetentionPagesListEachRoomOnce(t *testing.T) {
+	a, b := newNode(t, "a", 0, 40), newNode(t, "b", 20, link.Shards-1)
+	for i := range roomsPerPage + 1 {
+		b.putRoom(50, "shop", fmt.Sprint("team:", i), sized(1))
+	}
+	a.putRoom(1, "blog", "team:a", sized(1))
+	a.putRoom(1, "blog", "post:of-another-kind", sized(1))
+	a.putRoom(1, "blog", "team:lobby", &schema.Head{CreatedAt: 1, Ephemeral: true})
+
+	listed, pages := map[string]int{}, 0
+	for cursor := ""; pages == 0 || cursor != ""; pages++ {
+		page, err := FetchRetentionPage(t.Context(), []Core{a.retentionCore(), b.retentionCore()}, cursor)
+		check(t, err)
+		for _, room := range page.Rooms {
+			listed[room.Room]++
+			if listed[room.Room] > 1 {
+				t.Fatalf("%s is listed twice", room.Room)
+			}
+		}
+		cursor = page.Next
+	}
+	if len(listed) != roomsPerPage+2 || pages != link.Shards+1 {
+		t.Errorf("%d rooms on %d pages", len(listed), pages)
+	}
+
+	_, err := FetchRetentionPage(t.Context(), []Core{a.retentionCore()}, startOfShard(50).cursor())
+	if err == nil || !strings.Contains(err.Error(), "no node can read shard 50") {
+		t.Errorf("without a replica: %v", err)
+	}
+	virtualtime.Test(t, func(t *testing.T) {
+		if count, err := b.meter.CountShortRetention(t.Context(), keepForever); count != roomsPerPage+1 || err != nil {
+			t.Errorf("a node with some of the shards counts %d rooms: %v", count, err)
+		}
+	})
+}
