@@ -11,8 +11,11 @@ import (
 // activityEvery is the minimum time between two activity commands, unless the server needs them more often.
 const activityEvery = 10 * time.Second
 
-// Activity reports user input. It is cheap enough to call for every keystroke.
+// Activity reports user input. It is cheap enough to call for every keystroke. It does nothing in the background.
 func (c *Client) Activity() {
+	if c.lifecycle.inBackground() {
+		return
+	}
 	third := millis(c.pace.announced().GetAwayMs()) / 3
 	c.recordInput()
 	c.mu.Lock()

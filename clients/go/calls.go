@@ -185,6 +185,8 @@ func (c *Client) Refresh(ctx context.Context) error {
 			Code: wire.CodeUnauthorized, Name: wire.CodeUnauthorized.String(), Message: "Refresh needs Options.TokenFunc",
 		}
 	}
+	ctx, end := c.lifecycle.beginCall(ctx)
+	defer end()
 	token, err := c.fetchToken(ctx)
 	if err != nil {
 		return err

@@ -24,11 +24,12 @@ type Client struct {
 	typists   *typists
 	stale     staleFeeds
 	profiles  Profiles
+	lifecycle lifecycle
 
 	outbox *Outbox           // nil without Options.Outbox
 	list   *ConversationList // nil without Options.Conversations
 
-	ctx    context.Context // canceled when the client stops
+	ctx    context.Context // canceled when the client stops; it is passive
 	stop   context.CancelFunc
 	done   chan struct{} // closed when all of the client's goroutines have exited
 	closed chan struct{} // closed when the client has stopped receiving, and its views have their final state
@@ -65,6 +66,7 @@ type Client struct {
 	leaving       bool                     // Bye was called
 
 	// These belong to the goroutine that connects.
+	dialed      bool   // the first connect has succeeded
 	failures    int    // consecutive failed connections
 	lastFailure string // the last error of this outage that was reported
 	bare        bool   // connect leaves rooms and watches to catchUp, so that each can fail by itself
@@ -73,7 +75,8 @@ type Client struct {
 }
 
 // Dial connects and starts a session. url has the form ws(s)://host[:port][/v1/ws]. When Dial returns, the view holds
-// the state of up to 1,000 watched users. Further users, and rooms with a large Info, follow shortly.
+// the state of up to 1,000 watched users. Further users, and rooms with a large Info, follow shortly. With
+// Options.Conversations, the list holds at least the first 100 conversations.
 //
 // ctx applies only to Dial itself. The error is an *Error, a *CloseError, a *HandshakeError or a network error.
 func Dial(ctx context.Context, url string, options Options) (*Client, error) {
@@ -94,7 +97,8 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	if o.Conversations {
 		c.list = newList(c)
 	}
-	c.ctx, c.stop = context.WithCancel(context.Background())
+	c.ctx, c.stop = context.WithCancel(passive(context.Background()))
+	c.lifecycle.start(c.ctx, o.Timeout)
 	c.device = o.DeviceID
 	c.lobbies, c.listeners = map[string]*Lobby{}, map[*func(*wire.Push)]struct{}{}
 	c.threadLists = map[*UnreadThreadList]struct{}{}
@@ -107,7 +111,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	c.callbacks, c.pace, c.queue, c.typists = newCallbacks(), newPacer(o.Backoff), newQueue(c), newTypists(c)
 	c.casts.c, c.casts.wake = c, make(chan struct{}, 1)
 	c.stale.feeds = feedSet[struct{}]{}
-	c.profiles.c, c.profiles.feeds = c, feedSet[Profile]{}
+	c.profiles.c, c.profiles.feeds, c.profiles.listed = c, feedSet[Profile]{}, map[string]*wire.Profile{}
 	s, err := c.connectFirst(ctx)
 	if err != nil {
 		c.shutDown(err)
@@ -116,7 +120,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 		close(c.done)
 		return nil, err
 	}
-	go c.run(s)
+	go c.run(c.lifecycle.awaitResume(), s)
 	if err := c.queue.restore(); err != nil {
 		c.Close()
 		return nil, err
@@ -178,6 +182,13 @@ func (c *Client) Err() error {
 // server. Queued read positions and changes to the user are sent first. All other queued commands are discarded, and
 // so is everything that the client has loaded, even if it had stopped already.
 func (c *Client) Bye(ctx context.Context) error {
+	ctx, end := c.lifecycle.beginCall(ctx)
+	defer end()
+	if c.lifecycle.inBackground() {
+		limited, cancel := context.WithTimeout(ctx, c.o.Timeout)
+		_, _ = c.awaitSocket(limited) // without one, Bye returns ErrNotConnected
+		cancel()
+	}
 	if c.Connected() {
 		limited, cancel := context.WithTimeout(ctx, shortTimeout)
 		c.pace.overload.lift()
@@ -279,6 +290,8 @@ func (c *Client) callWith(ctx context.Context, next func() *wire.Command, on fun
 // callWhileBusy is like callWith, but also retries after BUSY. The server can accept later commands meanwhile, so next
 // must build the command from the current state.
 func (c *Client) callWhileBusy(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
+	ctx, end := c.lifecycle.beginCall(ctx)
+	defer end()
 	for n := 0; ; n++ {
 		err := c.callWith(ctx, next, on)
 		if !isBusy(err) {
@@ -294,7 +307,7 @@ func (c *Client) callWhileBusy(ctx context.Context, next func() *wire.Command, o
 // else would resend it, so it continues in the background if ctx ends first.
 func (c *Client) unsubscribe(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
 	result := make(chan error, 1)
-	go func() { result <- c.callWhileBusy(context.Background(), next, on) }()
+	go func() { result <- c.callWhileBusy(context.WithoutCancel(ctx), next, on) }()
 	select {
 	case err := <-result:
 		return err
@@ -308,6 +321,8 @@ func (c *Client) callPaced(
 	ctx context.Context, enter func(context.Context, <-chan struct{}) bool,
 	next func() *wire.Command, on func(*wire.Reply) bool,
 ) error {
+	ctx, end := c.lifecycle.beginCall(ctx)
+	defer end()
 	for closed := 0; ; {
 		s, err := c.awaitSocket(ctx)
 		if err != nil {

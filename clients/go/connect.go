@@ -15,13 +15,15 @@ import (
 
 // declaration records the state that one connect command declared, so that catchUp can send what is missing.
 type declaration struct {
-	token     identity // whom the token names
-	watch     []string // all watched users
-	inConnect int      // how many of them fit in the connect command
-	rooms     []*RoomOptions
-	inactive  bool
-	lastInput time.Time // the last input that the command reports
-	snapshot  *snapshot
+	token      identity // whom the token names
+	watch      []string // all watched users
+	inConnect  int      // how many of them fit in the connect command
+	rooms      []*RoomOptions
+	inactive   bool
+	background bool
+	lastInput  time.Time // the last input that the command reports
+	snapshot   *snapshot
+	sync       *syncRequest // nil without a conversation list, and once the server is known to lack sync
 }
 
 // connect starts or resumes the session on s, or on a new socket if s is nil. On success, the socket has become the
@@ -42,6 +44,7 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 		}
 	}
 	d, cmd := c.buildConnect(token)
+	c.addSync(d, cmd.GetConnect())
 	adopted, otherUser := false, false
 	err = s.start(ctx, cmd, func(r *wire.Reply) bool {
 		answer := r.GetConnect()
@@ -64,6 +67,9 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 		err = ErrUserChanged
 		s.signOut(ctx)
 	}
+	if err == nil && d.sync != nil && !c.dialed {
+		err = d.sync.awaitPages(ctx)
+	}
 	if err != nil {
 		if ctx.Err() != nil && !otherUser {
 			err = context.Cause(ctx)
@@ -83,6 +89,8 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 		}
 		return nil, err
 	}
+	c.dialed = true
+	c.lifecycle.forgetResume()
 	c.background.Go(func() { c.checkAfterSleep(s) })
 	c.catchUp(s, d)
 	c.reportConnection(Connection{Up: true, Session: c.Session()})
@@ -121,11 +129,11 @@ func (c *Client) buildConnect(token string) (*declaration, *wire.Command) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.attempt = max(c.attempt+1, uint64(time.Now().UnixMilli()))
-	d.inactive, d.lastInput = c.inactive, c.lastInput
+	d.inactive, d.lastInput, d.background = c.inactive, c.lastInput, c.lifecycle.inBackground()
 	idle := uint64(max(c.idle(), 0).Milliseconds())
 	connect := &wire.Connect{
 		Token: token, DeviceId: c.device, Class: wire.ParseDeviceClass(c.o.Class), SessionId: c.session.ID,
-		Attempt: c.attempt, IdleMs: &idle, Away: c.away, Watch: d.watch[:d.inConnect],
+		Attempt: c.attempt, IdleMs: &idle, Away: c.away || d.background, Watch: d.watch[:d.inConnect],
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
 		Resends: new(false), Strict: c.o.Strict, Revision: declaredRevision(c.o.Strict),
 	}
@@ -152,6 +160,18 @@ func (c *Client) buildConnect(token string) (*declaration, *wire.Command) {
 		connect.Rooms = append(connect.Rooms, enter)
 	}
 	return d, &wire.Command{Method: &wire.Command_Connect{Connect: connect}}
+}
+
+// addSync makes a connect command sync the conversation list. A 0.5 server rejects a strict connect with that field.
+func (c *Client) addSync(d *declaration, connect *wire.Connect) {
+	if c.list == nil {
+		return
+	}
+	d.sync = c.list.newSync()
+	const envelope = 64 // the command's ID and the keys around both messages
+	if !c.o.Strict && len(connect.AppendJSON(nil))+len(d.sync.first.AppendJSON(nil))+envelope <= wire.MaxFrame {
+		connect.Sync = d.sync.first
+	}
 }
 
 func (c *Client) idle() time.Duration {
@@ -197,9 +217,13 @@ func (c *Client) adoptSocket(s *socket, d *declaration, answer *wire.ConnectRepl
 	c.stale.mark("", userSubjects...)
 	c.eachThreadList((*UnreadThreadList).invalidate)
 	c.view.adopt(s, d.snapshot)
-	c.profiles.watchOn(s)
-	if c.list != nil {
-		c.list.startSync(s, answer.GetConversations())
+	syncs := c.list != nil && answer.GetRevision() >= syncRevision
+	c.profiles.watchOn(s, syncs)
+	if syncs {
+		d.sync = c.list.startSync(s, d.sync, answer)
+	} else if c.list != nil {
+		d.sync = nil
+		c.list.startLoading(s, answer.GetConversations())
 	}
 	if answer.GetSelf() != nil {
 		c.reconcileClaims(answer.GetSelf())
@@ -253,8 +277,8 @@ func (c *Client) catchUp(s *socket, d *declaration) {
 			c.background.Go(func() { _ = c.leave(c.ctx, o.Room) })
 		}
 	}
-	if input {
-		s.post(s.ctx, (&wire.Command{Method: &wire.Command_Activity{Activity: &wire.Activity{}}}).AppendJSON(nil))
+	if input || d.background != c.lifecycle.inBackground() {
+		s.post(s.ctx, c.activityCommand().AppendJSON(nil))
 	}
 	if inactive != d.inactive {
 		s.post(s.ctx, (&wire.Command{
@@ -333,7 +357,9 @@ func (c *Client) handlePush(s *socket, push *wire.Push) {
 	c.stale.markPushed(push, c.Room)
 	c.applyStale(push.GetStale())
 	c.eachThreadList(func(l *UnreadThreadList) { l.applyPush(push) })
-	c.profiles.applyPush(push)
+	if changed := c.profiles.applyPush(push); len(changed) > 0 && c.list != nil {
+		c.list.markProfilesChanged(changed)
+	}
 	for _, p := range push.GetAppend() {
 		if f := c.o.OnPiece; f != nil {
 			c.callbacks.run(func() { f(Piece{p.Room, p.Offset, int(p.At), p.Text}) })

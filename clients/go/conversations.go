@@ -22,6 +22,7 @@ type Conversation struct {
 	Unread   int         // the number of other users' messages after Read
 	Mentions int         // the number of unread messages that mention this user
 	Ticks    Ticks       // receipts, in rooms of up to 100 members
+	Members  int         // the number of members of a group, with a ConversationList and a server from 0.6 on; otherwise 0
 
 	UnreadReplies int // the number of unread replies in followed threads, which are not part of Unread
 	ReplyMentions int // the number of those that mention this user
@@ -49,6 +50,9 @@ func (c *Conversation) setPublic(public string) {
 	c.Title, _ = fields["title"].(string)
 }
 
+// isQuiet reports whether the conversation is hidden, or muted at some time.
+func (c *Conversation) isQuiet(now time.Time) bool { return c.Hidden || c.MutedUntil.After(now) }
+
 // compareConversations puts pinned conversations first, the latest pin on top, and then the most recently active ones.
 func compareConversations(a, b Conversation) int {
 	return cmp.Or(b.PinnedAt.Compare(a.PinnedAt), b.At.Compare(a.At), cmp.Compare(a.Room, b.Room))
@@ -59,7 +63,7 @@ func conversation(m *wire.Conversation, revision uint32) Conversation {
 	c := Conversation{
 		Room: m.Room, User: m.User, At: instant(m.At), Epoch: m.Epoch, Head: m.Head, Read: m.Read,
 		Unread: int(m.Unread), Mentions: int(m.Mentions), UnreadVisible: int(m.UnreadVisible),
-		UnreadReplies: int(m.UnreadReplies), ReplyMentions: int(m.ReplyMentions),
+		UnreadReplies: int(m.UnreadReplies), ReplyMentions: int(m.ReplyMentions), Members: int(m.Members),
 	}
 	if revision < unreadVisibleRevision {
 		c.UnreadVisible = c.Unread

@@ -10,7 +10,8 @@
 //
 // A [Client] maintains one session. It reconnects with jittered backoff, restores its watches and rooms, answers pings,
 // renews the token and moves to another node when the server asks. A call made while disconnected waits for the next
-// connection until its context ends, and the client retries it safely.
+// connection until its context ends, and the client retries it safely. [Client.SetBackground] disconnects it while your
+// application is in the background.
 //
 // The [View] holds the presence of the watched users. It drops outdated updates and never guesses: if the cluster
 // cannot determine a user's state, the user is unknown or keeps their earlier state, marked stale. [View.Changes] and
@@ -48,6 +49,7 @@
 //	client.go, options.go              Dial and the Client's lifecycle
 //	session.go, connect.go, socket.go  reconnecting; restoring state; one socket
 //	ending.go, status.go               what remains when a client stops; the status of views
+//	lifecycle.go                       disconnecting in the background
 //	commands.go                        the generated method of each command, and how it is retried
 //	queue.go, writes.go, queuestore.go the queue of writes; their order and inverses; storing them
 //	calls.go, contacts.go, publish.go  presence, contacts and publishing
@@ -59,6 +61,7 @@
 //	persistent.go, window.go, cast.go  persistent rooms: creating, listing, searching; occupants; casts
 //	messages.go, sending.go            reading and sending messages
 //	list.go, conversations.go          the conversation list, live or fetched once
+//	list_sync.go                       updating the list with what has changed
 //	list_messages.go, members.go       messages of all conversations; membership
 //	chat.go, receipts.go               reactions, streamed and scheduled messages; receipts
 //	profiles.go, files.go              the cache of profiles; attachments

@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -24,6 +25,7 @@ type ConversationList struct {
 	clock     uint64   // a logical clock that shows whether an update arrived after a request was sent
 	toRefresh []string // the rooms whose state unlockAndRefresh will request
 	feeds     feedSet[Conversation]
+	sync      syncState
 
 	loaded        bool  // a page has arrived
 	err           error // why the list has failed
@@ -41,6 +43,7 @@ type listRow struct {
 	known      bool   // the user is a member, and the room's state is loaded
 	updatedAt  uint64 // the list's clock when the server last reported the room's state or removal
 	settingsAt uint64 // the list's clock when a push last changed the settings
+	pushedAt   uint64 // the list's clock when a push last replaced the room's state
 	refreshing bool   // a request for the room's state is pending
 	lastPushed uint64 // the highest offset pushed since that request was sent
 	readLost   bool   // a restore from a backup has moved the server's read position back
@@ -53,13 +56,18 @@ type listRow struct {
 	receipts bool   // the room has receipts
 	ticksAt  uint64 // the list's clock when a push last changed the ticks
 	reload   uint64 // the offset of an entry that invalidated Last; 0 once a newer state has arrived
+
+	segment string    // empty unless a sync has returned the row since its segment was reset
+	named   [2]string // the users whose profiles that sync has returned with it
 }
 
 func newList(c *Client) *ConversationList {
-	return &ConversationList{
+	l := &ConversationList{
 		c: c, rows: map[string]*listRow{}, feeds: feedSet[Conversation]{}, readers: map[*messageReader]struct{}{},
 		unacked: map[string]uint64{}, statusChanged: make(chan struct{}),
 	}
+	l.sync.reset()
+	return l
 }
 
 // All returns the user's conversations, including hidden ones. Pinned ones come first, the latest pin on top, and then
@@ -88,6 +96,23 @@ func (l *ConversationList) Get(room string) (Conversation, bool) {
 		return r.Conversation, true
 	}
 	return Conversation{}, false
+}
+
+// Unread returns the sum of UnreadVisible in the conversations that are neither muted nor hidden. It includes those that
+// are still being loaded, if the server has reported their total.
+func (l *ConversationList) Unread() (total int) {
+	now := l.c.serverTime()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.sync.unread != nil {
+		return int(*l.sync.unread)
+	}
+	for _, r := range l.rows {
+		if r.known && !r.isQuiet(now) {
+			total += r.UnreadVisible
+		}
+	}
+	return total
 }
 
 // ListChange is one change to a ConversationList.
@@ -136,7 +161,7 @@ func (l *ConversationList) next(f *feed[Conversation]) (ListChange, bool) {
 	}
 }
 
-// listRequest is a request for the whole list, whose reply arrives in pages.
+// listRequest is a request for the whole list from a server without sync. Its reply arrives in pages.
 type listRequest struct {
 	l    *ConversationList
 	s    *socket
@@ -147,16 +172,23 @@ type listRequest struct {
 	tries   int  // earlier requests on this socket, which were all partial
 }
 
-// startSync loads the list on a new socket. first is the page from the connect reply, or nil if it has none. The
-// remaining pages are requested in the background.
-func (l *ConversationList) startSync(s *socket, first *wire.ConversationsReply) {
-	l.mu.Lock()
+// adoptSocket forgets what applied only to the previous socket. l.mu is held.
+func (l *ConversationList) adoptSocket(s *socket) {
 	l.from, l.complete, l.err = s, false, nil
 	l.wakeStatusReaders()
-	q := &listRequest{l: l, s: s, sent: l.clock, seen: map[string]bool{}}
 	for _, r := range l.rows {
 		r.refreshing, r.first, r.repliesPushed = false, 0, false
 	}
+}
+
+// startLoading loads the whole list on a new socket. first is the page from the connect reply, or nil if it has none.
+// The remaining pages are requested in the background.
+func (l *ConversationList) startLoading(s *socket, first *wire.ConversationsReply) {
+	l.mu.Lock()
+	l.adoptSocket(s)
+	l.sync.reset()
+	l.c.profiles.keepListed(nil)
+	q := &listRequest{l: l, s: s, sent: l.clock, seen: map[string]bool{}}
 	l.mu.Unlock()
 	if first == nil {
 		q.requestPage(0)
@@ -203,6 +235,8 @@ func (l *ConversationList) fail(s *socket, err error) {
 	}
 	clear(l.rows)
 	l.from, l.err, l.loaded, l.complete = nil, err, false, true
+	l.sync.reset()
+	l.c.profiles.keepListed(nil)
 	l.c.saved.keepOnly(nil)
 	l.wakeStatusReaders()
 }
@@ -214,6 +248,7 @@ func (l *ConversationList) end(err error, discard bool) {
 	defer l.mu.Unlock()
 	if discard {
 		clear(l.rows)
+		l.sync.reset()
 	}
 	if discard || !l.loaded {
 		l.err = err
@@ -232,16 +267,7 @@ func (q *listRequest) applyPage(m *wire.ConversationsReply) {
 	for _, v := range slices.Concat(m.GetConversations(), m.GetPinned()) {
 		q.seen[v.Room] = true
 		l.c.saved.applyConversation(v)
-		r := l.row(v.Room)
-		if r.settingsAt <= q.sent {
-			l.applySettings(r, v.Settings)
-		}
-		if r.ticksAt <= q.sent { // ticks restart if the user has left and rejoined
-			r.Ticks = Ticks{}
-		}
-		if r.known || r.updatedAt <= q.sent {
-			l.applyState(r, v, 0)
-		}
+		l.applyRow(v, q.sent)
 	}
 	l.loaded = true
 	l.wakeStatusReaders()
@@ -261,6 +287,20 @@ func (q *listRequest) applyPage(m *wire.ConversationsReply) {
 		q.requestPage(list[len(list)-1].At)
 	} else if q.partial {
 		l.c.background.Go(q.repeatLater)
+	}
+}
+
+// applyRow applies a complete row from the reply to a request that began when the list's clock was sent.
+func (l *ConversationList) applyRow(v *wire.Conversation, sent uint64) {
+	r := l.row(v.Room)
+	if r.settingsAt <= sent {
+		l.applySettings(r, v.Settings)
+	}
+	if r.ticksAt <= sent { // ticks restart if the user has left and rejoined
+		r.Ticks = Ticks{}
+	}
+	if r.known || r.updatedAt <= sent {
+		l.applyState(r, v, 0)
 	}
 }
 
@@ -287,32 +327,37 @@ func (l *ConversationList) applyPush(push *wire.Push) {
 	}
 	for _, t := range push.GetTicks() {
 		r := l.row(t.Room)
-		r.Ticks, r.ticksAt = r.Ticks.merge(t), l.clock
+		l.trackChange(r, func() { r.Ticks, r.ticksAt = r.Ticks.merge(t), l.clock })
 		l.feeds.notify(r.Room)
 	}
 	for _, t := range push.GetTrimmed() {
 		if r := l.rows[t.Room]; r != nil {
-			l.trim(r, t.First)
+			l.trackChange(r, func() { l.trim(r, t.First) })
 		}
 	}
 	for _, v := range push.GetConversations() {
 		r := l.row(v.Room)
-		if v.Gone {
-			*r = listRow{Conversation: Conversation{Room: v.Room}, updatedAt: l.clock}
-			l.feeds.notify(v.Room)
-			continue
-		}
-		if v.Settings != nil {
-			r.settingsAt = l.clock
-			l.applySettings(r, v.Settings)
-		}
-		if v.Epoch != "" {
-			r.repliesPushed = false
-			l.applyState(r, v, 0)
-			r.repliesPushed = true
-		}
+		l.trackChange(r, func() { l.applyPushedRow(r, v) })
 	}
 	l.unlockAndRefresh()
+}
+
+// applyPushedRow applies the parts of a row that a push has.
+func (l *ConversationList) applyPushedRow(r *listRow, v *wire.Conversation) {
+	if v.Gone {
+		*r = listRow{Conversation: Conversation{Room: v.Room}, updatedAt: l.clock}
+		l.feeds.notify(v.Room)
+		return
+	}
+	if v.Settings != nil {
+		r.settingsAt = l.clock
+		l.applySettings(r, v.Settings)
+	}
+	if v.Epoch != "" {
+		r.repliesPushed = false
+		l.applyState(r, v, 0)
+		r.repliesPushed, r.pushedAt = true, l.clock
+	}
 }
 
 // trim records that the user can no longer read the entries before first.
@@ -341,6 +386,7 @@ func (l *ConversationList) applyState(r *listRow, m *wire.Conversation, sentRead
 	r.updatedAt = l.clock
 	now := conversation(m, l.c.serverRevision())
 	now.setSettings(r.settings)
+	now.Members = cmp.Or(now.Members, r.Members)
 	known := r.known && r.Epoch == now.Epoch
 	r.receipts = m.Ticks != nil
 	if m.Acked < m.Head {
@@ -433,6 +479,7 @@ func (l *ConversationList) applyEntry(m *wire.RoomMessage, me string) {
 func (l *ConversationList) queueRefresh(r *listRow) {
 	if !r.refreshing {
 		r.refreshing = true
+		l.sync.markRoom(r.Room) // the socket may be lost before the reply
 		l.toRefresh = append(l.toRefresh, r.Room)
 	}
 }
@@ -462,7 +509,7 @@ func (l *ConversationList) refreshCommand(s *socket, room string) (*wire.Command
 		l.clock++
 		if r := l.row(room); l.from == s && (r.known || r.updatedAt <= sent) {
 			r.refreshing = false
-			l.applyState(r, reply.GetRead(), read.Offset)
+			l.trackChange(r, func() { l.applyState(r, reply.GetRead(), read.Offset) })
 			if r.lastPushed > r.Head {
 				l.queueRefresh(r)
 			}

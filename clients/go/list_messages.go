@@ -51,7 +51,7 @@ func (l *ConversationList) Messages(
 					return
 				}
 			case len(rooms) > 0:
-				if !l.readLogs(ctx, h, rooms, after, yield) {
+				if !l.readLogs(passive(ctx), h, rooms, after, yield) {
 					return
 				}
 			default:

@@ -88,6 +88,8 @@ func (c *Client) takeSeat(
 	ctx context.Context, cmd *wire.Command, of func(*wire.Reply) *RoomState,
 ) (state *RoomState, entered joinStart, err error) {
 	c.recordInput()
+	_, end := c.lifecycle.beginCall(ctx)
+	defer end()
 	if entered.socket, err = c.awaitSocket(ctx); err != nil {
 		return nil, entered, err
 	}
@@ -132,6 +134,8 @@ func (l latest[T]) next(ctx context.Context, c *Client, lost <-chan struct{}, ti
 	case v = <-l:
 	case <-lost:
 	case <-timeout:
+		_, err := c.awaitSocket(ctx) // a poll must not connect a client in the background
+		return v, err
 	case <-ctx.Done():
 		return v, ctx.Err()
 	case <-c.closed:

@@ -56,7 +56,7 @@ func (c *Client) WatchLobbies(ctx context.Context, q *LobbyQuery) iter.Seq2[*Lob
 				}
 			}
 			if page == nil && err == nil {
-				lost, err = c.watchLobbies(ctx, q, pages)
+				lost, err = c.watchLobbies(passive(ctx), q, pages)
 			}
 		}
 		yield(nil, err)
@@ -82,6 +82,8 @@ func keepEarlierLobbies(page *LobbyPage, earlier []*ListedLobby, limit uint32) {
 func (c *Client) watchLobbies(
 	ctx context.Context, q *LobbyQuery, pages latest[*LobbyPage],
 ) (lost <-chan struct{}, _ error) {
+	ctx, end := c.lifecycle.beginCall(ctx)
+	defer end()
 	s, err := c.awaitSocket(ctx)
 	if err != nil {
 		return nil, err

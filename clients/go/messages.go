@@ -275,7 +275,7 @@ func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Se
 				continue
 			}
 			if epoch := after.Epoch; news == nil {
-				for m, err := range r.c.readLog(ctx, r.name, &after) {
+				for m, err := range r.c.readLog(passive(ctx), r.name, &after) {
 					if r.isLeft() || !yield(m, err) || err != nil {
 						return
 					}

@@ -98,7 +98,7 @@ type Connection struct {
 	Up      bool
 	Session Session
 	Err     error         // why the connection was lost or the attempt failed
-	RetryIn time.Duration // the minimum time until the next attempt; 0 if the client gave up
+	RetryIn time.Duration // the minimum time until the next attempt; 0 if the client gave up, and with ErrBackground
 }
 
 // Backoff configures exponential backoff with full jitter. The delay before attempt n is what the server requested,

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"sync"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/clients/wire"
 )
 
@@ -33,6 +35,9 @@ type Profiles struct {
 	recent  list.List // of the cached users, most recently used first
 	watches *profileWatches
 	feeds   feedSet[Profile]
+
+	// listed holds the profiles that came with the conversation list. One enters the cache only when it is asked for.
+	listed map[string]*wire.Profile
 }
 
 type cachedProfile struct {
@@ -49,6 +54,7 @@ type profileWatches struct {
 	requested map[string]int // the round in which each user was answered, or 0 until then
 	evicted   []string       // the users to unwatch
 	fetching  bool
+	byList    bool // the sync of the conversation list updates and watches the listed profiles
 }
 
 // Profiles returns the client's cache of profiles.
@@ -73,12 +79,21 @@ func (p *Profiles) Get(user string) (profile Profile, loaded bool) {
 		p.cache = map[string]*cachedProfile{}
 	}
 	p.cache[user] = &cachedProfile{Profile: Profile{User: user}, use: p.recent.PushFront(user)}
+	if p.isWatchedByList(user) {
+		p.store(user, p.listed[user])
+		return p.cache[user].Profile, true
+	}
 	p.startFetching()
 	return Profile{User: user}, false
 }
 
 // Load is like Get, but waits until the profile is loaded.
 func (p *Profiles) Load(ctx context.Context, user string) (Profile, error) {
+	if profile, loaded := p.Get(user); loaded {
+		return profile, nil
+	}
+	ctx, end := p.c.lifecycle.beginCall(ctx)
+	defer end()
 	f := newFeed[Profile]()
 	p.mu.Lock()
 	p.feeds[f] = struct{}{}
@@ -135,15 +150,60 @@ func (p *Profiles) evict(user string) {
 	}
 }
 
-// watchOn requests all cached profiles again, after a connect or a refresh.
-func (p *Profiles) watchOn(s *socket) {
+// watchOn requests the cached profiles again, after a connect or a refresh. With byList, it leaves out the listed ones.
+func (p *Profiles) watchOn(s *socket, byList bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.watches == nil || p.watches.socket != s {
 		p.watches = &profileWatches{socket: s, requested: map[string]int{}}
 	}
 	p.watches.round++
+	p.watches.byList = byList
 	p.startFetching()
+}
+
+// isWatchedByList reports whether a profile needs no request. p.mu is held.
+func (p *Profiles) isWatchedByList(user string) bool {
+	return p.watches.byList && p.listed[user] != nil
+}
+
+// applyPage takes the profiles of a page's conversations. One that the page lacks must be requested.
+func (p *Profiles) applyPage(page *wire.SyncReply) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, v := range page.GetConversations() {
+		delete(p.listed, v.User)
+		delete(p.listed, v.Last.GetFrom())
+	}
+	for _, m := range page.GetProfiles() {
+		p.listed[m.User] = m
+		p.store(m.User, m)
+	}
+	p.startFetching()
+}
+
+// keepListed drops the listed profiles of all but some users, because the server watches no others.
+func (p *Profiles) keepListed(users map[string]bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for user, m := range p.listed {
+		if !users[user] {
+			delete(p.listed, user)
+		} else if p.watches.byList {
+			p.store(user, m)
+		}
+	}
+	p.startFetching()
+}
+
+// distrustList requests the listed profiles too, because a sync on s could not confirm them.
+func (p *Profiles) distrustList(s *socket) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.watches.socket == s {
+		p.watches.byList = false
+		p.startFetching()
+	}
 }
 
 // discard empties the cache, after the client has stopped.
@@ -151,6 +211,7 @@ func (p *Profiles) discard() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	clear(p.cache)
+	clear(p.listed)
 	p.recent.Init()
 	p.watches = &profileWatches{socket: p.watches.socket, requested: map[string]int{}, fetching: true}
 }
@@ -205,7 +266,7 @@ func (p *Profiles) nextCommand(w *profileWatches) (m *wire.Profiles, round int) 
 	}
 	var users []string
 	for e := p.recent.Front(); e != nil && len(users) < wire.MaxProfiles; e = e.Next() {
-		if user := e.Value.(string); w.requested[user] != w.round {
+		if user := e.Value.(string); w.requested[user] != w.round && !p.isWatchedByList(user) {
 			w.requested[user], users = 0, append(users, user)
 		}
 	}
@@ -235,12 +296,21 @@ func (p *Profiles) applyReply(w *profileWatches, round int, m *wire.Profiles, re
 	}
 }
 
-func (p *Profiles) applyPush(push *wire.Push) {
+// applyPush returns the users whose profiles may now differ from those that a sync has returned.
+func (p *Profiles) applyPush(push *wire.Push) (changed []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range push.GetProfiles() {
 		p.store(m.User, m)
+		listed := p.listed[m.User]
+		if listed != nil {
+			p.listed[m.User] = m
+		}
+		if !proto.Equal(listed, m) {
+			changed = append(changed, m.User)
+		}
 	}
+	return changed
 }
 
 // store replaces a cached profile. m is nil if the user has none. p.mu is held.

@@ -62,6 +62,8 @@ func (c *Client) Publish(ctx context.Context, user string, m Message) (Receipt, 
 
 // retry calls attempt, with backoff, until it succeeds or fails permanently. One attempt can span several sockets.
 func (c *Client) retry(ctx context.Context, attempt func(context.Context) error) error {
+	ctx, end := c.lifecycle.beginCall(ctx)
+	defer end()
 	for n := 0; ; n++ {
 		if _, err := c.awaitSocket(ctx); err != nil {
 			return err

@@ -224,7 +224,11 @@ func (q *queue) add(ctx context.Context, key string, r record) *Call {
 		q.save(w)
 	}
 	q.notify(w, key == "")
-	go q.run(ctx, w)
+	ctx, end := c.lifecycle.beginCall(ctx)
+	go func() {
+		defer end()
+		q.run(ctx, w)
+	}()
 	return w
 }
 

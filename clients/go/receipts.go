@@ -58,7 +58,7 @@ func (l *ConversationList) sendAcks() bool {
 	l.acking = len(m.Rooms) > 0
 	l.mu.Unlock()
 	if len(m.Rooms) > 0 {
-		_, _ = l.c.Commands().sendIdempotent(context.Background(), &wire.Command{Method: &wire.Command_Ack{Ack: m}})
+		_, _ = l.c.Commands().sendIdempotent(l.c.ctx, &wire.Command{Method: &wire.Command_Ack{Ack: m}})
 	}
 	return len(m.Rooms) > 0
 }

@@ -300,6 +300,8 @@ func (c *Client) EnterRoom(ctx context.Context, o RoomOptions) (*Room, error) {
 	}
 	r.setOptions(&o)
 	c.mu.Unlock()
+	ctx, end := c.lifecycle.beginCall(ctx)
+	defer end()
 	if r.updateInfo(ctx) {
 		return r, nil
 	}

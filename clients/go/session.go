@@ -41,18 +41,15 @@ func (c *Client) connectFirst(ctx context.Context) (*socket, error) {
 }
 
 // run keeps the session alive until the client ends.
-func (c *Client) run(s *socket) {
-	for s != nil {
-		select {
-		case <-c.ctx.Done():
-			s = c.abandon(s)
-		case <-s.done:
-			s = c.redial(s, 0)
-		case <-s.stalled:
-			s = c.redial(s, 0)
-		case move := <-s.reconnect:
-			c.o.Logger.Info("muster: the server requested a reconnect", "reason", move.GetReason())
-			s = c.redial(s, max(millis(move.GetRetryAfterMs()), 1))
+func (c *Client) run(awake context.Context, s *socket) {
+	c.stayConnected(awake, s)
+	for c.ctx.Err() == nil {
+		if c.outbox != nil {
+			c.outbox.stop()
+		}
+		c.reportConnection(Connection{Err: ErrBackground})
+		if awake := c.lifecycle.awaitResume(); c.ctx.Err() == nil {
+			c.stayConnected(awake, c.redial(awake, nil, 0))
 		}
 	}
 	c.endViews()
@@ -77,10 +74,30 @@ func (c *Client) run(s *socket) {
 	close(c.done)
 }
 
-// redial opens and returns the next socket, or nil if the client stops. If the server has requested the reconnect, wait
+// stayConnected replaces each lost socket until awake ends, because the client stops or is suspended.
+func (c *Client) stayConnected(awake context.Context, s *socket) {
+	for s != nil {
+		select {
+		case <-awake.Done():
+			if c.ctx.Err() == nil {
+				c.prepareToSuspend(s)
+			}
+			s = c.abandon(s)
+		case <-s.done:
+			s = c.redial(awake, s, 0)
+		case <-s.stalled:
+			s = c.redial(awake, s, 0)
+		case move := <-s.reconnect:
+			c.o.Logger.Info("muster: the server requested a reconnect", "reason", move.GetReason())
+			s = c.redial(awake, s, max(millis(move.GetRetryAfterMs()), 1))
+		}
+	}
+}
+
+// redial opens and returns the next socket, or nil if awake ends. If the server has requested the reconnect, wait
 // is its delay, and old stays in use until the new socket is ready. If old dies meanwhile, redial handles that like any
 // lost connection. If old has only stalled, and recovers before another socket opens, redial returns old.
-func (c *Client) redial(old *socket, wait time.Duration) *socket {
+func (c *Client) redial(awake context.Context, old *socket, wait time.Duration) *socket {
 	redialed := false // a newer socket has been dialed
 	requested := wait > 0
 	for {
@@ -101,20 +118,20 @@ func (c *Client) redial(old *socket, wait time.Duration) *socket {
 			c.reportConnection(Connection{Err: old.err, RetryIn: wait})
 			old = nil
 		}
-		if !c.pause(wait, old) {
+		if !c.pause(awake, wait, old) {
 			continue // old has died
 		}
-		if c.ctx.Err() != nil {
+		if awake.Err() != nil {
 			return c.abandon(old)
 		}
 		var spare *socket
 		if old != nil {
-			spare = c.openSpare(old)
+			spare = c.openSpare(awake, old)
 			if spare == nil && !requested && !redialed {
 				return old
 			}
 		}
-		s, err := c.reconnect(spare)
+		s, err := c.reconnect(awake, spare)
 		if err == nil {
 			if old != nil {
 				old.drop(errLost)
@@ -123,7 +140,7 @@ func (c *Client) redial(old *socket, wait time.Duration) *socket {
 			return s
 		}
 		redialed = true
-		if c.ctx.Err() != nil || c.stopIfPermanent(err, false) {
+		if awake.Err() != nil || c.stopIfPermanent(err, false) {
 			return c.abandon(old)
 		}
 		wait = c.o.Backoff.random(c.failures, retryAfter(err))
@@ -139,15 +156,15 @@ func (c *Client) redial(old *socket, wait time.Duration) *socket {
 
 // reconnect is connect for a running client. A new token may no longer allow the session's rooms or watches, which must
 // not cost it the session.
-func (c *Client) reconnect(spare *socket) (*socket, error) {
-	s, err := c.connect(c.ctx, spare)
+func (c *Client) reconnect(ctx context.Context, spare *socket) (*socket, error) {
+	s, err := c.connect(ctx, spare)
 	if err != nil && spare != nil {
 		spare.drop(err)
 		<-spare.done
 	}
 	if mayBlameSubscriptions(err) && len(c.allRooms())+len(c.view.watched()) > 0 {
 		c.bare = true
-		s, err = c.connect(c.ctx, nil)
+		s, err = c.connect(ctx, nil)
 		c.bare = false
 	}
 	return s, err
@@ -161,8 +178,8 @@ func (c *Client) reportFailure(err error) {
 	}
 }
 
-// pause sleeps for wait, or until the client stops or old stalls. It returns false if old dies first.
-func (c *Client) pause(wait time.Duration, old *socket) bool {
+// pause sleeps for wait, or until awake ends, the client is resumed or old stalls. It returns false if old dies first.
+func (c *Client) pause(awake context.Context, wait time.Duration, old *socket) bool {
 	var died, stalled <-chan struct{}
 	if old != nil {
 		died = old.done
@@ -170,10 +187,11 @@ func (c *Client) pause(wait time.Duration, old *socket) bool {
 	}
 	select {
 	case <-died:
-		return c.ctx.Err() != nil
+		return awake.Err() != nil
 	case <-stalled:
 	case <-time.After(wait):
-	case <-c.ctx.Done():
+	case <-c.lifecycle.resumed:
+	case <-awake.Done():
 	}
 	return true
 }
@@ -380,7 +398,7 @@ func (c *Client) applyDenied(s *socket, denied []string) (lost []string) {
 		r.enterSoon()
 	}
 	if c.socket == s {
-		c.profiles.watchOn(s)
+		c.profiles.watchOn(s, false)
 	}
 	needed := func(name string) bool {
 		return name == "conversations" && c.o.Conversations || name == "room.enter" && len(c.rooms) > 0 ||

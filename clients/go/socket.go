@@ -119,6 +119,9 @@ func (c *Client) dial(ctx context.Context) (*socket, error) {
 		both.Wait()
 		s.silence.Stop()
 		s.stall.timer.Stop()
+		if s.stall.beatTimer != nil {
+			s.stall.beatTimer.Stop()
+		}
 		_ = conn.CloseNow()
 		s.end()
 	}()

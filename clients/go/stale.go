@@ -61,6 +61,9 @@ func (c *Client) Stale(ctx context.Context) iter.Seq[Stale] {
 			for _, key := range first {
 				f.add(key)
 			}
+			if c.lifecycle.inBackground() { // the reader's fetch would connect, which makes everything stale again
+				return Stale{}, false
+			}
 			key, ok := f.pop()
 			subject, room, _ := strings.Cut(key, " ")
 			return Stale{Subject(subject), room}, ok
@@ -101,6 +104,15 @@ func (s *staleFeeds) mark(room string, subjects ...Subject) {
 		if len(s.feeds) > 0 {
 			s.feeds.notify(staleKey(subject, room))
 		}
+	}
+}
+
+// wakeReaders makes the readers yield what was held back in the background.
+func (s *staleFeeds) wakeReaders() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for f := range s.feeds {
+		signal(f.wake)
 	}
 }
 

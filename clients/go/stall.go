@@ -183,7 +183,7 @@ func (s *socket) advanceStall() (probe bool) {
 
 // openSpare dials for as long as old is stalled. A socket that opens meanwhile shows that the network works and old
 // does not. It returns nil once old is not stalled, or has died.
-func (c *Client) openSpare(old *socket) *socket {
+func (c *Client) openSpare(awake context.Context, old *socket) *socket {
 	old.mu.Lock()
 	stalled := old.stall.ctx
 	old.mu.Unlock()
@@ -192,7 +192,7 @@ func (c *Client) openSpare(old *socket) *socket {
 	}
 	ctx, cancel := context.WithCancel(stalled)
 	defer cancel()
-	defer context.AfterFunc(c.ctx, cancel)()
+	defer context.AfterFunc(awake, cancel)()
 	for n := 1; ctx.Err() == nil && !c.isLeaving(); n++ {
 		deadline := time.Now().Add(old.timeToOpen(n))
 		attempt, stop := context.WithDeadline(ctx, deadline)

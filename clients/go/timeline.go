@@ -242,6 +242,8 @@ func (t *Timeline) SetVisible(visible bool) {
 
 // do runs a job in the timeline's goroutine, and waits until State shows its result.
 func (t *Timeline) do(ctx context.Context, job func() error) error {
+	ctx, end := t.c.lifecycle.beginCall(ctx)
+	defer end()
 	result := make(chan error, 1)
 	run := func() {
 		err := cmp.Or(t.room.Err(), t.log.err)
@@ -406,7 +408,7 @@ func (t *Timeline) markRead() (again bool) {
 	if !visible {
 		t.markedRead = Position{} // so that showing the timeline again clears an unread mark
 	}
-	if !visible || len(list) == 0 {
+	if !visible || len(list) == 0 || c.lifecycle.inBackground() {
 		return false
 	}
 	last := list[len(list)-1].Position

@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -17,10 +18,13 @@ type savedWindow struct {
 	room  string
 	head  Position // the last entry that it reflects
 	state TimelineState
+
+	backlog *backlog // nil unless it is known to be behind
 }
 
-// savedWindows holds the windows of recently closed timelines. It drops one as soon as its messages may have changed in
-// a way that it has not applied, so that it never shows what was deleted or erased.
+// savedWindows holds the windows of recently closed timelines. As soon as a window's messages may have changed in a way
+// that it has not applied, it is dropped, or held back until a sync has updated it. So none shows what was deleted or
+// erased.
 type savedWindows struct {
 	mu   sync.Mutex
 	list []*savedWindow // oldest first
@@ -35,7 +39,7 @@ func (t *Timeline) window() *savedWindow {
 	}
 	s := t.state
 	kept := TimelineState{Older: s.Older, Newer: s.Newer, Ticks: s.Ticks, keys: s.keys, filter: s.filter}
-	w := &savedWindow{t.room.name, t.cursor, kept}
+	w := &savedWindow{room: t.room.name, head: t.cursor, state: kept}
 	w.setMessages(s.Messages)
 	return w
 }
@@ -60,10 +64,12 @@ func (c *Client) saveWindow(t *Timeline) {
 	}
 }
 
-// take removes and returns a room's window, or nil.
+// take removes a room's window, and returns it unless it is behind.
 func (s *savedWindows) take(room string) (taken *savedWindow) {
 	s.update(room, func(w *savedWindow) bool {
-		taken = w
+		if w.backlog == nil {
+			taken = w
+		}
 		return false
 	})
 	return taken
@@ -115,6 +121,9 @@ func (w *savedWindow) applyEntry(m *wire.RoomMessage, me string) bool {
 	switch {
 	case removesUser(m, me):
 		return false
+	case w.backlog != nil:
+		w.noteHead(Position{cmp.Or(w.backlog.head.Epoch, w.head.Epoch), m.Offset})
+		return true
 	case m.Offset <= w.head.Offset:
 		return true
 	case m.Offset > w.head.Offset+1 || m.Edits != 0 || reloadOf(m) != nil:
