@@ -20,6 +20,7 @@ type setup struct {
 	listen  bool
 	threads bool
 	strict  bool
+	outbox  bool
 	stall   time.Duration
 
 	tokenMu  sync.Mutex
@@ -53,6 +54,8 @@ type app struct {
 	mu            sync.Mutex
 	client        *muster.Client // nil until it has connected
 	dialFailed    bool
+	background    bool
+	delivered     []object // the entries of the outbox
 	reason        string
 	errors        []object
 	watch, rooms  []string
@@ -92,11 +95,15 @@ func startApp(s *setup, previous *app, end func()) *app {
 }
 
 func (a *app) dial() {
-	client, err := muster.Dial(a.ctx, a.url, muster.Options{
+	options := muster.Options{
 		TokenFunc: a.getToken, Conversations: true, Queue: a.queue, Wait: true, Timeout: 3 * time.Second,
 		Backoff:     muster.Backoff{Min: 10 * time.Millisecond, Max: 100 * time.Millisecond},
 		UploadStall: a.stall, Strict: a.strict, OnError: a.addError, OnConnection: a.handleConnection,
-	})
+	}
+	if a.outbox {
+		options.Outbox, options.DeviceID = positionStore{a.queue}, a.store.device
+	}
+	client, err := muster.Dial(a.ctx, a.url, options)
 	if err != nil {
 		a.addError(err)
 		a.handleConnection(muster.Connection{Err: err})
@@ -112,6 +119,18 @@ func (a *app) dial() {
 	a.openThreads()
 	go a.keepWatching(client)
 	go a.keepFetching(client)
+	if a.outbox {
+		go a.readOutbox(client)
+	}
+	client.SetBackground(a.background)
+}
+
+func (a *app) setBackground(on bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.background = on; a.client != nil {
+		a.client.SetBackground(on)
+	}
 }
 
 // keepFetching keeps the parts of the view current that the SDK has no copy of, and drops them with the client's own.

@@ -4,6 +4,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -26,6 +27,7 @@ type request struct {
 	Params, At, To                  json.RawMessage
 	Error                           string
 	Listen, Threads, Strict         bool
+	Outbox, On                      bool
 	Thread                          *threadScreen
 	Time                            int64
 	StallMs                         int `json:"stall_ms"`
@@ -71,11 +73,11 @@ func (a *adapter) handle(r request, reply object) error {
 	case r.Op == "hello":
 	case r.Op == "start":
 		if a.stores[r.Storage] == nil {
-			a.stores[r.Storage] = &store{values: map[string]map[string][]byte{}}
+			a.stores[r.Storage] = &store{values: map[string]map[string][]byte{}, device: rand.Text()}
 		}
 		s := &setup{url: r.URL, store: a.stores[r.Storage], listen: r.Listen, threads: r.Threads, token: r.Token}
 		s.stall = time.Duration(r.StallMs) * time.Millisecond
-		s.strict = r.Strict
+		s.strict, s.outbox = r.Strict, r.Outbox
 		a.apps[r.Client] = startApp(s, nil, nil)
 	case r.Op == "stored":
 		reply["text"] = a.stores[r.Storage].text()
@@ -89,6 +91,8 @@ func (a *adapter) handle(r request, reply object) error {
 		current.showThread(r.Thread)
 	case r.Op == "thread.older" || r.Op == "thread.newer" || r.Op == "threads.more":
 		current.pageThreads(r.Op)
+	case r.Op == "background":
+		current.setBackground(r.On)
 	case r.Op == "token":
 		current.setToken(r.Token, r.Error)
 	case r.Op == "bye":
@@ -207,8 +211,10 @@ func errorView(err error) object {
 
 // store is a storage in memory, by user and key.
 type store struct {
-	mu     sync.Mutex
-	values map[string]map[string][]byte
+	mu       sync.Mutex
+	values   map[string]map[string][]byte
+	device   string          // of the clients that read the outbox
+	position muster.Position // in that outbox
 }
 
 func (s *store) text() string {

@@ -106,7 +106,12 @@ func (a *app) view() object {
 		}
 	}
 	for _, conversation := range c.ConversationList().All() {
-		conversations = append(conversations, conversationView(conversation))
+		view := conversationView(conversation)
+		if conversation.User != "" {
+			partner, _ := c.Profiles().Get(conversation.User)
+			view["name"] = partner.Name
+		}
+		conversations = append(conversations, view)
 	}
 	var lobbies []json.RawMessage
 	for _, lobby := range a.lobbies {
@@ -123,7 +128,7 @@ func (a *app) view() object {
 		"closed": c.Err() != nil, "errors": a.errors, "conversations_status": listStatus,
 		"self":     object{"invisible": c.Self().Invisible, "presence": presenceView(c.Self().Presence)},
 		"presence": presence, "conversations": conversations, "rooms": rooms, "lobbies": lobbies,
-		"profiles":      profiles,
+		"profiles": profiles, "unread": c.ConversationList().Unread(), "outbox": slices.Clone(a.delivered),
 		"notifications": a.fetched[muster.Stale{Subject: muster.SubjectNotifications}],
 		"contacts":      a.fetched[muster.Stale{Subject: muster.SubjectContacts}],
 		"scheduled":     a.fetched[muster.Stale{Subject: muster.SubjectScheduled}],
@@ -152,7 +157,7 @@ func presenceView(p muster.Presence) object {
 func conversationView(c muster.Conversation) object {
 	view := object{
 		"room": c.Room, "user": c.User, "read": c.Read, "unread": c.Unread, "mentions": c.Mentions,
-		"unread_visible": c.UnreadVisible, "public": c.Public,
+		"unread_visible": c.UnreadVisible, "public": c.Public, "members": c.Members,
 		"unread_replies": c.UnreadReplies, "reply_mentions": c.ReplyMentions,
 		"settings": object{
 			"muted_until": unixMs(c.MutedUntil), "hidden": c.Hidden, "marked": c.Marked, "marked_from": c.MarkedFrom,
@@ -173,7 +178,7 @@ func messageView(m muster.RoomMessage) object {
 	view := object{
 		"offset": m.Offset, "from": m.From, "from_erased": m.FromErased, "deleted": m.Deleted, "preview": m.Preview,
 		"reply_to": m.ReplyTo, "replies": m.Replies, "reactions": reactions, "edited_at": unixMs(m.Edited),
-		"room": m.Room, "files": m.Files,
+		"room": m.Room, "files": m.Files, "text": m.Text, "open": m.Open, "outcome": m.Outcome,
 		"in_room": m.InRoom, "last_reply_at": unixMs(m.LastReply), "participants": m.Participants,
 	}
 	if m.Body != nil {
