@@ -25,6 +25,7 @@ type Client struct {
 	stale     staleFeeds
 	profiles  Profiles
 	lifecycle lifecycle
+	logTurn   chan struct{} // see fetchPageInTurn
 
 	outbox *Outbox           // nil without Options.Outbox
 	list   *ConversationList // nil without Options.Conversations
@@ -87,7 +88,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	c := &Client{
 		url: socketURL(url), o: o, done: make(chan struct{}), closed: make(chan struct{}), up: make(chan struct{}),
 		token: o.Token, rooms: map[string]*Room{}, sessionClaims: map[string]*sessionClaim{},
-		inactive: o.Inactive, lastInput: o.firstInput(),
+		inactive: o.Inactive, lastInput: o.firstInput(), logTurn: make(chan struct{}, 1),
 	}
 	if o.Outbox != nil {
 		if c.outbox, err = newOutbox(ctx, c, o.Outbox); err != nil {

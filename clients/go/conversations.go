@@ -22,7 +22,7 @@ type Conversation struct {
 	Unread   int         // the number of other users' messages after Read
 	Mentions int         // the number of unread messages that mention this user
 	Ticks    Ticks       // receipts, in rooms of up to 100 members
-	Members  int         // the number of members of a group, with a ConversationList and a server from 0.6 on; otherwise 0
+	Members  int         // a group's member count; 0 without a ConversationList, or on a server before 0.6
 
 	UnreadReplies int // the number of unread replies in followed threads, which are not part of Unread
 	ReplyMentions int // the number of those that mention this user

@@ -41,7 +41,8 @@ func (c *Client) SetBackground(background bool) {
 	c.mu.Unlock()
 	c.sendInBackground(c.activityCommand)
 	c.sendInBackground(func() *wire.Command {
-		return &wire.Command{Method: &wire.Command_ClientState{ClientState: &wire.ClientState{Inactive: c.isInactive()}}}
+		m := &wire.ClientState{Inactive: c.isInactive()}
+		return &wire.Command{Method: &wire.Command_ClientState{ClientState: m}}
 	})
 	if !background {
 		c.stale.wakeReaders()

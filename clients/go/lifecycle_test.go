@@ -51,8 +51,8 @@ func TestBackgroundFinishesWritesAndDisconnects(t *testing.T) {
 		start = time.Now()
 		c.SetBackground(false)
 		_, connect := srv.next(currentServer)
-		got := fmt.Sprint(time.Since(start), connect.Away, connect.Inactive, connect.GetIdleMs(), " ", connect.SessionId)
-		wantText(t, "the return", got, "0s false false 0 s1")
+		got := fmt.Sprint(time.Since(start), connect.Away, connect.Inactive, connect.GetIdleMs())
+		wantText(t, "the return", got+" "+connect.SessionId, "0s false false 0 s1")
 		time.Sleep(2 * finishWithin)
 		if !c.Connected() {
 			t.Error("the client has disconnected in the foreground")

@@ -98,8 +98,8 @@ func (l *ConversationList) Get(room string) (Conversation, bool) {
 	return Conversation{}, false
 }
 
-// Unread returns the sum of UnreadVisible in the conversations that are neither muted nor hidden. It includes those that
-// are still being loaded, if the server has reported their total.
+// Unread returns the sum of UnreadVisible in the conversations that are neither muted nor hidden. It includes those
+// that are still being loaded, if the server has reported their total.
 func (l *ConversationList) Unread() (total int) {
 	now := l.c.serverTime()
 	l.mu.Lock()

@@ -135,7 +135,7 @@ func (l *ConversationList) readLog(
 ) bool {
 	at := h.seen[room]
 	defer func() { h.seen[room] = at }()
-	for m, err := range l.c.readLog(ctx, room, &at) {
+	for m, err := range readLog(ctx, l.c.fetchPageInTurn, room, &at) {
 		if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) || errors.Is(err, &Error{Code: wire.CodeExpired}) {
 			return true // the user is no longer a member
 		}

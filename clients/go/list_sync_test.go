@@ -89,7 +89,8 @@ func TestStrictClientSyncsByCommand(t *testing.T) {
 			c, _ := Dial(t.Context(), "ws://muster.test", o)
 			dialed <- c
 		}()
-		p, connect := srv.next(`,"revision":4,"done":true,"conversations":{"conversations":[` + syncedRow("a", 3, "") + "]}")
+		page := `,"conversations":{"conversations":[` + syncedRow("a", 3, "") + "]}"
+		p, connect := srv.next(`,"revision":4,"done":true` + page)
 		if connect.Sync != nil {
 			t.Error("a 0.5 server would reject the connect")
 		}
@@ -112,7 +113,8 @@ func TestSyncKeepsUnchangedRowsAndRemovesLostOnes(t *testing.T) {
 		wantText(t, "without changes", rows(l.All()), "a 4/1/3, b 3/1/2, c 2/1/1")
 		wantListStatus(t, l, ViewReady)
 
-		p, _ = srv.reconnect(p, synced(`"token":"t2","reset_segments":["1"],"more":true,"unread":77`, syncedRow("d", 9, "")))
+		reset := `"token":"t2","reset_segments":["1"],"more":true,"unread":77`
+		p, _ = srv.reconnect(p, synced(reset, syncedRow("d", 9, "")))
 		wantText(t, "the total during the sync", fmt.Sprint(l.Unread()), "77")
 		wantListStatus(t, l, ViewStale)
 		p, sent = srv.reconnect(p, synced(`"token":"t3","partial":true`, syncedRow("a", 5, "")))
@@ -140,10 +142,12 @@ func TestSyncNamesOnlyRowsThatHaveChanged(t *testing.T) {
 		last := `,"members":3,"last":{"room":"team:same","offset":2,"from":"ann"}`
 		c, p := dialSynced(srv, `,"profiles":[{"user":"ann","name":"Ann"},{"user":"bob","name":"Bob"}]`,
 			syncedRow("same", 2, last), syncedRow("entry", 2, ""), syncedRow("muted", 2, ""), syncedRow("gone", 2, ""),
-			syncedRow("ticks", 1, `,"acked":1,"ticks":{}`), syncedRow("name", 2, `,"user":"bob"`), syncedRow("read", 2, ""))
+			syncedRow("ticks", 1, `,"acked":1,"ticks":{}`), syncedRow("name", 2, `,"user":"bob"`),
+			syncedRow("read", 2, ""))
 		defer c.Close()
 		p.push(`"messages":[{"room":"team:entry","offset":3,"from":"ann","body":1}]`)
-		p.push(`"conversations":[%s,%s,{"room":"team:muted","settings":{"muted_until":7}},{"room":"team:gone","gone":true}]`,
+		p.push(`"conversations":[{"room":"team:muted","settings":{"muted_until":7}},{"room":"team:gone","gone":true}]`)
+		p.push(`"conversations":[%s,%s]`,
 			syncedRow("same", 2, strings.Replace(last, `,"members":3`, "", 1)), stands("team:read", 2, 2, 0, ""))
 		p.push(`"ticks":[{"room":"team:ticks","read":1}]`)
 		p.push(`"profiles":[{"user":"ann","name":"Ann"},{"user":"bob","name":"Robert"}]`)
@@ -263,8 +267,8 @@ func savedMessages(c *Client, name string) (s string) {
 func TestSavedWindowsAreSynced(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		hidden := `,"settings":{"hidden":true}`
-		c, p := dialSynced(srv, "", syncedRow("same", 100, ""), syncedRow("a", 100, ""), syncedRow("quiet", 100, hidden),
-			syncedRow("slow", 100, ""), syncedRow("unopened", 100, ""))
+		c, p := dialSynced(srv, "", syncedRow("same", 100, ""), syncedRow("a", 100, ""),
+			syncedRow("quiet", 100, hidden), syncedRow("slow", 100, ""), syncedRow("unopened", 100, ""))
 		defer c.Close()
 		for _, name := range []string{"same", "slow", "unlisted", "quiet", "a"} {
 			saveWindow(t, c, p, name)
@@ -311,5 +315,28 @@ func TestSavedWindowsWaitForTheOpenRoom(t *testing.T) {
 		p.expectNothing()
 		p.reply(page, `"epoch":"a","head":100,"first":1,"to":100`)
 		wantText(t, "the rooms of one request", fmt.Sprint(len(p.expect(`"sync"`).GetSync().Rooms)), "10")
+	})
+}
+
+func TestReadersOfRoomsCatchUpInTurn(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		o := srv.options()
+		o.Rooms = []RoomOptions{{Room: "team:a"}, {Room: "team:b"}, {Room: "team:c"}}
+		c, p, _ := srv.dial(o, `,"revision":4,"done":true`)
+		defer c.Close()
+		for _, r := range o.Rooms {
+			go func() {
+				for range c.Room(r.Room).Messages(t.Context(), Position{}) {
+				}
+			}()
+		}
+		start := time.Now()
+		first := p.expect("history")
+		p.expectNothing()
+		p.reply(first, `"epoch":"a"`)
+		p.expect("history") // its shard does not answer
+		wantText(t, "the second request's delay", time.Since(start).String(), "0s")
+		p.expect("history")
+		wantText(t, "the third request's delay", time.Since(start).String(), "2s")
 	})
 }

@@ -262,6 +262,10 @@ func (r *Room) Messages(ctx context.Context, after Position) iter.Seq2[RoomMessa
 // entries implements Messages. If epochs is set, it also yields an empty entry after catching up with a new epoch,
 // which may have no entries of its own, and one without an Entry after markRestated.
 func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Seq2[RoomMessage, error] {
+	fetch := r.c.fetchPageInTurn
+	if epochs { // a lobby must not wait for other rooms
+		fetch = r.c.fetchPage
+	}
 	return func(yield func(RoomMessage, error) bool) {
 		r.tail.addReaders(1)
 		defer r.tail.addReaders(-1)
@@ -275,7 +279,7 @@ func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Se
 				continue
 			}
 			if epoch := after.Epoch; news == nil {
-				for m, err := range r.c.readLog(passive(ctx), r.name, &after) {
+				for m, err := range readLog(passive(ctx), fetch, r.name, &after) {
 					if r.isLeft() || !yield(m, err) || err != nil {
 						return
 					}
@@ -311,10 +315,10 @@ func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Se
 
 // readLog iterates over a room's log from the position after, which it advances. It stops at the end of the log or
 // after an error.
-func (c *Client) readLog(ctx context.Context, room string, after *Position) iter.Seq2[RoomMessage, error] {
+func readLog(ctx context.Context, fetch pageFetcher, room string, after *Position) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
 		for more := true; more; {
-			page, err := c.fetchPage(ctx, &wire.History{Room: room, After: &after.Offset, Limit: maxHistoryPage})
+			page, err := fetch(ctx, &wire.History{Room: room, After: &after.Offset, Limit: maxHistoryPage})
 			if err != nil {
 				yield(RoomMessage{}, err)
 				return
@@ -338,6 +342,36 @@ func (c *Client) readLog(ctx context.Context, room string, after *Position) iter
 
 // maxHistoryPage is the maximum number of entries that the server returns in one page.
 const maxHistoryPage = 100
+
+type pageFetcher func(context.Context, *wire.History) (*wire.HistoryReply, error)
+
+// maxTurn is how long one request holds up the others, in case its room's shard is unavailable.
+const maxTurn = 2 * time.Second
+
+// fetchPageInTurn is fetchPage with one request in flight at a time. On a slow line, the pages of many rooms would
+// otherwise delay each other beyond replyTimeout, and be requested again without end.
+func (c *Client) fetchPageInTurn(ctx context.Context, h *wire.History) (*wire.HistoryReply, error) {
+	if c.serverRevision() < syncRevision {
+		return c.fetchPage(ctx, h)
+	}
+	var reply *wire.Reply
+	err := c.retry(ctx, func(ctx context.Context) (err error) {
+		select {
+		case c.logTurn <- struct{}{}:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		release := sync.OnceFunc(func() { <-c.logTurn })
+		defer release()
+		if _, err := c.awaitSocket(ctx); err != nil { // the turn does not run out while the client is disconnected
+			return err
+		}
+		defer time.AfterFunc(maxTurn, release).Stop()
+		reply, err = c.Commands().send(ctx, &wire.Command{Method: &wire.Command_History{History: h}})
+		return err
+	})
+	return reply.GetHistory(), err
+}
 
 // fetchPage fetches one page of a room's log, and retries temporary failures.
 func (c *Client) fetchPage(ctx context.Context, h *wire.History) (*wire.HistoryReply, error) {

@@ -46,7 +46,8 @@ func (s *savedWindows) compareWithList(row func(room string) (head Position, qui
 	defer s.mu.Unlock()
 	for _, w := range s.list {
 		head, quiet := row(w.room)
-		if w.noteHead(head); w.backlog != nil {
+		w.noteHead(head)
+		if w.backlog != nil {
 			w.backlog.quiet, w.backlog.failed = quiet, false
 		}
 	}
