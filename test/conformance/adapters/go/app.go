@@ -119,6 +119,9 @@ func (a *app) dial() {
 	a.openThreads()
 	go a.keepWatching(client)
 	go a.keepFetching(client)
+	if a.listen {
+		go a.hear(client.ConversationList())
+	}
 	if a.outbox {
 		go a.readOutbox(client)
 	}
@@ -226,9 +229,6 @@ func (a *app) applyShown() error {
 				return err
 			}
 			a.timelines[room] = t
-			if a.listen {
-				go a.hear(t.Room())
-			}
 		}
 	}
 	return nil
@@ -247,13 +247,14 @@ func (a *app) open(room string) (*muster.Timeline, error) {
 	return a.client.OpenTimelineWith(room, o)
 }
 
-func (a *app) hear(room *muster.Room) {
-	for m, err := range room.Messages(a.ctx, muster.Position{}) {
+// hear records the entries of all conversations, from the start of each log.
+func (a *app) hear(list *muster.ConversationList) {
+	for m, err := range list.Messages(a.ctx, func(muster.Conversation) muster.Position { return muster.Position{} }) {
 		a.mu.Lock()
-		if runs := a.heard[room.Name()]; len(runs) > 0 && runs[len(runs)-1][1]+1 == m.Offset {
+		if runs := a.heard[m.Room]; len(runs) > 0 && runs[len(runs)-1][1]+1 == m.Offset {
 			runs[len(runs)-1][1]++
 		} else if err == nil {
-			a.heard[room.Name()] = append(runs, [2]uint64{m.Offset, m.Offset})
+			a.heard[m.Room] = append(runs, [2]uint64{m.Offset, m.Offset})
 		}
 		a.mu.Unlock()
 	}
