@@ -21,6 +21,7 @@ const (
 type room struct {
 	id, epoch string
 	partner   string // the other user of a direct room
+	author    string // of the last message, when the list last had the room
 	receipts  bool
 	head      uint64 // the last entry received; 0 if unknown
 	latest    uint64 // the last entry that is known to exist
@@ -37,29 +38,6 @@ func (u *User) room(id string) *room {
 		u.rooms[id] = &room{id: id}
 	}
 	return u.rooms[id]
-}
-
-// showList applies the conversation list of a new socket.
-func (u *User) showList(conversations []*wire.Conversation) {
-	u.list = nil
-	for _, c := range conversations {
-		u.update(c)
-		u.list = append(u.list, u.rooms[c.Room])
-	}
-	if u.client < Kit {
-		return
-	}
-	authors := []string{u.Name}
-	for _, c := range conversations {
-		// The kit shows the last message of a group, with its author, once it knows who is blocked.
-		if from := c.GetLast().GetFrom(); c.User == "" && from != "" && from != u.Name {
-			authors = append(authors, from)
-		}
-	}
-	u.call(&wire.Command{Method: &wire.Command_Contacts{Contacts: &wire.Contacts{}}},
-		func(*wire.Reply) { u.showProfiles(authors...) })
-	u.showProfiles(u.partners()...)
-	u.watch(&wire.Watch{Add: append(u.partners(), u.Name)})
 }
 
 func (u *User) partners() (users []string) {

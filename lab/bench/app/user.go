@@ -22,7 +22,7 @@ const (
 	Kit
 )
 
-// User is one client. This file has its session, and actions.go and rooms.go have what it does with it.
+// User is one client. This file has its session, and actions.go, list.go and rooms.go have what it does with it.
 type User struct {
 	Name  string
 	Watch []string // the users whose presence it watches
@@ -42,12 +42,13 @@ type User struct {
 	timers   int
 	overload *overload // of this socket
 
-	rooms    map[string]*room
-	list     []*room // the conversations, as of the last connect
-	open     *room
-	profiles map[string]bool   // the users whose profiles it has requested on this socket
-	owedAcks map[string]uint64 // offsets, by room
-	acking   bool              // a timer will send owedAcks
+	rooms     map[string]*room
+	list      []*room // the conversations, as of the last connect
+	listToken string  // of the last sync
+	open      *room
+	profiles  map[string]bool   // the users whose profiles it has requested on this socket
+	owedAcks  map[string]uint64 // offsets, by room
+	acking    bool              // a timer will send owedAcks
 
 	inputAt, activityAt time.Duration // the user's last input, and when the server was last told of one
 }
@@ -99,6 +100,9 @@ func (u *User) Opened() {
 		Token: u.token, DeviceId: "browser", Class: wire.DeviceClass_DEVICE_CLASS_WEB, SessionId: u.session,
 		Attempt: uint64(time.Now().UnixMilli()), Watch: u.Watch, Conversations: u.client >= SDK,
 	}
+	if connect.Conversations {
+		connect.Sync = u.nextSync()
+	}
 	if u.open != nil {
 		connect.Rooms = []*wire.RoomEnter{{Room: u.open.id, SubscribeOnly: u.client == Bare}}
 	}
@@ -115,19 +119,17 @@ func (u *User) connected(reply *wire.Reply) {
 	for _, id := range slices.Sorted(maps.Keys(u.calls)) {
 		u.transmit(u.calls[id].command)
 	}
-	listed := func(page *wire.ConversationsReply) {
-		u.showList(page.GetConversations())
-		if ready := u.Ready; ready != nil {
-			u.Ready = nil
-			ready()
-		}
+	switch answer := reply.GetConnect(); {
+	case answer.GetSync() != nil:
+		u.applySync(answer.Sync)
+	case answer.GetConversations() != nil || u.client == Bare:
+		u.replaceList(answer.GetConversations())
+	case answer.GetRevision() >= syncRevision:
+		u.requestSync()
+	default:
+		u.call(&wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}},
+			func(reply *wire.Reply) { u.replaceList(reply.GetConversations()) })
 	}
-	if page := reply.GetConnect().GetConversations(); page != nil || u.client == Bare {
-		listed(page)
-		return
-	}
-	u.call(&wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}},
-		func(reply *wire.Reply) { listed(reply.GetConversations()) })
 }
 
 // Closed reconnects with the SDK's backoff. Only writes are repeated on the next socket.

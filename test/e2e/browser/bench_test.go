@@ -184,7 +184,7 @@ func describeCommands(t *testing.T, lines string) (described []string) {
 		case *wire.Command_Connect:
 			m.Connect = &wire.Connect{
 				Class: m.Connect.Class, Watch: m.Connect.Watch, Rooms: m.Connect.Rooms, Outbox: m.Connect.Outbox,
-				Contacts: m.Connect.Contacts, Conversations: m.Connect.Conversations,
+				Contacts: m.Connect.Contacts, Conversations: m.Connect.Conversations, Sync: m.Connect.Sync,
 			}
 		case *wire.Command_Send:
 			m.Send.ClientId = ""
