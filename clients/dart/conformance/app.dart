@@ -27,6 +27,7 @@ final class _Screen {
 final class Storage {
   final queue = MemoryQueueStore(), cache = MemoryCacheStore();
   final users = <String>{};
+  OutboxPosition? outboxPosition;
 
   String get text => [
     for (final user in users) ...[?queue.load(user), ...cache.load(user).values],
@@ -61,6 +62,9 @@ final class App implements QueueStore {
         queueStore: this,
         cacheStore: start['cache'] == true ? _Cache(this) : null,
         uploadStall: Duration(milliseconds: start['stall_ms'] as int? ?? 60000),
+        deviceId: start['outbox'] == true ? start['storage'] as String : null,
+        onOutbox: start['outbox'] == true ? _deliver : null,
+        outboxPosition: _storage.outboxPosition,
         strict: start['strict'] == true,
         maxBackoff: const Duration(milliseconds: 100),
         transport: IoTransport(createClient: _directClient),
@@ -73,7 +77,7 @@ final class App implements QueueStore {
       ..add('self', _client.self)
       ..add('contacts', _client.contacts)
       ..add('notifications', _client.notificationSettings)
-      ..add('conversations', _client.chat.conversations)
+      ..add('unread', _client.chat.unread)
       ..add('conversations_status', _client.chat.conversations.status, (status) => status.name)
       ..add('scheduled', _client.chat.scheduled)
       ..add('tickets', _client.lobbies.tickets, (tickets) => tickets.values.toList());
@@ -83,7 +87,9 @@ final class App implements QueueStore {
         ..add('threads', _client.chat.unreadThreads, (list) => list?.threads)
         ..add('more', _client.chat.unreadThreads, (list) => list?.hasMore);
     }
+    _client.chat.conversations.listen(_showConversations);
     _client.errors.listen(_errors.add);
+    if (start['lifecycle'] == true) _client.followLifecycle(isForeground.stream);
     if (start['listen'] == true) _client.chat.entries.listen(_hear);
     connect(start['user'] as String?);
   }
@@ -98,6 +104,10 @@ final class App implements QueueStore {
   late final MusterClient _client;
   final _errors = <MusterException>[];
   final _heard = <String, List<List<int>>>{};
+  final _names = <String, _Screen>{}; // of the users of direct rooms
+  final _outbox = <OutboxEntry>[];
+  final isForeground = StreamController<bool>(sync: true);
+  List<Conversation> _conversations = const [];
   _Screen? _unreadThreads, _threadScreen;
   Thread? thread;
   String token;
@@ -109,6 +119,23 @@ final class App implements QueueStore {
 
   @override
   void save(String user, String queue) => _isStopped ? null : (_storage..users.add(user)).queue.save(user, queue);
+
+  void _showConversations(List<Conversation> rows) {
+    _conversations = rows;
+    final users = {for (final row in rows) row.user}..remove('');
+    for (final user in _names.keys.toSet().difference(users)) {
+      _names.remove(user)!.dispose();
+    }
+    for (final user in users) {
+      _names[user] ??= _Screen()..add('name', _client.profile(user), (profile) => profile?.name);
+    }
+  }
+
+  void _deliver(Delivery delivery) {
+    if (_isStopped) return;
+    if (delivery.entry case final entry?) _outbox.add(entry);
+    _storage.outboxPosition = delivery.position;
+  }
 
   void _hear(RoomMessage entry) {
     final runs = _heard[entry.room] ??= [];
@@ -303,6 +330,10 @@ final class App implements QueueStore {
   Json view() => {
     ..._main.shown,
     'user': _client.user,
+    'conversations': [
+      for (final row in _conversations) {...row.toJson(), ...?_names[row.user]?.shown},
+    ],
+    'outbox': _outbox,
     'errors': [for (final error in _errors) error.reply],
     'presence': [for (final screen in _users.values) ?screen.shown['presence']],
     'profiles': [for (final screen in _users.values) ?screen.shown['profile']],

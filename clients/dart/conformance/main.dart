@@ -59,6 +59,8 @@ Json? _handle(Json request) {
       app.close();
     case 'connect':
       app.connect();
+    case 'background':
+      app.isForeground.add(request['on'] != true);
     case 'stored':
       return {'text': _storages[text('storage')]?.text ?? ''};
     case 'call':

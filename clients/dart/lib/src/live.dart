@@ -38,14 +38,15 @@ abstract base class LiveView<T> extends Live<T> {
   MusterException? get error;
 }
 
-/// A [Live] whose value is computed on demand, and cached until [changed] is called.
+/// A [Live] whose value is computed on demand, and by default cached until [changed] is called.
 base class Computed<T> extends Live<T> {
-  Computed(this._compute, {this.onListen, this.onCancel});
+  Computed(this._compute, {this.onListen, this.onCancel, bool isCached = true}) : _isCached = isCached;
 
   /// Called when the first listener arrives, and when the last one leaves.
   final void Function()? onListen, onCancel;
 
   final T Function() _compute;
+  final bool _isCached;
   final _listeners = <MultiStreamController<T>>{};
   (T,)? _cached;
   bool _scheduled = false, _closed = false;
@@ -53,7 +54,7 @@ base class Computed<T> extends Live<T> {
   bool get hasListener => _listeners.isNotEmpty;
 
   @override
-  T get value => (_cached ??= (_compute(),)).$1;
+  T get value => _isCached ? (_cached ??= (_compute(),)).$1 : _compute();
 
   /// Notifies the listeners in a microtask, so that they never see half of an update.
   void changed() {

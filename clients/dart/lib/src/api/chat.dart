@@ -11,9 +11,12 @@ final class Chat {
   LiveView<List<Conversation>> get conversations =>
       _engine.views.of(_engine.conversations.live, () => _engine.conversations.freshness);
 
+  /// The number of unread messages in all conversations that are neither muted nor hidden, for example for a badge.
+  LiveView<int> get unread => _engine.views.of(_engine.unread.live, () => _engine.conversations.freshness);
+
   /// Each new log entry of a conversation or an entered room, once and in order. Entering a room that is not a
-  /// conversation also emits its latest page. After a long gap, the missed entries are fetched only while this has a
-  /// listener.
+  /// conversation also emits its latest page. The missed entries of closed rooms, and those of a long gap, are
+  /// fetched only while this has a listener.
   Stream<RoomMessage> get entries => _engine.entries.stream;
 
   /// The user's scheduled messages, earliest first. They load while this has a listener, and are null until then.

@@ -9,6 +9,7 @@ import '../engine/joined_lobby.dart';
 import '../engine/open_room.dart';
 import '../engine/open_timeline.dart';
 import '../engine/presences.dart';
+import '../engine/scheduler.dart';
 import '../engine/term.dart';
 import '../engine/views.dart';
 import '../engine/window.dart';
@@ -68,8 +69,9 @@ final class MusterClient {
 
   /// Connects, and reconnects from then on. You can make calls without awaiting this.
   ///
-  /// The future waits while the server is unreachable. It fails if the server refuses permanently, and after three
-  /// rejected tokens in a row, although the client then keeps trying with new ones.
+  /// The future waits while the server is unreachable, and for the conversation list's pages. It fails if the server
+  /// refuses permanently, and after three rejected tokens in a row, although the client then keeps trying with new
+  /// ones.
   ///
   /// If you know whom the token will name, pass their ID as [user]. The client then loads their queue and cache
   /// before it has a token or a connection, which an app that starts offline needs. If the device is used with several
@@ -78,6 +80,14 @@ final class MusterClient {
   /// The client never changes its identity by itself: a token for another user or app closes it with `WRONG_USER`, and
   /// empties all views. To change either, call [signOut] first, or [close] and then pass the new [user] and [app].
   Future<void> connect({String? user, String? app}) => _engine.connect(user, app);
+
+  /// Ties the client to the app's life cycle, in place of [suspend] and [resume]. [isForeground] emits false when the
+  /// app is hidden, and true when it is shown again.
+  ///
+  /// In the background, the user is away at once. The client finishes its calls for up to 5 seconds, saves its cache,
+  /// and then has neither a socket nor a timer. A call that you make there connects for up to 10 seconds. Whatever is
+  /// unfinished continues with the next connection.
+  void followLifecycle(Stream<bool> isForeground) => _engine.lifecycle.follow(isForeground, resume);
 
   /// Call this when the app goes to the background. It waits up to [drain] for queued writes, and closes the socket.
   ///
@@ -98,6 +108,7 @@ final class MusterClient {
   /// Call this when the app returns to the foreground. The client reconnects at once, or checks its connection.
   void resume() {
     _suspending = null;
+    _engine.lifecycle.enterForeground();
     _engine.activity
       ..isBackground = false
       ..noteInput();

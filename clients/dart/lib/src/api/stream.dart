@@ -3,18 +3,18 @@ part of 'client.dart';
 /// Writes the text of a streamed message. Get one from [Chat.openStream]. It keeps the message open until [end].
 final class MessageWriter {
   MessageWriter._(this._owner, this._message) {
-    _keepAlive = Timer(_keepAliveEvery, _flush);
+    _flushLater();
   }
 
   /// The server abandons a stream after three times as long without a chunk.
-  static const _keepAliveEvery = Duration(seconds: 20);
+  static const _keepAliveMs = 20000;
 
   /// UTF-16 units, which fit in a frame however they are escaped.
   static const _chunkLength = 8192;
 
   final _Owner _owner;
   final Append _message;
-  late Timer _keepAlive;
+  late Alarm _keepAlive;
   Future<void>? _sending;
   MusterException? _error;
   var _unsent = '', _at = 0, _isEnding = false;
@@ -48,6 +48,8 @@ final class MessageWriter {
     return _unsent.substring(0, splits ? length - 1 : length);
   }
 
+  void _flushLater() => _keepAlive = _owner._engine.scheduler.after(_keepAliveMs, _flush);
+
   void _flush() => _sending = _sendUnsent();
 
   /// Sends at least one chunk, which is empty if it only keeps the stream alive.
@@ -61,7 +63,7 @@ final class MessageWriter {
         reply = await _owner.call(_message.copyWith(at: _at, text: text));
         _at += utf8.encode(text).length;
       } while (_nextChunk().isNotEmpty);
-      if (reply.outcome.isEmpty) _keepAlive = Timer(_keepAliveEvery, _flush);
+      if (reply.outcome.isEmpty) _flushLater();
     } on MusterException catch (error) {
       _error = error;
     }

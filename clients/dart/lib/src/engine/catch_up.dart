@@ -1,3 +1,7 @@
+import 'dart:async';
+import 'dart:collection';
+import 'dart:math';
+
 import '../errors.dart';
 import '../wire.g.dart';
 import 'engine.dart';
@@ -14,12 +18,33 @@ final class CatchUp {
 
   final Engine _engine;
   final _waiting = <Log>{};
+  final _turns = Queue<Future<void> Function()>();
   late final _next = Batched(_requestBatch);
   bool _isBusy = false;
 
   void add(Log log) {
     _waiting.add(log);
     _next.request();
+  }
+
+  /// Runs a request for a long gap when no other is running.
+  Future<T> inTurn<T>(Future<T> Function() request) {
+    final result = Completer<T>();
+    _turns.add(() => request().then(result.complete, onError: result.completeError));
+    _next.request();
+    return result.future;
+  }
+
+  /// Returns the next logs. Their reply has about one page of entries, so that it crosses a slow line in time.
+  List<Log> _nextBatch() {
+    var entries = 0;
+    bool fits(Log log) {
+      final isFirst = entries == 0;
+      entries += max(log.gap, 1);
+      return isFirst || entries <= Log.pageSize || !_engine.canSync;
+    }
+
+    return _waiting.take(_maxRooms).takeWhile(fits).toList();
   }
 
   void _done() {
@@ -31,7 +56,11 @@ final class CatchUp {
     if (_isBusy) return;
     final link = _engine.session.link;
     _waiting.removeWhere((log) => link == null || !log.needsRequest(link)); // a connect compares all logs again
-    final batch = _waiting.take(_maxRooms).toList();
+    final batch = _nextBatch();
+    if (batch.isEmpty && _turns.isNotEmpty) {
+      _isBusy = true;
+      return unawaited(_turns.removeFirst()().whenComplete(_done));
+    }
     if (link == null || batch.isEmpty) return;
     _waiting.removeAll(batch);
     _isBusy = true;

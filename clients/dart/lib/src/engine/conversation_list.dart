@@ -12,8 +12,13 @@ import 'link.dart';
 import 'scheduler.dart';
 import 'views.dart';
 
-/// The user's conversations. They are listed after each connect, and counted on from the pushes. If pushes and replies
-/// don't fit together, the conversation is fetched again with a `read` that has no offset.
+extension ConversationUsers on Conversation {
+  /// The users whose profiles a sync returns with this row.
+  Set<String> get users => {user, ?last?.from}..remove('');
+}
+
+/// The user's conversations. They are synced or listed after each connect, and counted on from the pushes. If pushes
+/// and replies don't fit together, the conversation is fetched again with a `read` that has no offset.
 final class ConversationList {
   ConversationList(this._engine);
 
@@ -34,6 +39,7 @@ final class ConversationList {
   final _pushedEarly = <String, int>{}; // the first offset that was pushed before the conversation was listed
   final _pushedSettings = <String, ConversationSettings>{};
   final _pushedReplyCounts = <String>{};
+  final _pushedRows = <String, Conversation>{}; // during the running sync, whose pages are older
   bool _isListing = false;
   bool _isPartial = false; // a page of the current listing was
   int _partialListings = 0;
@@ -48,23 +54,30 @@ final class ConversationList {
 
   Freshness get freshness => (isLoaded: _isLoaded || _rows.isNotEmpty, isCurrent: !_isListing, error: _error);
 
-  /// Shows the rows that the device has stored, unless the server has already listed them.
-  void restore(List<Conversation> rows) {
-    if (!_engine.options.conversations || _isLoaded || _error != null) return _changed();
+  /// Shows the rows that the device has stored, unless the server has already listed them. [sync] describes them.
+  void restore(List<Conversation> rows, List<Profile> profiles, Sync? sync) {
+    if (!_engine.options.conversations || _isLoaded || _error != null) return;
+    final continues = sync != null && _rows.isEmpty && _engine.session.link == null;
     for (final row in rows.where((row) => !_rows.containsKey(row.room) && !_gone.contains(row.room))) {
-      _rows[row.room] = row;
+      _rows[row.room] = continues ? row : row.copyWith(segment: '');
       _restored.add(row.room);
     }
+    _engine.profiles.offer(profiles);
+    if (continues) _engine.listSync.restore(sync);
     _isLoaded = true;
     live.changed();
+    _engine.unread.changed();
   }
 
-  void _changed() {
+  void _changed(String room) {
     live.changed();
-    _engine.cache.listChanged();
+    _engine.unread.changed();
+    _engine.cache.rowChanged(room);
   }
 
   Conversation? operator [](String room) => _rows[room];
+
+  Iterable<Conversation> get all => _rows.values;
 
   /// Returns a conversation if the server has listed it since the last connect.
   Conversation? listed(String room) => _listed.contains(room) ? _rows[room] : null;
@@ -79,22 +92,31 @@ final class ConversationList {
     _sentReads.clear();
     _gone.clear();
     _listed.clear();
-    _isLoaded = false;
+    _isLoaded = _isListing = false;
     _error = null;
+    _engine.listSync.reset();
+    _engine.unread.changed();
   }
 
-  void connected(Link link, ConversationsReply? firstPage) {
+  void connected(Link link, Connect? connect, ConnectReply? reply) {
+    _engine.listSync.stop();
     _listed.clear();
     _gone.clear();
     _pushedEarly.clear();
     _pushedSettings.clear();
     _pushedReplyCounts.clear();
+    _pushedRows.clear();
     _isListing = _engine.options.conversations;
     _isLoaded |= !_isListing;
     _isPartial = false;
     _partialListings = 0;
     _relisting?.cancel();
-    if (_isListing) firstPage == null ? _requestPage(link, 0) : _takePage(link, firstPage);
+    if (_isListing && _engine.canSync) {
+      _engine.listSync.connected(link, connect?.sync, reply?.sync);
+    } else if (_isListing) {
+      _engine.listSync.reset();
+      reply?.conversations == null ? _requestPage(link, 0) : _takePage(link, reply!.conversations!);
+    }
     final reads = {..._postponedReads};
     _postponedReads.clear();
     reads.forEach(_sendRead);
@@ -105,17 +127,21 @@ final class ConversationList {
     Conversations(before: before, partial: _engine.session.revision >= partialRevision),
     onReply: (page) => _takePage(link, page),
     onError: (error) {
-      if (!error.retryable) {
-        _error = error;
-        _rows.keys.toList().forEach(_drop);
-        _engine.views.changed();
-      }
+      if (!error.retryable) fail(error);
       _engine.session.retryOrReport(link, error, () => _requestPage(link, before));
     },
   );
 
+  /// Empties the list, because the server refuses it.
+  void fail(MusterException error) {
+    _error = error;
+    _rows.keys.toList().forEach(_drop);
+    _engine.listSync.reset();
+    _engine.views.changed();
+  }
+
   void retryIfFailed() {
-    if (_engine.session.link case final link? when _error != null) connected(link, null);
+    if (_engine.session.link case final link? when _error != null) connected(link, null, null);
   }
 
   void _takePage(Link link, ConversationsReply page) {
@@ -129,7 +155,7 @@ final class ConversationList {
     _isListing = false;
     _isLoaded = true;
     _engine.views.changed();
-    _engine.cache.listChanged();
+    _engine.cache.indexChanged();
     _rows.keys.where((room) => !_listed.contains(room) && !_pushedEarly.containsKey(room)).toList().forEach(_drop);
     // Those that moved to the top meanwhile are on no page.
     _pushedEarly.keys.toList().forEach(refresh);
@@ -144,6 +170,73 @@ final class ConversationList {
     });
   }
 
+  void syncStarted() => _pushedRows.clear();
+
+  /// Applies a page of a sync.
+  void takeChanges(SyncReply page) {
+    _error = null;
+    for (final row in _rows.values.toList()) {
+      final isReset = page.resetAll || page.resetSegments.contains(row.segment);
+      if (isReset) _store(row.copyWith(segment: ''));
+    }
+    _engine.profiles.takePage(page);
+    for (final row in page.conversations) {
+      row.gone ? _removeUnlessPushed(row.room) : _putSynced(row);
+    }
+    _engine.unread.changed();
+  }
+
+  void _putSynced(Conversation row) {
+    final room = row.room, stored = _rows[room], pushed = _pushedRows[room];
+    final settings = row.settings ?? const ConversationSettings();
+    final isOlder = pushed != null && stored != null && (stored.epoch != row.epoch || stored.head >= row.head);
+    if (!isOlder) _put(row, settings);
+    final kept = _rows[room];
+    if (kept == null) return _engine.listSync.rowChanged(room); // it has gone meanwhile
+    final next = kept.copyWith(
+      segment: row.segment,
+      settings: _pushedSettings[room] ?? settings,
+      members: (pushed?.members ?? 0) == 0 ? row.members : pushed!.members,
+    );
+    _store(next);
+    if (_differ(next, row.copyWith(settings: settings))) _engine.listSync.rowChanged(room);
+  }
+
+  /// Compares what a token covers of two rows.
+  static bool _differ(Conversation? a, Conversation? b) {
+    Conversation? content(Conversation? row) => row?.copyWith(
+      acked: 0,
+      segment: '',
+      ticks: row.ticks?.copyWith(room: ''),
+    );
+    return content(a) != content(b);
+  }
+
+  void _removeUnlessPushed(String room) {
+    if (!_rows.containsKey(room)) return;
+    if (_pushedRows.containsKey(room)) return _engine.listSync.rowChanged(room);
+    _drop(room);
+    _engine.accessChanged(room);
+  }
+
+  /// Takes the rows that a sync has not returned as unchanged. A partial sync removes none, and leaves the list stale.
+  void syncEnded({required bool isComplete}) {
+    for (final row in _rows.values.toList()) {
+      if (isComplete && row.segment.isEmpty) {
+        _removeUnlessPushed(row.room);
+      } else if (!_listed.contains(row.room)) {
+        _restored.remove(row.room);
+        _follow(row, row, isStored: true);
+        if (isComplete) _engine.profiles.confirm(row.users);
+      }
+    }
+    if (!isComplete) return;
+    _isListing = false;
+    _isLoaded = true;
+    _pushedRows.clear();
+    _pushedEarly.keys.toList().forEach(refresh);
+  }
+
   void pushed(Conversation conversation) {
     final Conversation(:room, :settings) = conversation;
     if (conversation.gone) {
@@ -154,6 +247,7 @@ final class ConversationList {
     if (conversation.gone) {
       _gone.add(room); // a page of the list may be older
       _pushedSettings.remove(room);
+      if (_rows.containsKey(room)) _engine.listSync.rowChanged(room);
       _drop(room);
       return _engine.rooms.reenter(room);
     }
@@ -164,13 +258,20 @@ final class ConversationList {
     if (conversation.epoch.isEmpty) return;
     _gone.remove(room);
     _pushedReplyCounts.remove(room);
-    _put(conversation, settings);
+    if (_isListing) _pushedRows[room] = conversation;
+    _putUnsynced(conversation, settings);
     _pushedReplyCounts.add(room);
   }
 
   /// Applies the reply to a `read`.
   void replied(Conversation conversation) {
-    if (_isKnown(conversation.room)) _put(conversation, null);
+    if (_isKnown(conversation.room)) _putUnsynced(conversation, null);
+  }
+
+  void _putUnsynced(Conversation row, ConversationSettings? settings) {
+    final before = _rows[row.room];
+    _put(row, settings);
+    if (_differ(before, _rows[row.room])) _engine.listSync.rowChanged(row.room);
   }
 
   bool _isKnown(String room) => _rows.containsKey(room) || _pushedEarly.containsKey(room);
@@ -179,19 +280,8 @@ final class ConversationList {
     final Conversation(:room, :head) = row;
     if (_gone.contains(room)) return;
     final stored = _rows[room], known = _restored.remove(room) ? null : stored;
-    final early = _pushedEarly.remove(room);
-    final wasCounted = !_listed.add(room);
-    if (row.large) {
-      _engine.rooms.unsubscribe(room); // its entries go only to those who enter it
-    } else {
-      _engine.rooms.subscribe(
-        room,
-        row.epoch,
-        known?.head ?? (early != null ? early - 1 : (_isListing ? head : row.read)),
-      );
-    }
-    _engine.conversationReceived(row);
-    if (early != null) _engine.rooms.logOf(room)?.catchUp();
+    final wasCounted = _listed.contains(room);
+    _follow(row, known);
     final previous = known?.epoch == row.epoch ? known : null;
     if (wasCounted && previous != null && head < previous.head) return refresh(room); // older than the pushes
     row = row.copyWith(settings: _pushedSettings[room] ?? settings ?? stored?.settings ?? const ConversationSettings());
@@ -206,8 +296,25 @@ final class ConversationList {
       row = row.copyWith(unreadReplies: unreadReplies, replyMentions: replyMentions);
       refresh(room);
     }
-    _rows[room] = row.copyWith(ticks: _engine.receipts[room]); // a push may have overtaken the row's
-    _changed();
+    row = row.copyWith(segment: stored?.segment, members: row.members == 0 ? stored?.members : null);
+    _store(row.copyWith(ticks: _engine.receipts[room])); // a push may have overtaken the row's
+  }
+
+  /// Follows the log of a row, and passes the row to the client's other parts. [known] is its previous state.
+  void _follow(Conversation row, Conversation? known, {bool isStored = false}) {
+    final Conversation(:room, :head) = row;
+    final early = _pushedEarly.remove(room);
+    _listed.add(room);
+    if (row.large) {
+      _engine.rooms.unsubscribe(room); // its entries go only to those who enter it
+    } else {
+      final after = known?.head ?? (early != null ? early - 1 : (_isListing ? head : row.read));
+      _engine.rooms.subscribe(room, row.epoch, after);
+    }
+    _engine.conversationReceived(row, isStored: isStored);
+    if (early == null) return;
+    _engine.rooms.logOf(room)?.catchUp();
+    if (_engine.canSync) _fetchSoon(room); // the row may be older than the entries that were not counted
   }
 
   void ticksChanged(Ticks ticks) => _update(ticks.room, (row) => row.copyWith(ticks: ticks));
@@ -224,7 +331,7 @@ final class ConversationList {
     final known = _rows[room];
     if (known == null || offset <= known.head) return;
     if (offset == known.head + 1) {
-      _update(room, (row) => _counted(row, entry));
+      _store(_counted(known, entry));
     } else if (inOrder) {
       refresh(room); // the log no longer has the entries in between
     }
@@ -298,7 +405,10 @@ final class ConversationList {
 
   /// Fetches a conversation again, if it is in the list.
   void refresh(String room) {
-    if (!_isKnown(room)) return;
+    if (_isKnown(room)) _fetchSoon(room);
+  }
+
+  void _fetchSoon(String room) {
     _stale.add(room);
     _fetchStale();
   }
@@ -321,9 +431,15 @@ final class ConversationList {
   }
 
   void _update(String room, Conversation Function(Conversation row) change) {
-    if (!_rows.containsKey(room)) return;
-    _rows.update(room, change);
-    _changed();
+    final before = _rows[room];
+    if (before == null) return;
+    _store(change(before));
+    if (_differ(before, _rows[room])) _engine.listSync.rowChanged(room);
+  }
+
+  void _store(Conversation row) {
+    _rows[row.room] = row;
+    _changed(row.room);
   }
 
   void _drop(String room) {
@@ -333,6 +449,6 @@ final class ConversationList {
     _sentReads.remove(room);
     _restored.remove(room);
     _engine.rooms.unsubscribe(room);
-    _changed();
+    _changed(room);
   }
 }

@@ -16,7 +16,9 @@ import 'fetched.dart';
 import 'files.dart';
 import 'identity.dart';
 import 'legacy.dart';
+import 'lifecycle.dart';
 import 'link.dart';
+import 'list_sync.dart';
 import 'lobby_set.dart';
 import 'outbox.dart';
 import 'presences.dart';
@@ -32,8 +34,10 @@ import 'tickets.dart';
 import 'tokens.dart';
 import 'typists.dart';
 import 'unread_threads.dart';
+import 'unread_total.dart';
 import 'user_activity.dart';
 import 'views.dart';
+import 'window_sync.dart';
 import 'write.dart';
 import 'write_queue.dart';
 
@@ -65,6 +69,8 @@ final class Engine {
   late final views = Views(this);
   late final cache = DeviceCache(this);
   late final savedWindows = SavedWindows(this);
+  late final windowSync = WindowSync(this);
+  late final lifecycle = Lifecycle(this);
   late final outgoingCasts = Casts(this);
   late final claims = Claims(session);
   late final presences = Presences(this);
@@ -72,6 +78,8 @@ final class Engine {
   late final typists = Typists(this);
   late final rooms = Rooms(this);
   late final conversations = ConversationList(this);
+  late final listSync = ListSync(this);
+  late final unread = UnreadTotal(this);
   late final receipts = DeliveryReceipts(this);
   late final files = Files(this);
   late final lobbies = LobbySet(this);
@@ -94,6 +102,9 @@ final class Engine {
   /// The user whose data the client holds, or an empty string.
   String get user => identity.user;
 
+  /// Whether the server of the last connection has the command `sync`.
+  bool get canSync => session.revision >= syncRevision;
+
   List<Fetched<Object>> get _copies => [contacts, scheduled, notifications, unreadThreads.copy];
 
   void report(MusterException error) {
@@ -110,6 +121,7 @@ final class Engine {
       return Future.error(clientError('WRONG_USER', 'the client is running as $current: call signOut first'));
     }
     if (expected.user.isNotEmpty) identity.expect(expected);
+    lifecycle.callStarted();
     return term.run(null, session.start);
   }
 
@@ -162,6 +174,7 @@ final class Engine {
 
   void dispose() {
     identity.dispose();
+    lifecycle.dispose();
     cache.close();
     lobbies
       ..clear()
@@ -171,7 +184,13 @@ final class Engine {
     for (final map in <LiveMap<Object?>>[presences.live, profiles.live, typists.live, receipts.live]) {
       map.close();
     }
-    final values = <Computed<Object?>>[session.connection.live, self.live, conversations.live, tickets.live];
+    final values = <Computed<Object?>>[
+      session.connection.live,
+      self.live,
+      conversations.live,
+      unread.live,
+      tickets.live,
+    ];
     for (final live in [...values, ..._copies.map((copy) => copy.live)]) {
       live.close();
     }
@@ -187,7 +206,10 @@ final class Engine {
     bool takesSeat = false,
     List<Attachment> files = const [],
   }) {
-    if (!WriteQueue.accepts(request)) return term.query(request, cancellation: cancellation);
+    if (!WriteQueue.accepts(request)) {
+      lifecycle.callStarted();
+      return term.query(request, cancellation: cancellation);
+    }
     claims.release(request);
     if (request case final Send message) typists.sending(message);
     if (request case Send() || Edit() || React() || Status() || StatusUpdate()) activity.noteInput(report: false);
@@ -209,7 +231,9 @@ final class Engine {
       strict: options.strict,
       revision: declaredRevision(strict: options.strict),
       client: 'muster.dart',
-      conversations: options.conversations,
+      // A strict connect can't have `sync`. With a token, the server is known to have that command.
+      conversations: options.conversations && !(options.strict && listSync.request.token.isNotEmpty),
+      sync: options.conversations && !options.strict ? listSync.declare() : null,
       partialConversations: options.conversations && declaredRevision(strict: options.strict) >= partialRevision,
       outbox: outbox?.position,
       rooms: withRooms ? rooms.declare() : const [],
@@ -226,8 +250,9 @@ final class Engine {
     presences.connected();
     profiles.connected();
     rooms.connected(link, connect, reply);
-    conversations.connected(link, reply.conversations);
-    savedWindows.connected();
+    conversations.connected(link, connect, reply);
+    if (!canSync || !options.conversations) savedWindows.connected();
+    unread.changed();
     cache.connected();
     lobbies.connected(link);
     tickets.connected();
@@ -242,6 +267,16 @@ final class Engine {
     writes.schedule();
   }
 
+  /// Starts what has waited for the pages of the conversation list.
+  void pagingEnded() {
+    session.completeConnects();
+    profiles.pagingEnded();
+    savedWindows.connected();
+    unread.changed();
+    views.changed();
+    lifecycle.workEnded();
+  }
+
   void _outboxUnavailable() {
     report(clientError('NO_OUTBOX', 'the server has no disk space to register this device', retryable: true));
     session.dialAfter(_outboxRetryMs);
@@ -249,6 +284,8 @@ final class Engine {
 
   void disconnected() {
     rooms.disconnected();
+    listSync.stop();
+    unread.changed();
     typists.clear();
     presences.lose();
     files.clear();
@@ -273,7 +310,7 @@ final class Engine {
   void pushed(Link link, Push push) {
     push.presence.forEach(presences.pushed);
     _selfReceived(push.self);
-    push.profiles.forEach(profiles.put);
+    push.profiles.forEach(profiles.pushed);
     if (push.outbox case final items? when link == session.link) outbox?.pushed(items);
     if (push.contact.isNotEmpty) contacts.invalidate();
     if (push.scheduled.isNotEmpty) scheduled.invalidate();
@@ -379,19 +416,27 @@ final class Engine {
     lobbies[room]?.refresh();
     rooms[room]?.invalidateCopies();
     savedWindows.check(room);
+    messagesMissed(room);
+  }
+
+  /// Discards what may show a room's earlier messages, because the client has not read all entries.
+  void messagesMissed(String room) {
     unreadThreads.messagesChanged(room);
     files.forget(room);
   }
 
   void pageReceived(HistoryReply page) {
     receipts.update(page.room, page.epoch, page.ticks, unacknowledged: page.head);
+    receipts.showInList(page.room);
     if (lobbies[page.room] case final lobby? when lobby.state.value.epoch != page.epoch) lobby.refresh();
   }
 
-  void conversationReceived(Conversation conversation) {
+  /// Takes a conversation from the server, or with [isStored] the client's copy, which a sync has not changed.
+  void conversationReceived(Conversation conversation, {bool isStored = false}) {
     final Conversation(:room, :epoch, :head) = conversation;
     if (epoch.isEmpty) return;
-    receipts.update(room, epoch, conversation.ticks, unacknowledged: head > conversation.acked ? head : 0);
+    final needsAck = !isStored && head > conversation.acked; // a sync returns every row that needs one
+    receipts.update(room, epoch, conversation.ticks, unacknowledged: needsAck ? head : 0);
     savedWindows.compare(conversation);
     rooms.retryIfRefused(room);
     rooms.logOf(room)?.compare(conversation);

@@ -40,7 +40,8 @@ final class EntryFeed {
     try {
       while (_behind! < _log.last && _engine.entries.hasListener && !_log.hasEnded) {
         final after = _behind!;
-        final page = await _engine.term.query(History(room: _log.id, after: after, limit: Log.pageSize), bulk: true);
+        final page = await _engine.rooms.catchUp.inTurn(() => _requestPage(after));
+        if (page == null) return;
         if (page.epoch != _log.epoch) return _log.catchUp(); // its reply resumes the feed
         if (after != _behind) continue;
         final end = _behind = page.to > after ? min(page.to, _log.last) : _log.last;
@@ -48,12 +49,31 @@ final class EntryFeed {
       }
       _behind = null;
     } on MusterException catch (error) {
-      if (error.code == 0) return; // the client is closed, and resumes when it connects
       _behind = null;
       if (!Codes.isGone(error.code)) _engine.report(error);
     } finally {
       _isReading = false;
     }
+  }
+
+  /// Makes one attempt, so that a room that is unavailable does not hold up the others. Returns null if the feed resumes
+  /// later: after a backoff, or with the next connection.
+  Future<HistoryReply?> _requestPage(int after) {
+    final link = _engine.session.link, result = Completer<HistoryReply?>();
+    if (link == null) return Future.value();
+    link.call(
+      History(room: _log.id, after: after, limit: Log.pageSize),
+      bulk: true,
+      onReply: result.complete,
+      onError: (error) {
+        if (!error.retryable) return result.completeError(error);
+        result.complete(null);
+        // A socket that has replaced this one found the feed busy.
+        final current = _engine.session.link;
+        if (current != null) _engine.session.retryOrReport(current, error, resume);
+      },
+    );
+    return result.future;
   }
 
   void _emit(Iterable<RoomMessage> entries) {

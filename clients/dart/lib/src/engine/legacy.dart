@@ -1,4 +1,4 @@
-// What the client does differently for servers before revision 3 of the protocol. Add no guess here: a server states
+// What the client does differently for servers before revision 4 of the protocol. Add no guess here: a server states
 // any new fact in a field, or implies it with its revision.
 import 'dart:math';
 
@@ -18,6 +18,9 @@ const ageRevision = 3;
 
 /// An older server rejects a strict command that allows a partial list.
 const partialRevision = 3;
+
+/// An older server has no `sync`, so the client lists all conversations and reads all missed entries.
+const syncRevision = 4;
 
 /// Returns the revision for `connect`. A 0.5 server rejects a strict `connect` that has the field.
 int declaredRevision({required bool strict}) => strict ? 0 : _revision;

@@ -11,7 +11,8 @@ import 'window.dart';
 
 /// The cursor in a persistent room's log. It delivers each entry once and in order, although pushes can be repeated,
 /// late or lost. Offsets are consecutive, so the next entry reveals a gap, which `history` then fills. It
-/// skips a long gap, after which everything that depends on the log is fetched again.
+/// skips a long gap, after which everything that depends on the log is fetched again. If nobody reads the log, it skips
+/// every gap.
 final class Log {
   Log(this._engine, this.id, {this.epoch = '', int? after}) : _last = after;
 
@@ -32,6 +33,7 @@ final class Log {
   int _lastAt = 0; // when the last delivered entry was written
   int _head = 0; // the highest offset seen
   int _listedHead = 0; // from a conversation that arrived while a page was on its way
+  int _conversationHead = 0;
   Link? _reading; // the link on which a page has been requested
   int _requestedAfter = 0; // the cursor at that time
   bool _missed = false; // entries may have been missed since that request
@@ -49,6 +51,12 @@ final class Log {
   /// Whether no entry is known or suspected to be missing.
   bool get isCaughtUp => isStarted && _reading == null && !_missed;
 
+  /// How many entries are known to be missing.
+  int get gap => max(max(_head, _conversationHead) - last, 0);
+
+  /// Whether neither a window nor a listener needs the missed entries. A saved window has its own way to catch up.
+  bool get _skipsGaps => isStarted && windows.isEmpty && !_engine.entries.hasListener && _engine.canSync;
+
   /// Returns the range of earlier offsets that an entry makes outdated.
   static Reload? rewrittenBy(RoomMessage entry, int revision) => entry.reload ?? guessReload(entry, revision);
 
@@ -62,6 +70,7 @@ final class Log {
   void pushed(RoomMessage entry) {
     // A repeat. An entry with an old offset and a newer time belongs to another epoch.
     if (isStarted && entry.offset <= last && entry.at <= _lastAt) return;
+    if (_skipsGaps) return _skipToEntry(entry);
     final fetch = _fetchNextReactions && entry.reacted.isNotEmpty && windows.isNotEmpty;
     if (!fetch && _reading == null && isStarted && entry.offset == last + 1) return _deliver([entry], entry.offset, 0);
     _head = max(_head, entry.offset);
@@ -74,11 +83,28 @@ final class Log {
     if (isStarted) _read();
   }
 
+  void _skipToEntry(RoomMessage entry) {
+    if (entry.offset <= last) return _engine.conversations.refresh(id); // the row has the epoch
+    if (entry.offset > last + 1) _engine.entriesSkipped(id, entry.offset - 1);
+    _deliver([entry], entry.offset, 0);
+  }
+
+  void _skipToRow(Conversation row) {
+    if (row.epoch == epoch && row.head <= last) return;
+    epoch = row.epoch;
+    _last = _head = row.head;
+    _lastAt = row.at;
+    _ahead.clear();
+    _engine.messagesMissed(id);
+  }
+
   /// Catches up if a conversation shows that the log has changed.
   void compare(Conversation conversation) {
     final Conversation(:head, :first) = conversation;
     if (!isStarted) return;
     _feed.resume();
+    _conversationHead = head;
+    if (_skipsGaps) return _skipToRow(conversation);
     if (conversation.epoch != epoch) return catchUp();
     eachWindow((window) => first > window.first ? window.trim(first, head) : null);
     if (head <= last) return;
@@ -94,6 +120,7 @@ final class Log {
 
   /// Fetches the entries that neither a push nor the requested page may have.
   void catchUp() {
+    if (_skipsGaps) return _engine.conversations.refresh(id);
     _missed = true;
     if (windows.isNotEmpty) _engine.views.changed();
     _read();
@@ -106,7 +133,7 @@ final class Log {
     isStarted && !isOnScreen ? _engine.rooms.catchUp.add(this) : requestPage(link, bulk: !isOnScreen);
   }
 
-  bool needsRequest(Link link) => !_ended && _reading != link && !_engine.rooms.isRefused(id);
+  bool needsRequest(Link link) => !_ended && !_skipsGaps && _reading != link && !_engine.rooms.isRefused(id);
 
   void requestPage(Link link, {bool bulk = true, void Function()? onDone}) {
     requested(link);

@@ -63,6 +63,7 @@ final class OpenTimeline {
       _keys.removeWhere((offset, _) => !shown.contains(offset));
     }
     live.changed();
+    _engine.windowSync.schedule(); // it waits for the rooms on screen
     if (filter.thread == 0 && (window?.isLoaded ?? false)) _engine.cache.roomChanged(room);
     markAsReadIfSeen();
   }

@@ -31,11 +31,20 @@ final class DeliveryReceipts {
       _rooms[room] = (epoch: epoch, ticks: Ticks(room: room));
       live.changed(room);
     }
-    pushed(ticks.copyWith(room: room));
+    _merge(ticks.copyWith(room: room));
     if (unacknowledged > 0) received(room, unacknowledged);
   }
 
   void pushed(Ticks ticks) {
+    _merge(ticks);
+    showInList(ticks.room);
+  }
+
+  void showInList(String room) {
+    if (this[room] case final ticks?) _engine.conversations.ticksChanged(ticks);
+  }
+
+  void _merge(Ticks ticks) {
     final known = _rooms[ticks.room];
     if (known == null) return;
     final Ticks(:delivered, :read) = known.ticks;
@@ -43,7 +52,6 @@ final class DeliveryReceipts {
     final merged = ticks.copyWith(delivered: max(ticks.delivered, delivered), read: max(ticks.read, read));
     _rooms[ticks.room] = (epoch: known.epoch, ticks: merged);
     live.changed(ticks.room);
-    _engine.conversations.ticksChanged(merged);
   }
 
   void received(String room, int offset) {

@@ -45,6 +45,13 @@ final class Rooms {
         (room.main.isVisible || _rooms.values.where((other) => other.sequence > room.sequence).length < _onScreen);
   }
 
+  /// Whether a room on screen is waiting for its messages.
+  bool get isScreenLoading => _rooms.values.any((room) {
+    final freshness = room.window?.freshness;
+    if (freshness == null || freshness.isCurrent) return false;
+    return room.freshnessOf(freshness).error == null && isOnScreen(room.id);
+  });
+
   /// A room that is not open yet opens at [place], or else shows its saved window until the latest page arrives.
   OpenRoom enter(RoomEnter options, {Place? place, bool topLevel = false}) {
     final request = RoomEnter.fromJson(freeze(options));

@@ -13,22 +13,37 @@ final class Scheduler {
   final int _maxBackoff;
   final _random = Random.secure();
   final _timers = <Alarm>{};
-  bool _disposed = false;
+  bool _disposed = false, _isPaused = false;
 
   int get now => _clock.monotonic;
 
   int get wall => _clock.wall;
 
+  /// Whether the timers are held.
+  bool get isPaused => _isPaused;
+
   Alarm after(int ms, void Function() action) {
-    final alarm = Alarm._(_timers);
+    final alarm = Alarm._(_timers, now + ms, action);
     if (_disposed) return alarm;
     _timers.add(alarm);
-    // Browsers fire a timer at once if its delay exceeds 31 bits.
-    alarm._timer = Timer(Duration(milliseconds: min(ms, 0x7fffffff)), () {
-      alarm.cancel();
-      action();
-    });
+    if (!_isPaused) alarm._start(ms);
     return alarm;
+  }
+
+  /// Holds all timers, including new ones, until [resume].
+  void pause() {
+    _isPaused = true;
+    for (final alarm in _timers) {
+      alarm._timer?.cancel();
+    }
+  }
+
+  void resume() {
+    if (!_isPaused) return;
+    _isPaused = false;
+    for (final alarm in _timers) {
+      alarm._start(max(alarm._dueAt - now, 0));
+    }
   }
 
   /// Returns the delay before a retry: [retryAfter] plus a random time whose limit doubles with [failures].
@@ -56,12 +71,22 @@ final class Scheduler {
 
 /// A timer of a [Scheduler].
 final class Alarm {
-  Alarm._(this._active);
+  Alarm._(this._active, this._dueAt, this._action);
 
   final Set<Alarm> _active;
+  final int _dueAt;
+  final void Function() _action;
   Timer? _timer;
 
   bool get isActive => _active.contains(this);
+
+  void _start(int ms) {
+    // Browsers fire a timer at once if its delay exceeds 31 bits.
+    _timer = Timer(Duration(milliseconds: min(ms, 0x7fffffff)), () {
+      cancel();
+      _action();
+    });
+  }
 
   void cancel() {
     _timer?.cancel();

@@ -111,7 +111,7 @@ final class Session {
 
   /// Starts connecting, and completes [connected] once there is a connection.
   void start(Completer<void> connected) {
-    if (link != null) return connected.complete();
+    if (link != null && !engine.listSync.isPaging) return connected.complete();
     if (!isRunning) {
       _failures = _rejections = 0;
       _outageReported = false;
@@ -238,7 +238,10 @@ final class Session {
     }
   }
 
-  void opened(Link opened) {
+  /// Connects once the cache has loaded, because it has the token of the conversation list.
+  void opened(Link opened) => engine.cache.afterLoad(() => opened == _next ? _sendConnect(opened) : null);
+
+  void _sendConnect(Link opened) {
     if (link?.isStalled ?? false) {
       _isSpare = false;
       patience.recordMove();
@@ -281,11 +284,17 @@ final class Session {
     _tokens.use(connect.token, reply.expAt);
     _setTime(accepted, reply.serverAt, jumps);
     _become(ConnectionStatus.connected);
+    engine.connected(accepted, connect, reply);
+    if (!engine.listSync.isPaging) completeConnects();
+  }
+
+  /// Completes the calls of `connect`. They wait for all pages of the conversation list, because their callers expect
+  /// more rows than the first one has.
+  void completeConnects() {
     for (final (caller, _) in _connecting) {
       if (!caller.isCompleted) caller.complete();
     }
     _connecting.clear();
-    engine.connected(accepted, connect, reply);
   }
 
   /// Closes the client without waiting for the server if the token is someone else's. Returns whether it is.

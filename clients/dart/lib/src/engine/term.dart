@@ -38,6 +38,9 @@ final class Term {
   /// Why the term has ended, or null while it lasts.
   MusterException? ended;
 
+  /// Whether no call is running.
+  bool get isIdle => _running.isEmpty;
+
   void end(MusterException reason) {
     ended = reason;
     for (final result in _running) {
@@ -59,6 +62,7 @@ final class Term {
       _running.remove(result);
       _offline.remove(result);
       stopListening?.call();
+      _engine.lifecycle.workEnded();
     });
   }
 
@@ -105,6 +109,7 @@ final class Term {
         );
       }
 
+      _engine.lifecycle.queryStarted();
       attempt(_engine.session.link);
     });
   }

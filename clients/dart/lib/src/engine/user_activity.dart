@@ -16,7 +16,7 @@ final class UserActivity {
 
   final Engine _engine;
   int _inputAt, _reportedAt = 0, _declaredAt = 0;
-  bool _isBackground = false;
+  bool _isBackground = false, _isAway = false;
   bool _hasSeenUser = false; // there has been input, or a connect in the foreground
   Alarm? _lateReport;
 
@@ -31,6 +31,20 @@ final class UserActivity {
     if (_isBackground == value) return;
     _isBackground = value;
     _engine.session.link?.reportState(inactive: value);
+  }
+
+  /// Whether the device is away whatever its input, because its app is in the background.
+  bool get isAway => _isAway;
+
+  set isAway(bool value) {
+    if (_isAway == value) return;
+    _isAway = value;
+    _reportedAt = 0; // the next input is reported at once
+    reportAway();
+  }
+
+  void reportAway() {
+    if (_isAway) _engine.session.link?.notify(const Activity(away: true));
   }
 
   /// Notes input. With [report] false, it is a command from which the server learns of the input anyway.
@@ -60,14 +74,14 @@ final class UserActivity {
   void _report([int idleMs = 0]) {
     _cancelLateReport();
     _reportedAt = _inputAt;
-    _engine.session.link?.offer(Activity(idleMs: idleMs));
+    if (!_isAway) _engine.session.link?.offer(Activity(idleMs: idleMs));
   }
 
   Connect declare(Connect connect) {
     _hasSeenUser |= !_isBackground || connect.deviceClass == DeviceClass.bot;
     if (!_hasSeenUser) _inputAt = 0; // the system has started the app, for example for a push
     _declaredAt = _inputAt;
-    if (!_hasSeenUser) return connect.copyWith(away: true, inactive: true);
+    if (!_hasSeenUser || _isAway) return connect.copyWith(away: true, inactive: true);
     return connect.copyWith(idleMs: idleMs, inactive: _isBackground);
   }
 
@@ -76,6 +90,7 @@ final class UserActivity {
     _cancelLateReport();
     _reportedAt = _declaredAt;
     if (connect.inactive != _isBackground) link.reportState(inactive: _isBackground);
-    if (_inputAt != _declaredAt) _report();
+    if (!connect.away) reportAway();
+    if (_inputAt != _declaredAt || (connect.away && _hasSeenUser)) _report();
   }
 }

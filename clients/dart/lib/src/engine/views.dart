@@ -18,7 +18,10 @@ final class Views {
   LiveView<T> of<T>(Live<T> live, Freshness Function() freshness) => _View(this, live, freshness);
 
   /// Call this when a status may have changed although the view's value has not.
-  void changed() => _changes.changed();
+  void changed() {
+    _changes.changed();
+    _engine.windowSync.schedule(); // it waits for the rooms on screen
+  }
 
   (ViewStatus, MusterException?) _judge(Freshness copy) {
     final session = _engine.session;

@@ -9,7 +9,14 @@ typedef WatchCommand = void Function(Link link, List<String> users, OnError onEr
 
 /// Keeps the users that the server watches for this socket equal to those that the app wants.
 final class WatchList {
-  WatchList(this._engine, {required this.limit, required this.watch, required this.unwatch, required this.forget});
+  WatchList(
+    this._engine, {
+    required this.limit,
+    required this.watch,
+    required this.unwatch,
+    required this.forget,
+    this.isCovered,
+  });
 
   /// The number of users that one command can name.
   final int limit;
@@ -17,6 +24,9 @@ final class WatchList {
 
   /// Discards the data of a user who is no longer wanted.
   final void Function(String user) forget;
+
+  /// Whether the server watches a user without being asked. Call [update] when that has ended.
+  final bool Function(String user)? isCovered;
 
   final Engine _engine;
   final _wanted = <String>{}, _dropped = <String>{};
@@ -61,6 +71,8 @@ final class WatchList {
     _sync.request();
   }
 
+  void update() => _sync.request();
+
   void connected() {
     _requested.clear();
     _sync.request();
@@ -76,7 +88,7 @@ final class WatchList {
       _requested.removeAll(users);
       unwatch(link, users, (error) => _retry(link, error, () => _requested.addAll(users.where((u) => !contains(u)))));
     }
-    final missing = _wanted.difference(_requested);
+    final missing = _wanted.difference(_requested)..removeWhere((user) => isCovered?.call(user) ?? false);
     final room = capacity == null ? missing.length : (capacity! - _requested.length).clamp(0, missing.length);
     if (missing.skip(room).any((user) => !_errors.containsKey(user))) {
       final message = 'cannot watch more than $capacity users';

@@ -46,6 +46,8 @@ final class WriteQueue {
   /// The writes that have neither a result nor been cancelled, oldest first.
   Iterable<Write> get pending => _parked.keys.followedBy(_writes).where((write) => !write.isCancelled);
 
+  bool get isIdle => _writes.isEmpty && _loading == null;
+
   /// Whether a command belongs in the queue.
   static bool accepts(Request<Message> request) {
     final rules = request.spec.queue;
@@ -101,6 +103,7 @@ final class WriteQueue {
     _writes.add(write);
     _changed(write);
     _engine.rooms.sending(write);
+    _engine.lifecycle.callStarted();
   }
 
   /// Fails the caller at once. A write that may have arrived stays in its place until it is withdrawn or undone.
@@ -281,6 +284,7 @@ final class WriteQueue {
       done.complete();
     }
     _awaitingEmpty.clear();
+    _engine.lifecycle.workEnded();
   }
 
   /// Sends the waiting read positions and changes to the user, because the socket is about to close.

@@ -81,6 +81,20 @@ final class MusterPhone {
   /// The screens to open after a tap. They wait for the one listener, and until the client can be used.
   Stream<PushTarget> get targets => _targets.stream;
 
+  /// Ties the phone and its client to the app's life cycle, in place of [enterForeground] and [enterBackground].
+  /// [isForeground] emits true when the app is on screen, also if it starts there, and false when it is hidden. See
+  /// [MusterClient.followLifecycle].
+  void followLifecycle(Stream<bool> isForeground) {
+    final forClient = StreamController<bool>(sync: true);
+    client.followLifecycle(forClient.stream);
+    _subscriptions.add(
+      isForeground.listen((value) {
+        forClient.add(value);
+        value ? enterForeground() : unawaited(_pause());
+      }, onDone: forClient.close),
+    );
+  }
+
   /// Call this when the app is on screen, also if it starts there.
   void enterForeground() {
     _isForeground = true;
@@ -91,9 +105,13 @@ final class MusterPhone {
 
   /// Call this when the app is hidden. See [MusterClient.suspend].
   Future<void> enterBackground() async {
+    await (client.suspend(), _pause()).wait;
+  }
+
+  Future<void> _pause() {
     _isForeground = false;
     _retry?.cancel();
-    await (client.suspend(), _disableUnlessAccepted()).wait;
+    return _disableUnlessAccepted();
   }
 
   /// Call this when the phone changes its network.

@@ -1,0 +1,171 @@
+// Implements "Saved messages" in docs/reference/sync.md.
+import 'dart:collection';
+import 'dart:math';
+
+import '../errors.dart';
+import '../snapshots.dart';
+import '../wire.g.dart';
+import 'engine.dart';
+import 'filter.dart';
+import 'link.dart';
+import 'saved_windows.dart';
+import 'scheduler.dart';
+
+/// A room's part of a request, and the window that the reply applies to.
+typedef _Update = ({SyncRoom request, HistoryReply? base});
+
+/// Updates the saved windows with `sync`, one request at a time. With a device cache, it also fetches unread messages.
+final class WindowSync {
+  WindowSync(this._engine);
+
+  static const _maxRooms = 10;
+  static const _maxQuietGap = 20; // a muted or hidden room that is further behind gets only the changes
+  static const _screenMs = 2000; // how long the rooms on screen can hold up a request
+
+  final Engine _engine;
+  final _candidates = <String>{};
+  final _wanted = <String>{}; // the rooms of the running request whose updates still apply
+  late final _next = Batched(_request);
+  Link? _requesting, _denied; // the link of the running request; one whose token does not allow history
+  Alarm? _screenWait;
+
+  SavedWindows get _windows => _engine.savedWindows;
+
+  bool get isIdle => _engine.session.link == null || (_candidates.isEmpty && _requesting != _engine.session.link);
+
+  /// Updates a room soon, if its window is doubtful or lacks unread messages.
+  void consider(String room) {
+    if (_engine.canSync && _candidates.add(room)) schedule();
+  }
+
+  /// Ignores the update that is on its way for a room, and returns whether there is one.
+  bool cancel(String room) => _wanted.remove(room);
+
+  void clear() {
+    _candidates.clear();
+    _wanted.clear();
+  }
+
+  void schedule() {
+    if (_candidates.isNotEmpty) _next.request();
+  }
+
+  void _request({bool hasWaited = false}) {
+    final link = _engine.session.link;
+    if (link == null || link == _requesting || !_engine.canSync || _engine.listSync.isPaging) return;
+    _candidates.removeWhere((room) => _plan(room) == null);
+    if (_candidates.isNotEmpty && !hasWaited && _engine.rooms.isScreenLoading) {
+      if (!(_screenWait?.isActive ?? false)) {
+        _screenWait = _engine.scheduler.after(_screenMs, () => _request(hasWaited: true));
+      }
+      return;
+    }
+    _screenWait?.cancel();
+    if (_candidates.isEmpty) return _engine.lifecycle.workEnded();
+    final rooms = (_candidates.toList()..sort((a, b) => _activeAt(b).compareTo(_activeAt(a)))).take(_maxRooms);
+    _send(link, {for (final room in rooms) room: _plan(room)!});
+  }
+
+  int _activeAt(String room) => _engine.conversations[room]?.at ?? 0;
+
+  void _send(Link link, Map<String, _Update> updates) {
+    _requesting = link;
+    _candidates.removeAll(updates.keys);
+    _wanted
+      ..clear()
+      ..addAll(updates.keys);
+    void finish(void Function(String room, _Update update) each) {
+      if (_requesting != link) return;
+      _requesting = null;
+      updates.forEach((room, update) => _wanted.remove(room) ? each(room, update) : null);
+      _next.request();
+    }
+
+    link.call(
+      Sync(rooms: [for (final update in updates.values) update.request]),
+      bulk: true,
+      onReply: (reply) => finish((room, update) => _received(link, update, reply)),
+      onError: (error) {
+        if (!error.retryable) _denied = link;
+        finish((room, _) => _failed(link, room, error));
+      },
+    );
+  }
+
+  /// Returns what to request for a room, or null if it needs nothing. An open room's window replaces what is saved.
+  _Update? _plan(String room) {
+    if (_engine.rooms[room] != null) return null;
+    final page = _windows[room], row = _engine.conversations[room];
+    if (row != null && _lacksUnread(row, page)) {
+      final limit = (row.head - row.read).clamp(1, SavedWindows.maxEntries);
+      return (request: SyncRoom(room: room, limit: limit), base: null);
+    }
+    if (page == null || !_windows.isDoubtful(room)) return null;
+    final changesOnly = page.head != 0 || (row != null && _isQuiet(row) && row.head - page.to > _maxQuietGap);
+    final streamed = changesOnly ? null : page.messages.where((message) => message.open).firstOrNull;
+    final request = SyncRoom(
+      room: room,
+      epoch: page.epoch,
+      from: SavedWindows.startOf(page),
+      after: streamed == null ? page.to : streamed.offset - 1,
+      limit: changesOnly ? 0 : SavedWindows.maxEntries,
+    );
+    return (request: request, base: page);
+  }
+
+  bool _isMuted(Conversation row) => (row.settings?.mutedUntil ?? 0) > _engine.session.serverTime;
+
+  bool _isQuiet(Conversation row) => _isMuted(row) || (row.settings?.hidden ?? false);
+
+  /// Whether the device should have unread messages that no update of [page] would bring.
+  bool _lacksUnread(Conversation row, HistoryReply? page) {
+    if (!_windows.keepsUnread(row.room) || _isMuted(row) || _denied == _engine.session.link) return false;
+    if (_isQuiet(row) && row.head - row.read > _maxQuietGap) return false;
+    if (page == null || page.head != 0) return true;
+    if (page.messages.where((m) => m.isMessage && m.offset > row.read).length >= row.unread) return false;
+    return SavedWindows.startOf(page) > [row.read + 1, row.first, row.head - SavedWindows.maxEntries + 1].reduce(max);
+  }
+
+  void _failed(Link link, String room, MusterException error) =>
+      error.retryable ? _engine.session.retryOrReport(link, error, () => consider(room)) : _windows.discard(room);
+
+  void _received(Link link, _Update update, SyncReply reply) {
+    final room = update.request.room;
+    final synced = reply.rooms.where((synced) => synced.room == room).firstOrNull;
+    if (synced == null) return consider(room); // the reply had no space for it
+    if (synced.error case final error?) return _failed(link, room, MusterException(error));
+    _engine.profiles.offer(reply.profiles);
+    final page = _updated(update, synced, _windows.filterOf(room));
+    if (page == null) return _windows.discard(room);
+    _windows.updated(page);
+    final log = _engine.rooms.logOf(room);
+    if (max(synced.head, log?.epoch == page.epoch ? log!.last : 0) > page.to) _windows.check(room);
+  }
+
+  /// Returns the window after an update, or null if nothing of it is left.
+  static HistoryReply? _updated(_Update update, SyncedRoom synced, Filter filter) {
+    final SyncRoom(:room, :after, :limit) = update.request;
+    final skips = synced.from > after + 1;
+    final base = synced.discard || (skips && limit > 0) ? null : update.base;
+    if (base == null && limit == 0) return null;
+    final stopsAt = base == null ? 0 : (base.head == 0 && skips ? after : base.head);
+    final from = max(base == null ? synced.from : SavedWindows.startOf(base), synced.first);
+    final held = base == null
+        ? const <RoomMessage>[]
+        : [...base.messages.where((m) => m.offset <= after), ...synced.changed];
+    final byOffset = SplayTreeMap.of({
+      for (final entry in [...held, ...synced.messages]) entry.offset: entry,
+    })..removeWhere((offset, _) => offset < from || (stopsAt != 0 && offset > stopsAt));
+    final page = HistoryReply(
+      room: room,
+      epoch: synced.epoch,
+      from: from,
+      to: synced.to,
+      head: stopsAt,
+      more: from > max(synced.first, 1) && (base?.more ?? true),
+      threads: (update.base?.threads ?? false) || synced.messages.any(SavedWindows.showsThreads),
+      messages: [...byOffset.values],
+    );
+    return page.copyWith(messages: filter.withPage(page).entriesOf(page));
+  }
+}
