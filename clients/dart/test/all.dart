@@ -2,12 +2,14 @@
 import 'access_tests.dart' as access;
 import 'app_tests.dart' as apps;
 import 'client_tests.dart' as client;
+import 'lifecycle_tests.dart' as lifecycle;
 import 'limit_tests.dart' as limits;
 import 'phone_tests.dart' as phone;
 import 'push_tests.dart' as push;
 import 'runner.dart';
 import 'server_tests.dart' as server;
 import 'stall_tests.dart' as stalls;
+import 'sync_tests.dart' as sync;
 import 'vector_tests.dart' as vectors;
 import 'view_tests.dart' as views;
 
@@ -19,6 +21,8 @@ Future<void> main(List<String> arguments) {
   access.main();
   apps.main();
   views.main();
+  sync.main();
+  lifecycle.main();
   limits.main();
   stalls.main();
   server.main();

@@ -92,6 +92,7 @@ final class Sim implements Transport, MusterClock {
   /// Returns the reply to a command, or null to leave it to the test.
   Message? Function(Sent command)? answer;
   List<Conversation> Function() conversations = () => const [];
+  SyncReply Function()? firstPage; // of the sync in a connect
   SessionLimits? limits;
   ErrorReply? rejectsConnect;
   String user = 'ann', app = '';
@@ -200,6 +201,7 @@ final class Sim implements Transport, MusterClock {
           for (final room in rooms) RoomEnterReply(room: room.room, ver: const [1, 1]),
         ],
         conversations: ConversationsReply(conversations: conversations()),
+        sync: firstPage?.call(),
         limits: limits,
         self: const Self(),
         outbox: outbox == null ? null : const OutboxPush(epoch: 'e'),

@@ -1,3 +1,4 @@
+import 'dart:async';
 import 'dart:convert';
 import 'dart:io';
 
@@ -34,8 +35,9 @@ Future<void> main() async {
     if (user == null) navigator.currentState?.popUntil((route) => route.isFirst);
   });
 
-  AppLifecycleListener(onResume: phone.enterForeground, onHide: phone.enterBackground);
-  if (binding.lifecycleState == AppLifecycleState.resumed) phone.enterForeground();
+  final isForeground = StreamController<bool>()..add(binding.lifecycleState == AppLifecycleState.resumed);
+  AppLifecycleListener(onResume: () => isForeground.add(true), onHide: () => isForeground.add(false));
+  phone.followLifecycle(isForeground.stream);
   Connectivity().onConnectivityChanged.listen((_) => phone.networkChanged());
   listenForPushes(phone).catchError(logError).ignore();
 

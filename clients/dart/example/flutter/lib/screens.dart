@@ -35,6 +35,8 @@ Widget page(String title, Widget body, {List<Widget>? actions}) => Scaffold(
   body: SafeArea(child: body),
 );
 
+String nameOf(String user, Profile? profile) => profile == null || profile.name.isEmpty ? user : profile.name;
+
 /// The sign-in form, or the user's conversations.
 class HomeScreen extends StatelessWidget {
   const HomeScreen(this.phone, {super.key});
@@ -59,7 +61,9 @@ class HomeScreen extends StatelessWidget {
       );
     }
     Widget row(Conversation conversation) => ListTile(
-      title: Text(conversation.user.isEmpty ? conversation.room : conversation.user),
+      title: conversation.user.isEmpty
+          ? Text('${conversation.room} (${conversation.members})')
+          : watch(phone.client.profile(conversation.user), (profile) => Text(nameOf(conversation.user, profile))),
       subtitle: Text('${conversation.unreadVisible} unread'),
       onTap: () => openScreen(Navigator.of(context), RoomScreen(phone.client, conversation.room)),
     );
