@@ -10,6 +10,7 @@ void main() {
   _profiles();
   _logs();
   _windows();
+  _unread();
   _cache();
 }
 
@@ -49,8 +50,10 @@ Future<MusterClient> _start(Sim sim, List<Conversation> rows, {CacheStore? cache
 /// Returns the `sync` of the new connect.
 Future<Sync> _reconnect(Sim sim, [SyncReply page = const SyncReply()]) async {
   _nextPage(sim, page);
-  sim.socket.drop();
-  await sim.elapse(500);
+  final before = sim.socket..drop();
+  while (sim.socket == before) {
+    await sim.elapse(50);
+  }
   return _declared(sim);
 }
 
@@ -273,6 +276,36 @@ void _windows() {
     SyncedRoom update(SyncRoom held) => SyncedRoom(room: held.room, epoch: 'e', head: 500, from: 401, to: 500);
     await _answer(sim, SyncReply(rooms: [..._requested(sim).take(9).map(update)]));
     expect(_requested(sim).length, 3);
+  });
+}
+
+void _unread() {
+  SyncedRoom fullPage(SyncRoom held) => SyncedRoom(
+    room: held.room,
+    epoch: 'e',
+    head: 100,
+    from: 1,
+    to: 100,
+    messages: [for (var offset = 1; offset <= 100; offset++) _message(held.room.substring(5), offset)],
+  );
+
+  simTest('sync: a device with a cache acknowledges unread messages once it has them', (sim) async {
+    await _start(sim, [_row('a', head: 100, unread: 100).copyWith(ticks: const Ticks())], cache: MemoryCacheStore());
+    await sim.elapse(500);
+    expect(sim.sent('ack').length, 0);
+    await _answer(sim, SyncReply(rooms: [fullPage(_requested(sim).single)]));
+    expect(sim.sent('ack').length, 1);
+  });
+
+  simTest('sync: beyond 5,000 saved messages, the least recent rooms go', (sim) async {
+    sim.answer = (command) =>
+        command.method == 'sync' ? SyncReply(rooms: [...Sync.fromJson(command.body).rooms.map(fullPage)]) : null;
+    final cache = MemoryCacheStore();
+    Conversation row(int at) => _row('r$at', head: 100, unread: 100).copyWith(at: at);
+    await _start(sim, [for (var at = 1; at <= 70; at++) row(at)], cache: cache);
+    await _push(sim, Push(conversations: [row(71)]));
+    final saved = cache.load('ann').keys.where((key) => key.startsWith('room '));
+    expect([saved.length, saved.contains('room team:r22'), sim.sent('sync').length], [50, true, 6]);
   });
 }
 

@@ -65,10 +65,11 @@ final class DeliveryReceipts {
     final link = _engine.session.link;
     if (link == null || _unacknowledged.isEmpty || (_pause?.isActive ?? false)) return;
     _pause = _engine.scheduler.after(_ackIntervalMs, _sendAck);
-    if (!_engine.session.pacer.admitAck()) return;
+    // Delivered means that the messages can be read offline.
+    final ready = _unacknowledged.keys.where((room) => !_engine.windowSync.isFetching(room));
+    if (ready.isEmpty || !_engine.session.pacer.admitAck()) return;
     final rooms = [
-      for (final room in _unacknowledged.keys.take(_maxAckRooms).toList())
-        RoomAck(room: room, offset: _unacknowledged.remove(room)!),
+      for (final room in ready.take(_maxAckRooms).toList()) RoomAck(room: room, offset: _unacknowledged.remove(room)!),
     ];
     link.call(
       Ack(rooms: rooms),

@@ -23,6 +23,7 @@ final class SavedWindows {
 
   static const maxEntries = 100;
   static const _maxRooms = 20; // apart from those with unread messages
+  static const _maxTotalEntries = 5000; // beyond this, less recent rooms don't keep their unread messages
 
   final Engine _engine;
   final _pages = <String, HistoryReply>{}; // the most recently closed room is last
@@ -72,8 +73,8 @@ final class SavedWindows {
     _pages[room] = page;
     _engine.rooms[room]?.window?.preview(page);
     // The device also has the rooms that were open, and does not know which were closed first.
-    int activeAt(String id) => _pages[id]!.messages.lastOrNull?.at ?? 0;
-    if (_surplus case final rooms?) discard(rooms.reduce((a, b) => activeAt(a) <= activeAt(b) ? a : b));
+    int lastAt(String id) => _pages[id]!.messages.lastOrNull?.at ?? 0;
+    if (_surplus case final rooms?) discard(rooms.reduce((a, b) => lastAt(a) <= lastAt(b) ? a : b));
     if (!_engine.listSync.isPaging) _checkUnlessListed(room);
   }
 
@@ -82,6 +83,20 @@ final class SavedWindows {
     _doubtful.remove(page.room);
     if (!_pages.containsKey(page.room)) _neverOpened.add(page.room);
     _put(page.room, page);
+    final oldest = oldestKeptAt;
+    _pages.keys.where((room) => keepsUnread(room) && activeAt(room) < oldest).toList().forEach(discard);
+  }
+
+  int activeAt(String room) => _engine.conversations[room]?.at ?? 0;
+
+  /// There is no space for the unread messages of conversations that were last active before this time.
+  int get oldestKeptAt {
+    var entries = 0;
+    for (final room in _pages.keys.toList()..sort((a, b) => activeAt(b).compareTo(activeAt(a)))) {
+      entries += _pages[room]!.messages.length;
+      if (entries >= _maxTotalEntries) return activeAt(room);
+    }
+    return 0;
   }
 
   /// If there are too many windows, the rooms of those that may be discarded.

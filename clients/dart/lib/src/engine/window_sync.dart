@@ -28,6 +28,7 @@ final class WindowSync {
   late final _next = Batched(_request);
   Link? _requesting, _denied; // the link of the running request; one whose token does not allow history
   Alarm? _screenWait;
+  int _oldestKeptAt = 0;
 
   SavedWindows get _windows => _engine.savedWindows;
 
@@ -37,6 +38,10 @@ final class WindowSync {
   void consider(String room) {
     if (_engine.canSync && _candidates.add(room)) schedule();
   }
+
+  /// Whether the device's cache is about to get messages of a room.
+  bool isFetching(String room) =>
+      _engine.stores.cache.exists && (_wanted.contains(room) || (_candidates.contains(room) && _plan(room) != null));
 
   /// Ignores the update that is on its way for a room, and returns whether there is one.
   bool cancel(String room) => _wanted.remove(room);
@@ -53,6 +58,7 @@ final class WindowSync {
   void _request({bool hasWaited = false}) {
     final link = _engine.session.link;
     if (link == null || link == _requesting || !_engine.canSync || _engine.listSync.isPaging) return;
+    if (_candidates.isNotEmpty) _oldestKeptAt = _windows.oldestKeptAt;
     _candidates.removeWhere((room) => _plan(room) == null);
     if (_candidates.isNotEmpty && !hasWaited && _engine.rooms.isScreenLoading) {
       if (!(_screenWait?.isActive ?? false)) {
@@ -62,11 +68,11 @@ final class WindowSync {
     }
     _screenWait?.cancel();
     if (_candidates.isEmpty) return _engine.lifecycle.workEnded();
-    final rooms = (_candidates.toList()..sort((a, b) => _activeAt(b).compareTo(_activeAt(a)))).take(_maxRooms);
+    final rooms = (_candidates.toList()..sort((a, b) => _windows.activeAt(b).compareTo(_windows.activeAt(a)))).take(
+      _maxRooms,
+    );
     _send(link, {for (final room in rooms) room: _plan(room)!});
   }
-
-  int _activeAt(String room) => _engine.conversations[room]?.at ?? 0;
 
   void _send(Link link, Map<String, _Update> updates) {
     _requesting = link;
@@ -120,7 +126,7 @@ final class WindowSync {
   /// Whether the device should have unread messages that no update of [page] would bring.
   bool _lacksUnread(Conversation row, HistoryReply? page) {
     if (!_windows.keepsUnread(row.room) || _isMuted(row) || _denied == _engine.session.link) return false;
-    if (_isQuiet(row) && row.head - row.read > _maxQuietGap) return false;
+    if (row.at < _oldestKeptAt || (_isQuiet(row) && row.head - row.read > _maxQuietGap)) return false;
     if (page == null || page.head != 0) return true;
     if (page.messages.where((m) => m.isMessage && m.offset > row.read).length >= row.unread) return false;
     return SavedWindows.startOf(page) > [row.read + 1, row.first, row.head - SavedWindows.maxEntries + 1].reduce(max);
