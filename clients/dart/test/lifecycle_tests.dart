@@ -9,6 +9,7 @@ import 'sim.dart';
 
 Future<(MusterClient, Sink<bool>)> _start(Sim sim, {CacheStore? cache}) async {
   final isForeground = StreamController<bool>();
+  sim.answer = (command) => command.method == 'activity' ? const Empty() : null;
   final client = await sim.connected(cache: cache);
   return (client..followLifecycle(isForeground.stream), isForeground);
 }

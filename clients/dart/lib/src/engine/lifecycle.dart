@@ -1,5 +1,6 @@
 import 'dart:async';
 
+import '../wire.g.dart';
 import 'engine.dart';
 import 'scheduler.dart';
 
@@ -17,6 +18,7 @@ final class Lifecycle {
   StreamSubscription<bool>? _subscription;
   bool _isBackground = false;
   Alarm? _deadline, _idleCheck;
+  Alarm? _finishing; // the deadline for which the last report is on its way
 
   bool get _isAsleep => _engine.scheduler.isPaused;
 
@@ -64,21 +66,38 @@ final class Lifecycle {
 
   void _stayAwake(int ms) {
     _deadline?.cancel();
-    _deadline = _engine.scheduler.after(ms, _sleep);
+    _deadline = _engine.scheduler.after(ms, () {
+      _engine.activity.reportAway();
+      _sleep();
+    });
     workEnded();
   }
 
   /// Sleeps unless work is left. It waits for one turn of the event loop, in which a caller can make their next call.
   void workEnded() {
     if (!_isBackground || _isAsleep || (_idleCheck?.isActive ?? false)) return;
-    _idleCheck = _engine.scheduler.after(0, () => _hasWork ? null : _sleep());
+    _idleCheck = _engine.scheduler.after(0, () => _hasWork ? null : _finish());
+  }
+
+  /// Reports `away` again, because the server counts a write as input. A command that is followed by the close can be
+  /// lost, so this waits for its reply.
+  void _finish() {
+    final link = _engine.session.link, deadline = _deadline;
+    if (link == null) return _sleep();
+    if (_finishing == deadline) return;
+    _finishing = deadline;
+    void answered(Object? _) {
+      if (_finishing == deadline) _finishing = null;
+      if (deadline!.isActive && !_hasWork) _sleep(); // a new call or the foreground cancels the deadline
+    }
+
+    link.call(const Activity(away: true), urgent: true, onReply: answered, onError: answered);
   }
 
   void _sleep() {
     _deadline?.cancel();
     _idleCheck?.cancel();
     _engine.outbox?.acknowledge();
-    _engine.activity.reportAway(); // the server counts a write as input
     _engine.session.suspend();
     _engine.scheduler.pause();
     _engine.whenSaved().ignore();
