@@ -56,8 +56,8 @@ final class EntryFeed {
     }
   }
 
-  /// Makes one attempt, so that a room that is unavailable does not hold up the others. Returns null if the feed resumes
-  /// later: after a backoff, or with the next connection.
+  /// Makes one attempt, so that a room that is unavailable does not hold up the others. Returns null if the feed
+  /// resumes later: after a backoff, or with the next connection.
   Future<HistoryReply?> _requestPage(int after) {
     final link = _engine.session.link, result = Completer<HistoryReply?>();
     if (link == null) return Future.value();

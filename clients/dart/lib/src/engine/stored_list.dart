@@ -93,7 +93,8 @@ final class StoredList {
   String _encodeRow(String room) {
     final row = _engine.conversations[room];
     if (row == null) return '';
-    return '${SyncReply(conversations: [row], profiles: [...row.users.map((user) => _engine.profiles[user]).nonNulls])}';
+    final profiles = [for (final user in row.users) ?_engine.profiles[user]];
+    return SyncReply(conversations: [row], profiles: profiles).toString();
   }
 
   String _encodeIndex() => _engine.conversations.freshness.isLoaded
