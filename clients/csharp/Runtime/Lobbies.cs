@@ -67,7 +67,8 @@ namespace Muster {
 			try {
 				while (state.Place > 0 || state.Asking) {
 					onPlace?.Invoke(state.Place);
-					await loop.Until(loop.Passed(WaitlistPollMs), cancel);
+					var due = loop.Passed(WaitlistPollMs);
+					await loop.Until(() => due() && !client.Session.IsSuspended, cancel);
 					var asking = state.Asking;
 					var look = asking ? new RoomGet { Room = state.Room } : (Request<RoomState>)again;
 					state = await loop.Result(client.Sending.Call(look, cancel, takesSeat: true));

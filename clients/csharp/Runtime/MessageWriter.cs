@@ -66,7 +66,8 @@ namespace Muster {
 		async Task<MusterException> SendChunks() {
 			for (var open = true; ;) {
 				var silent = client.Loop.Passed(KeepAliveMs);
-				await client.Loop.Until(() => ending || NextLength() > 0 || open && silent());
+				Func<bool> needsKeepAlive = () => open && silent() && !client.Session.IsSuspended;
+				await client.Loop.Until(() => ending || NextLength() > 0 || needsKeepAlive());
 				if (ending && NextLength() == 0) return null;
 				var chunk = next.Copy();
 				chunk.Text = unsent.Substring(0, NextLength());

@@ -15,6 +15,7 @@ namespace Muster {
 		internal readonly WriteQueue Writes;
 		internal readonly Casts Casts;
 		internal readonly UserActivity Activity;
+		internal readonly Lifecycle Lifecycle;
 		internal readonly Claims Claims;
 		internal readonly Rooms Rooms;
 		internal readonly ProfileCache ProfileCache;
@@ -44,17 +45,19 @@ namespace Muster {
 			Session = new Session(this, url);
 			Writes = new WriteQueue(this);
 			Casts = new Casts(this);
-			Sending = new Sending(Session, Loop, Writes, Casts);
+			Lifecycle = new Lifecycle(this);
+			Sending = new Sending(Session, Loop, Writes, Casts, Lifecycle);
 			Activity = new UserActivity(this);
 			Claims = new Claims(Session);
 			Rooms = new Rooms(this);
 			Lobbies = new Lobbies(this);
-			ProfileCache = new ProfileCache(Session, Loop, profile => Raise(() => ProfileChanged?.Invoke(profile)));
+			conversations = new ConversationList(this);
+			ProfileCache = new ProfileCache(Session, Loop, profile => Raise(() => ProfileChanged?.Invoke(profile)),
+				conversations.ProfileChanged);
 			files = new FileTransfers(this, url);
 			view = new View(options.Contacts, (now, before) => Loop.Post(() => PresenceChanged?.Invoke(now, before)));
 			watching = new Watching(Session, Loop, view);
 			typists = new Typists(Session, Loop, typing => Loop.Post(() => TypingChanged?.Invoke(typing)));
-			conversations = new ConversationList(this);
 			receipts = new Receipting(this);
 			outbox = options.Outbox != null ? new Outbox(this) : null;
 		}
@@ -74,6 +77,7 @@ namespace Muster {
 			connect.Conversations = Options.Conversations;
 			connect.PartialConversations = Options.Conversations && connect.Revision >= Legacy.PartialRevision;
 			connect.Outbox = outbox?.Declare();
+			conversations.Declare(connect, plain);
 			Activity.Declare(connect);
 			if (!plain) {
 				connect.Watch = Codec.Portion(view.Named);
@@ -103,8 +107,9 @@ namespace Muster {
 			Activity.Connected(link, connect);
 			watching.Connected(connect);
 			Rooms.Connected(link, connect, reply);
-			conversations.Connected(link, reply.Conversations);
 			ProfileCache.Connected();
+			conversations.Connected(link, reply);
+			Rooms.WindowSync.UpdateSoon();
 			Lobbies.Connected(link);
 			outbox?.Connected(connect);
 			if (outbox != null && reply.Outbox == null) Session.Redial(RegisterAgainMs);
@@ -188,6 +193,7 @@ namespace Muster {
 		/// <summary>Applies a new token, which may allow more or less than the last one.</summary>
 		internal void Refreshed(List<string> denied) {
 			if (denied.Contains("watch")) watching.Lose();
+			if (denied.Contains("profiles")) ProfileCache.KeepListed(new string[0]);
 			ProfileCache.RequestAll();
 			Rooms.Refreshed();
 			ThreadLists.ForEach(list => list.Copy.Invalidate());
@@ -221,13 +227,24 @@ namespace Muster {
 		}
 
 		internal bool IsListing(string room) => conversations.IsListing(room);
+		internal Conversation ConversationOf(string room) => conversations.Get(room);
+		internal void RefreshConversation(string room) => conversations.Refresh(room);
 		internal void MarkSeen(string room, ulong offset) => conversations.MarkRead(room, offset);
 
-		/// <summary>Raises Stale once for all the reasons in the current frame.</summary>
+		/// <summary>Whether a conversation is hidden or muted.</summary>
+		internal bool IsSilenced(Conversation c) => c.Settings.Hidden || c.Settings.MutedUntil > (ulong)ServerTime;
+		/// <summary>Whether the list or an entered room is waiting for the server.</summary>
+		internal bool IsLoading => conversations.AwaitsPages || Rooms.IsLoading;
+		internal bool HasUnfinishedCalls => connecting > 0 || Sending.Running > 0 || !Writes.IsEmpty;
+
+		/// <summary>
+		/// Raises Stale once for all the reasons in the current frame. A client that suspends itself waits for the
+		/// foreground, or each fetch would connect it again, and each connect would cause a fetch.
+		/// </summary>
 		internal void ReportStale(StaleData data, string room = "") {
 			var key = (int)data + room;
 			if (!pendingStale.Add(key)) return;
-			Loop.Post(() => {
+			Loop.When(() => !Lifecycle.IsResting, () => {
 				pendingStale.Remove(key);
 				Stale?.Invoke(data, room);
 			});
@@ -309,10 +326,14 @@ namespace Muster {
 			if (!entry.Body.IsNull) receipts.MarkReceived(entry.Room, entry.Offset);
 		}
 
-		void MessagesChanged(string room) => ThreadLists.ForEach(list => list.InvalidateIn(room));
+		internal void MessagesChanged(string room) => ThreadLists.ForEach(list => list.InvalidateIn(room));
 
 		/// <summary>Whether the application expects every entry of a room.</summary>
 		internal bool HasListener(string room) => MessageReceived != null || Lobbies.Get(room)?.HasListener == true;
+
+		/// <summary>Whether a listener, a window or a lobby needs the entries that a room's log has missed.</summary>
+		internal bool NeedsEntries(string room) =>
+			HasListener(room) || Rooms.Get(room) != null || Lobbies.Get(room) != null;
 
 		/// <summary>Passes the next entry of a log to the application's listeners.</summary>
 		internal void Announce(RoomMessage entry) {
@@ -355,7 +376,7 @@ namespace Muster {
 		}
 
 		/// <summary>Sends the pending acks and writes before the connection closes.</summary>
-		void Settle() {
+		internal void Settle() {
 			outbox?.Ack();
 			Writes.Flush();
 		}

@@ -15,6 +15,7 @@ namespace Muster {
 		public const string Protocol = "muster.v1.json";
 
 		bool updating;
+		int connecting; // the running calls of ConnectAsync
 
 		public event Action<Connection> ConnectionChanged;
 		/// <summary>Raised for an error that no task reports. The client keeps running.</summary>
@@ -40,7 +41,7 @@ namespace Muster {
 		/// </summary>
 		public event Action<RoomMessage> MessageReceived;
 		public event Action<CastPush> CastReceived;
-		/// <summary>Raised when Conversations or ConversationsStatus changes.</summary>
+		/// <summary>Raised when Conversations, Unread or ConversationsStatus changes.</summary>
 		public event Action ConversationsChanged;
 		public event Action<Ticks> TicksChanged;
 		/// <summary>
@@ -66,6 +67,11 @@ namespace Muster {
 		/// Requires the Conversations option.
 		/// </summary>
 		public IReadOnlyList<Conversation> Conversations => conversations.All;
+		/// <summary>
+		/// The sum of UnreadVisible in the conversations that are neither muted nor hidden. It is complete as soon as
+		/// the first of them have loaded. No event reports that a mute has expired.
+		/// </summary>
+		public ulong Unread => conversations.Unread;
 		public ViewStatus ConversationsStatus => conversations.State.Status(Session);
 		/// <summary>Why the conversations can't be loaded, or null.</summary>
 		public MusterException ConversationsError => conversations.State.Error(Session);
@@ -79,6 +85,13 @@ namespace Muster {
 			get { return Activity.Background; }
 			set { Activity.Background = value; }
 		}
+
+		/// <summary>
+		/// Makes the client disconnect while <see cref="Background"/> is set, so that the user becomes away at once and
+		/// gets push notifications. Unfinished calls get up to 5 s, and a new call connects briefly. Use it in a chat
+		/// app, and not in a game whose players must keep their seats during a pause.
+		/// </summary>
+		public void SuspendInBackground() => Lifecycle.Enable();
 
 		/// <summary>
 		/// Processes incoming data, raises events and completes tasks. It allocates nothing when idle. An exception
@@ -97,23 +110,32 @@ namespace Muster {
 				Lobbies.Poll();
 				foreach (var list in ThreadLists) list.Poll();
 				Loop.Run();
+				Lifecycle.Poll();
+				Loop.Run();
 			} finally {
 				updating = false;
 			}
 		}
 
 		/// <summary>
-		/// Connects, and reconnects automatically from then on. The task completes on the first connection, and fails
-		/// if the server refuses permanently. It also fails after three rejected tokens in a row, but the client keeps
-		/// retrying with new tokens. You can send commands without awaiting it. While the server is unreachable, the
-		/// task waits, and Error and Connection.Reason report the cause.
+		/// Connects, and reconnects automatically from then on. The task completes once the client is connected and has
+		/// its Conversations, and fails if the server refuses permanently. It also fails after three rejected tokens in
+		/// a row, but the client keeps retrying with new tokens. You can send commands without awaiting it. While the
+		/// server is unreachable, the task waits, and Error and Connection.Reason report the cause.
 		/// </summary>
 		public async Task ConnectAsync(CancellationToken cancel = default(CancellationToken)) {
 			Sending.Begin();
 			Session.Begin();
 			var term = Sending.Now;
 			var refusals = Session.Refusals + 3;
-			await Loop.Until(() => term.Ended != null || Session.Link != null || Session.Refusals >= refusals, cancel);
+			Func<bool> isReady = () => Session.Link != null && !conversations.AwaitsPages;
+			Lifecycle.Wake();
+			connecting++;
+			try {
+				await Loop.Until(() => term.Ended != null || isReady() || Session.Refusals >= refusals, cancel);
+			} finally {
+				connecting--;
+			}
 			if (term.Ended != null) throw new MusterException(term.Ended.Reply);
 			if (Session.Link != null) return;
 			throw new MusterException("UNAUTHORIZED", Connection.Reason, true, Codes.Unauthorized);

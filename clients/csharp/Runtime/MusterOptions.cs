@@ -80,7 +80,8 @@ namespace Muster {
 		void Close();
 	}
 
-	public enum ConnectionState { Idle, Connecting, Connected, Waiting, Closed }
+	/// <summary>Suspended occurs only after <see cref="MusterClient.SuspendInBackground"/>.</summary>
+	public enum ConnectionState { Idle, Connecting, Connected, Waiting, Closed, Suspended }
 
 	/// <summary>The connection state, with the reason if the client is waiting or the server closed it.</summary>
 	public sealed class Connection {

@@ -6,17 +6,20 @@ namespace Muster.Internal {
 	/// Reads a gap that a log has skipped, for the application's listeners. Until it has reached the log's cursor, it
 	/// alone announces entries, so that they stay in order.
 	/// </summary>
-	sealed class Backlog {
+	sealed class Backlog : ICursor {
 		readonly MusterClient client;
 		readonly Log log;
 		ulong? last; // the offset of the last entry announced, or null if there is no gap to read
 		Link reading;
+		ulong? requestedAfter;
 
 		public Backlog(MusterClient client, Log log) {
 			this.client = client;
 			this.log = log;
 		}
 
+		public string Id => log.Id;
+		public ulong After => last ?? 0;
 		public bool IsEmpty => last == null;
 
 		/// <summary>Notes that the entries after an offset were skipped.</summary>
@@ -30,23 +33,30 @@ namespace Muster.Internal {
 		/// <summary>Requests the next page. After a failure, the log calls this again once it has a page.</summary>
 		public void Read() {
 			if (last >= log.Last || !client.HasListener(log.Id)) last = null;
-			var link = client.Session.Link;
-			if (last == null || link == null || reading == link || !log.IsReadable) return;
+			if (last != null) client.Rooms.CatchUp.Add(this);
+		}
+
+		public bool NeedsRequest(Link link) => last != null && reading != link && log.IsReadable;
+
+		public void Requested(Link link) {
 			reading = link;
-			var after = last;
-			link.Call(new History { Room = log.Id, After = after, Limit = Log.PageSize }, page => {
-				reading = null;
-				if (!log.IsReadable) return;
-				if (page.Epoch != log.Epoch) {
-					log.Missed();
-					return;
-				}
-				if (last == after) Announce(page);
-				Read();
-			}, error => {
-				if (reading == link) reading = null;
-				log.ReadFailed(link, error);
-			}, bulk: true);
+			requestedAfter = last;
+		}
+
+		public void Received(HistoryReply page) {
+			reading = null;
+			if (!log.IsReadable) return;
+			if (page.Epoch != log.Epoch) {
+				log.Missed();
+				return;
+			}
+			if (last == requestedAfter) Announce(page);
+			Read();
+		}
+
+		public void RequestFailed(Link link, MusterException error) {
+			if (reading == link) reading = null;
+			log.ReadFailed(link, error);
 		}
 
 		void Announce(HistoryReply page) {

@@ -4,10 +4,10 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// The user's conversation list. It is loaded on each connection, and then updated from pushes. If pushes and
+	/// The user's conversation list. It is synced on each connection, and then updated from pushes. If pushes and
 	/// replies are inconsistent, the conversation is fetched again with a Read that has no offset.
 	/// </summary>
-	sealed class ConversationList {
+	sealed partial class ConversationList {
 		const int RefreshMs = 1000; // between two rounds of fetching stale conversations
 
 		readonly MusterClient client;
@@ -17,7 +17,9 @@ namespace Muster.Internal {
 		readonly Dictionary<string, ulong> postponed = new Dictionary<string, ulong>();
 		readonly HashSet<string> rejected = new HashSet<string>();
 		readonly HashSet<string> reported = new HashSet<string>(); // rooms for which this client has sent a Read
-		// The next four are reset on each connect. pushedSettings holds the settings that pushes have reported.
+		readonly SyncState sync = new SyncState();
+		// The next sets are reset on each connect. pushedSettings holds the settings that pushes have reported.
+		readonly HashSet<string> pushed = new HashSet<string>(); // rooms whose whole row a push has brought
 		readonly HashSet<string> listed = new HashSet<string>(), gone = new HashSet<string>();
 		// For each room that is not listed yet, the first offset pushed during the load.
 		readonly Dictionary<string, ulong> early = new Dictionary<string, ulong>();
@@ -25,10 +27,7 @@ namespace Muster.Internal {
 			new Dictionary<string, ConversationSettings>();
 		readonly HashSet<string> pushedReplyCounts = new HashSet<string>(); // on this connection
 		IReadOnlyList<Conversation> sorted;
-		bool listing, throttled, showing;
-		bool isPartial; // a page of the current listing was
-		int partialListings; // since the last connect
-		Wait relisting;
+		bool throttled, showing;
 
 		public ConversationList(MusterClient client) { this.client = client; }
 
@@ -38,8 +37,17 @@ namespace Muster.Internal {
 			.ThenBy(c => c.Room, StringComparer.Ordinal).ToList());
 
 		public Conversation Get(string room) => rows.Find(room);
-		/// <summary>Whether a page that is still to come may have a room.</summary>
-		public bool IsListing(string room) => listing && !listed.Contains(room);
+
+		public ulong Unread {
+			get {
+				if (pagedUnread != null) return pagedUnread.Value;
+				ulong total = 0;
+				foreach (var c in rows.Values) total += client.IsSilenced(c) ? 0 : c.UnreadVisible;
+				return total;
+			}
+		}
+
+		public void ProfileChanged(string user) => sync.ProfileChanged(user);
 
 		/// <summary>Discards the conversations of the previous user.</summary>
 		public void Clear() {
@@ -54,6 +62,7 @@ namespace Muster.Internal {
 			stale.Clear();
 			early.Clear();
 			listing = false;
+			ForgetSync();
 			State.Clear(failure);
 		}
 
@@ -61,84 +70,32 @@ namespace Muster.Internal {
 			if (client.Options.Conversations && State.HasChanged(client.Session)) Changed();
 		}
 
-		/// <summary>Applies a new token, which may have ended the subscription or may allow a failed load.</summary>
-		public void Refreshed(bool denied) {
-			if (client.Options.Conversations && (denied || State.Failure != null)) Connected(client.Session.Link, null);
-		}
-
-		public void Connected(Link link, ConversationsReply page) {
-			listed.Clear();
-			gone.Clear();
-			early.Clear();
-			pushedSettings.Clear();
-			pushedReplyCounts.Clear();
-			listing = client.Options.Conversations;
-			isPartial = false;
-			partialListings = 0;
-			relisting?.Stop();
-			if (!listing) client.Rooms.Saved.Clear(); // nothing shows what they have missed
-			if (page != null) Take(link, page);
-			else if (listing) RequestPage(link, 0);
-			foreach (var read in postponed.ToList()) SendRead(read.Key, read.Value);
-			postponed.Clear();
-			FetchStale();
-		}
-
-		void RequestPage(Link link, ulong before) => link.Call(
-			new Conversations { Before = before, Partial = client.Session.Revision >= Legacy.PartialRevision },
-			page => Take(link, page), error => {
-				if (!error.Retryable && link == client.Session.Link) Empty(error);
-				client.Session.RetryOrReport(link, error, () => RequestPage(link, before));
-			});
-
-		void Take(Link link, ConversationsReply page) {
-			foreach (var c in page.Conversations.Concat(page.Pinned)) {
-				Apply(c, c.Settings ?? new ConversationSettings());
-			}
-			isPartial |= page.Partial;
-			var more = page.More && page.Conversations.Count > 0;
-			State.Load(more || isPartial ? null : link);
-			if (more) {
-				RequestPage(link, page.Conversations.Last().At);
-				return;
-			}
-			if (isPartial) {
-				ListAgainLater(link);
-				return;
-			}
-			listing = false;
-			client.Rooms.Saved.KeepOnly(listed);
-			foreach (var room in rows.Keys.Except(listed).Except(early.Keys).ToList()) Drop(room);
-			// Conversations that moved to the top during the load are on no page.
-			foreach (var room in early.Keys.ToList()) Refresh(room);
-			Changed();
-		}
-
-		/// <summary>Keeps the rows that a partial list lacks, and stays stale until a list is complete.</summary>
-		void ListAgainLater(Link link) {
-			isPartial = false;
-			relisting = client.Loop.After(client.Loop.Backoff(partialListings++, RefreshMs), () => {
-				if (link == client.Session.Link) RequestPage(link, 0);
-			});
-		}
-
 		public void Push(Conversation c) {
 			if (!client.Options.Conversations) {
 				client.Take(c);
 			} else if (c.Gone) {
 				gone.Add(c.Room); // a page of the list may be older
+				pushed.Remove(c.Room);
 				pushedSettings.Remove(c.Room);
+				if (rows.ContainsKey(c.Room)) sync.MarkAltered(c.Room);
 				Drop(c.Room);
 				client.Rooms.Reenter(c.Room);
 			} else {
 				if (c.Settings != null) pushedSettings[c.Room] = c.Settings;
-				if (c.Settings != null) Change(c.Room, now => now.Settings = c.Settings);
+				if (c.Settings != null) Alter(c.Room, now => now.Settings = c.Settings);
 				if (c.Epoch == "") return;
 				gone.Remove(c.Room);
 				pushedReplyCounts.Remove(c.Room);
-				Apply(c, c.Settings);
+				ApplyOutsideSync(c, c.Settings);
+				pushed.Add(c.Room);
 				pushedReplyCounts.Add(c.Room);
 			}
+		}
+
+		void ApplyOutsideSync(Conversation c, ConversationSettings settings) {
+			var before = rows.Find(c.Room);
+			Apply(c, settings);
+			sync.Compare(c.Room, before, rows.Find(c.Room));
 		}
 
 		void Apply(Conversation c, ConversationSettings settings) {
@@ -152,11 +109,21 @@ namespace Muster.Internal {
 			client.Take(c);
 			if (heard) client.Rooms.LogOf(c.Room)?.Missed();
 			var same = known?.Epoch == c.Epoch;
-			if (counted && same && c.Head < known.Head) { // older than what was pushed
-				Refresh(c.Room);
+			c.Settings = pushedSettings.Find(c.Room) ?? settings ?? known?.Settings ?? new ConversationSettings();
+			var isSynced = c.Segment != "";
+			var yieldsToPush = isSynced && same && pushed.Contains(c.Room) && c.Head <= known.Head;
+			if (known?.Members > 0 && (c.Members == 0 || yieldsToPush)) c.Members = known.Members;
+			if (!isSynced) c.Segment = known?.Segment ?? "";
+			var isOlder = counted && same && c.Head < known.Head; // than what was pushed
+			if (isOlder || yieldsToPush) {
+				Change(c.Room, now => { // no other reply has these
+					now.Settings = c.Settings;
+					now.Members = c.Members;
+					now.Segment = c.Segment;
+				});
+				if (isOlder) Refresh(c.Room);
 				return;
 			}
-			c.Settings = pushedSettings.Find(c.Room) ?? settings ?? known?.Settings ?? new ConversationSettings();
 			if (!rejected.Remove(c.Room) && same && known.Read > c.Read) {
 				c.Read = Math.Min(known.Read, c.Head);
 				if (c.Read < c.Head) Refresh(c.Room); // its counts are for the earlier position
@@ -179,12 +146,14 @@ namespace Muster.Internal {
 		/// Counts an entry: when it is pushed, and again when the log delivers it, because pushes can have gaps.
 		/// </summary>
 		public void CountEntry(RoomMessage entry, bool inOrder) {
-			if (!listed.Contains(entry.Room)) {
+			var known = rows.Find(entry.Room);
+			// A sync returns no unchanged row, so the stored one counts as current.
+			if (!listed.Contains(entry.Room) && (known == null || !client.Session.HasSync)) {
 				if (listing && !inOrder && !early.ContainsKey(entry.Room)) early[entry.Room] = entry.Offset;
 				return;
 			}
-			var known = rows.Find(entry.Room);
 			if (known == null || entry.Offset <= known.Head) return;
+			listed.Add(entry.Room);
 			if (entry.Offset == known.Head + 1) Change(entry.Room, now => Count(now, entry));
 			else if (inOrder) Refresh(entry.Room); // the entries in between have expired
 			if (entry.Deleted && entry.Edits > known.Read) Refresh(entry.Room); // it may have counted as unread
@@ -225,7 +194,7 @@ namespace Muster.Internal {
 				.Select(write => ConversationSet.FromJson(write.Body))
 				.Select(change => change.MarkedFrom > 0 ? true : change.Marked).LastOrDefault(mark => mark != null);
 			if (queued ?? (known != null && known.Settings.Marked)) {
-				Change(room, now => {
+				Alter(room, now => {
 					now.Settings = now.Settings.Copy();
 					now.Settings.Marked = false;
 					now.Settings.MarkedFrom = 0;
@@ -237,7 +206,7 @@ namespace Muster.Internal {
 			var earlier = reported.Add(room) && known?.Last?.Offset < known?.Read && known.Last.From != client.User;
 			if (to <= known?.Read && !earlier) return;
 			if (to >= known?.Head) {
-				Change(room, now => {
+				Alter(room, now => {
 					now.Read = now.Head;
 					now.Unread = now.UnreadVisible = now.Mentions = 0;
 				});
@@ -257,7 +226,7 @@ namespace Muster.Internal {
 
 		/// <summary>Applies the reply to a Read.</summary>
 		public void TakeReply(Conversation c) {
-			if (rows.ContainsKey(c.Room) || early.ContainsKey(c.Room)) Apply(c, null);
+			if (rows.ContainsKey(c.Room) || early.ContainsKey(c.Room)) ApplyOutsideSync(c, null);
 		}
 
 		/// <summary>Fetches a conversation again, if it is in the list.</summary>
@@ -283,6 +252,13 @@ namespace Muster.Internal {
 			stale.Clear();
 		}
 
+		/// <summary>Changes a row for another reason than a log entry.</summary>
+		void Alter(string room, Action<Conversation> change) {
+			var before = rows.Find(room);
+			Change(room, change);
+			sync.Compare(room, before, rows.Find(room));
+		}
+
 		void Change(string room, Action<Conversation> change) {
 			if (!rows.ContainsKey(room)) return;
 			change(rows[room] = rows[room].Copy());
@@ -291,6 +267,7 @@ namespace Muster.Internal {
 
 		void Drop(string room) {
 			rows.Remove(room);
+			sync.Remove(room);
 			stale.Remove(room);
 			rejected.Remove(room);
 			reported.Remove(room);
@@ -305,6 +282,7 @@ namespace Muster.Internal {
 			showing = true;
 			client.Loop.Post(() => {
 				showing = false;
+				client.Rooms.WindowSync.UpdateSoon();
 				client.ShowConversations();
 			});
 		}

@@ -3,7 +3,7 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// What the client does differently for servers before revision 3 of the protocol. Add no guess here: a server
+	/// What the client does differently for servers before revision 4 of the protocol. Add no guess here: a server
 	/// states any new fact in a field, or implies it with its revision.
 	/// </summary>
 	static class Legacy {
@@ -15,6 +15,7 @@ namespace Muster.Internal {
 		public const uint ReloadRevision = 1; // an older server names no outdated entries, and pushes no conversation
 		public const uint AgeRevision = 3; // an older server rejects a strict command with age_ms
 		public const uint PartialRevision = 3; // an older server rejects a strict command that allows a partial list
+		public const uint SyncRevision = 4; // an older server lists all conversations on each connect
 
 		/// <summary>Returns Connect.Revision. A 0.5 server rejects a strict connect that has the field.</summary>
 		public static uint DeclaredRevision(bool strict) => strict ? 0 : Revision;

@@ -6,9 +6,10 @@ namespace Muster.Internal {
 	/// <summary>
 	/// The cursor in a persistent room's log. It delivers each entry once and in order, although pushes can be
 	/// repeated, late or lost. Offsets are dense, so the next entry reveals a gap, which history then fills. The
-	/// cursor skips a long gap: the window then reloads, and the <see cref="Backlog"/> serves the listeners.
+	/// cursor skips a long gap: the window then reloads, and the <see cref="Backlog"/> serves the listeners. If nothing
+	/// needs the entries, the cursor skips every gap, and the room's conversation tells it where to.
 	/// </summary>
-	sealed class Log {
+	sealed class Log : ICursor {
 		public const int PageSize = 100;
 		const int MaxAhead = 100;
 		public const ulong MaxReplay = 500; // a longer gap is skipped, unless a window needs it
@@ -41,11 +42,14 @@ namespace Muster.Internal {
 		public string Id { get; }
 		public string Epoch { get; private set; }
 		public ulong Last => last ?? 0;
+		ulong ICursor.After => Last;
 		public bool Started => last != null;
 		public bool IsCurrent => caughtUpOn != null && caughtUpOn == client.Session.Link;
 		public bool IsReadable => !ended && client.Rooms.Get(Id)?.Refusal == null;
 		/// <summary>Why the log can't be read, or null. A new connection or token tries again.</summary>
 		public MusterException Failure { get; private set; }
+
+		bool SkipsGaps => client.Session.HasSync && !client.NeedsEntries(Id);
 
 		/// <summary>Whether an entry is a placeholder for one that this user may not see.</summary>
 		public static bool Blank(RoomMessage entry) =>
@@ -101,9 +105,30 @@ namespace Muster.Internal {
 
 		/// <summary>Catches up if a conversation shows that the log has changed.</summary>
 		public void Compare(Conversation c) {
+			if (SkipsGaps) {
+				MoveTo(c);
+				return;
+			}
 			var trimmed = windows.Exists(window => c.First > window.First);
 			if (Started && (c.Epoch != Epoch || c.Head > last || trimmed)) Missed();
+			else backlog.Read(); // a lost connection may have interrupted it
 		}
+
+		/// <summary>Moves the cursor to a conversation's head, without reading the entries before it.</summary>
+		void MoveTo(Conversation c) {
+			if (c.Epoch == Epoch && c.Head <= last && head <= last) return;
+			if (head > c.Head) RefreshConversation(); // it is older than a push
+			if (c.Epoch != Epoch) last = lastAt = 0;
+			Epoch = c.Epoch;
+			last = head = Math.Max(Last, c.Head);
+			lastAt = Math.Max(lastAt, c.At);
+			ahead.Clear();
+			backlog.Read(); // ends it
+			client.MessagesChanged(Id);
+		}
+
+		// After the current frame, which may be adding the conversation.
+		void RefreshConversation() => client.Loop.Post(() => client.RefreshConversation(Id));
 
 		/// <summary>Catches up after pushes may have been lost.</summary>
 		public void PushesMissed() {
@@ -122,23 +147,19 @@ namespace Muster.Internal {
 
 		void Read() {
 			var link = client.Session.Link;
+			if (SkipsGaps) RefreshConversation();
 			if (link == null || !NeedsRequest(link)) return;
 			var urgent = client.Rooms.IsOnScreen(Id);
 			if (Started && !urgent) client.Rooms.CatchUp.Add(this);
 			else RequestPage(link, urgent);
 		}
 
-		public bool NeedsRequest(Link link) => IsReadable && reading != link;
+		public bool NeedsRequest(Link link) => IsReadable && reading != link && !SkipsGaps;
 
-		public void RequestPage(Link link, bool urgent, Action done = null) {
+		void RequestPage(Link link, bool urgent) {
 			Requested(link);
-			link.Call(new History { Room = Id, After = last, Limit = Started ? PageSize : 0u }, page => {
-				Received(page);
-				done?.Invoke();
-			}, error => {
-				RequestFailed(link, error);
-				done?.Invoke();
-			}, bulk: !urgent);
+			var request = new History { Room = Id, After = last, Limit = Started ? PageSize : 0u };
+			link.Call(request, Received, error => RequestFailed(link, error), bulk: !urgent);
 		}
 
 		public void Requested(Link link) {
@@ -159,6 +180,7 @@ namespace Muster.Internal {
 			if (incomplete || missed) Read();
 			EachWindow(window => window.ReloadIfStale());
 			backlog.Read();
+			client.Rooms.WindowSync.UpdateSoon();
 		}
 
 		public void RequestFailed(Link link, MusterException error) {

@@ -104,7 +104,7 @@ namespace Muster.Internal {
 		}
 
 		void Next() {
-			running = queue.Count > 0 && client.Session.Begun && !signedOut;
+			running = queue.Count > 0 && client.Session.Begun && !client.Session.IsSuspended && !signedOut;
 			if (!running) return;
 			client.Loop.Then(Handle(queue.Peek()), Finished, error => {
 				client.Report(error);

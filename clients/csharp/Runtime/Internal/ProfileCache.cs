@@ -7,6 +7,8 @@ namespace Muster.Internal {
 	/// The profiles that were asked for most recently, which the server watches for the current socket. One command is
 	/// in flight at a time, so that a watch and an unwatch of the same user stay in order. Profiles have no versions:
 	/// replies and pushes apply in the order in which they arrive.
+	///
+	/// A sync brings the profiles that the conversations name, and the server watches those without a request.
 	/// </summary>
 	sealed class ProfileCache {
 		const int Capacity = 5000, BatchSize = 200;
@@ -21,16 +23,19 @@ namespace Muster.Internal {
 		readonly Session session;
 		readonly Loop loop;
 		readonly Action<Profile> changed;
+		readonly Action<string> listedChanged; // other than by a sync
+		readonly Dictionary<string, Profile> listed = new Dictionary<string, Profile>(); // those from syncs
 		readonly LinkedList<Entry> recent = new LinkedList<Entry>(); // most recently used first
 		readonly Dictionary<string, LinkedListNode<Entry>> nodes = new Dictionary<string, LinkedListNode<Entry>>();
 		readonly List<string> evicted = new List<string>(); // the users to unwatch
 		Link busy; // the link on which a command is in flight or about to be sent
 		int batchSize = BatchSize; // smaller while looking for an ID that the server rejects
 
-		public ProfileCache(Session session, Loop loop, Action<Profile> changed) {
+		public ProfileCache(Session session, Loop loop, Action<Profile> changed, Action<string> listedChanged) {
 			this.session = session;
 			this.loop = loop;
 			this.changed = changed;
+			this.listedChanged = listedChanged;
 		}
 
 		public Profile Get(string user) {
@@ -45,18 +50,45 @@ namespace Muster.Internal {
 				nodes.Remove(oldest.User);
 				if (oldest.Watched) evicted.Add(oldest.User);
 			}
-			nodes[user] = recent.AddFirst(new Entry { User = user });
+			var profile = listed.Find(user);
+			nodes[user] = recent.AddFirst(new Entry { User = user, Profile = profile, Requested = profile != null });
+			if (profile != null) changed(profile); // a caller may wait for the event
 			SendSoon();
-			return null;
+			return profile;
 		}
 
 		public void Connected() {
 			evicted.Clear();
-			foreach (var entry in recent) entry.Watched = false;
-			RequestAll();
+			foreach (var entry in recent) {
+				entry.Watched = false;
+				entry.Requested = listed.ContainsKey(entry.User);
+			}
+			SendSoon();
 		}
 
-		/// <summary>Requests all profiles again, because the socket or the token is new.</summary>
+		/// <summary>Stores the profiles of a sync's page. It lacks those of the users that may not be seen.</summary>
+		public void TakeListed(IEnumerable<string> users, List<Profile> profiles) {
+			Unlist(users.Except(profiles.Select(profile => profile.User)));
+			foreach (var profile in profiles) {
+				listed[profile.User] = profile;
+				if (nodes.TryGetValue(profile.User, out var node)) node.Value.Requested = true;
+				Store(profile);
+			}
+		}
+
+		/// <summary>Called with the only users whom the server still watches for the conversations.</summary>
+		public void KeepListed(IEnumerable<string> users) => Unlist(listed.Keys.Except(users));
+
+		void Unlist(IEnumerable<string> users) {
+			foreach (var user in users.ToList()) {
+				var entry = listed.Remove(user) ? nodes.Find(user)?.Value : null;
+				if (entry == null || entry.Watched) continue;
+				entry.Requested = false;
+				SendSoon();
+			}
+		}
+
+		/// <summary>Requests all profiles again, because the token is new.</summary>
 		public void RequestAll() {
 			foreach (var entry in recent) entry.Requested = false;
 			SendSoon();
@@ -65,9 +97,14 @@ namespace Muster.Internal {
 		/// <summary>Discards what the previous user has seen. The users stay wanted.</summary>
 		public void Clear() {
 			foreach (var entry in recent) entry.Profile = null;
+			KeepListed(new string[0]);
 		}
 
 		public void Store(Profile profile) {
+			if (listed.TryGetValue(profile.User, out var before) && before.ToString() != profile.ToString()) {
+				listed[profile.User] = profile;
+				listedChanged(profile.User);
+			}
 			var entry = nodes.Find(profile.User)?.Value;
 			if (entry == null || entry.Profile?.ToString() == profile.ToString()) return;
 			entry.Profile = profile;

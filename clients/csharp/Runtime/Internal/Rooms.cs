@@ -25,10 +25,15 @@ namespace Muster.Internal {
 		public Rooms(MusterClient client) {
 			this.client = client;
 			CatchUp = new CatchUp(client);
+			Saved = new SavedWindows(client.Session);
+			WindowSync = new WindowSync(client);
 		}
 
 		public CatchUp CatchUp { get; }
-		public SavedWindows Saved { get; } = new SavedWindows();
+		public SavedWindows Saved { get; }
+		public WindowSync WindowSync { get; }
+		/// <summary>Whether an entered room is waiting for the server.</summary>
+		public bool IsLoading => rooms.Values.Any(room => room.Status != ViewStatus.Ready && room.Error == null);
 		Session Session => client.Session;
 		public Room Get(string id) => rooms.Find(id);
 		public Log LogOf(string id) => logs.Find(id);
@@ -101,6 +106,7 @@ namespace Muster.Internal {
 			logs.Find(id)?.ShowIn(null);
 			Prune(id);
 			SendLeave(Session.Link, id);
+			WindowSync.UpdateSoon();
 		}
 
 		/// <summary>Delivers a conversation's entries after an offset, even if the room is not entered.</summary>

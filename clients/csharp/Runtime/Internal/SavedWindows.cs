@@ -4,10 +4,12 @@ namespace Muster.Internal {
 
 	/// <summary>
 	/// The newest messages of the rooms that were left most recently, to show at once when they are entered again. A
-	/// window is discarded whenever one of its messages may have been changed or removed.
+	/// window that misses a change falls behind until <see cref="WindowSync"/> updates it. With an older server it is
+	/// discarded instead.
 	/// </summary>
 	sealed class SavedWindows {
-		const int MaxRooms = 20, MaxEntries = 100;
+		public const int MaxEntries = 100;
+		const int MaxRooms = 20;
 
 		public sealed class Saved {
 			public string Room, Epoch;
@@ -17,10 +19,25 @@ namespace Muster.Internal {
 			public Filter Filter;
 			public List<RoomMessage> Entries;
 			public Dictionary<ulong, string> Keys; // see Timeline
+			public Link CheckedOn; // the link on which it was last known to be current
+
+			/// <summary>Removes the entries before first, and the oldest ones if there are too many.</summary>
+			public void Trim(ulong first = 0) {
+				if (first >= Entries.FirstOrDefault()?.Offset) More = false;
+				Entries.RemoveAll(entry => entry.Offset < first);
+				if (Entries.Count <= MaxEntries) return;
+				Entries.RemoveRange(0, Entries.Count - MaxEntries);
+				More = true;
+			}
 		}
 
 		readonly List<Saved> all = new List<Saved>(); // oldest first
+		readonly Session session;
 
+		public SavedWindows(Session session) { this.session = session; }
+
+		public bool IsEmpty => all.Count == 0;
+		public IEnumerable<Saved> LatestFirst => Enumerable.Reverse(all);
 		public Saved Get(string room) => all.Find(saved => saved.Room == room);
 		public void Discard(string room) => all.RemoveAll(saved => saved.Room == room);
 		public void Clear() => all.Clear();
@@ -30,34 +47,30 @@ namespace Muster.Internal {
 			Discard(saved.Room);
 			if (all.Count == MaxRooms) all.RemoveAt(0);
 			all.Add(saved);
-			Trim(saved);
+			saved.Trim();
 		}
 
 		/// <summary>Applies the next entry of a log.</summary>
 		public void Take(RoomMessage entry, bool rewrites) {
 			var saved = Get(entry.Room);
 			if (saved == null || entry.Offset <= saved.Head) return;
-			if (rewrites || entry.Edits != 0 || entry.Ended || entry.Offset != saved.Head + 1) {
-				all.Remove(saved);
+			var removes = rewrites || entry.Ended || (entry.Edits != 0 && entry.Deleted); // it must not show again
+			if (removes || entry.Edits != 0 || entry.Offset != saved.Head + 1) {
+				if (removes || !session.HasSync) all.Remove(saved);
 				return;
 			}
 			saved.Head = entry.Offset;
 			if (!saved.Stops && saved.Filter.Selects(entry)) saved.Entries.Add(entry);
-			Trim(saved);
+			saved.Trim();
 		}
 
-		/// <summary>Discards a window if its conversation shows changes that it has missed.</summary>
+		/// <summary>Applies what a conversation shows about its window.</summary>
 		public void Compare(Conversation c) {
 			var saved = Get(c.Room);
 			if (saved == null) return;
 			var expired = c.First > saved.Entries.FirstOrDefault()?.Offset;
-			if (c.Epoch != saved.Epoch || c.Head > saved.Head || expired) all.Remove(saved);
-		}
-
-		static void Trim(Saved saved) {
-			if (saved.Entries.Count <= MaxEntries) return;
-			saved.Entries.RemoveRange(0, saved.Entries.Count - MaxEntries);
-			saved.More = true;
+			if (session.HasSync) saved.Trim(c.Epoch == saved.Epoch ? c.First : 0);
+			else if (c.Epoch != saved.Epoch || c.Head > saved.Head || expired) all.Remove(saved);
 		}
 	}
 }

@@ -23,16 +23,21 @@ namespace Muster.Internal {
 		readonly Loop loop;
 		readonly WriteQueue writes;
 		readonly Casts casts;
+		readonly Lifecycle lifecycle;
 
-		public Sending(Session session, Loop loop, WriteQueue writes, Casts casts) {
+		public Sending(Session session, Loop loop, WriteQueue writes, Casts casts, Lifecycle lifecycle) {
 			this.session = session;
 			this.loop = loop;
 			this.writes = writes;
 			this.casts = casts;
+			this.lifecycle = lifecycle;
 		}
 
 		public Term Now { get; private set; } =
 			new Term { Ended = new MusterException(ErrorNames.NotConnected, "call ConnectAsync first") };
+
+		/// <summary>How many calls have not ended.</summary>
+		public int Running { get; private set; }
 
 		public void Begin() {
 			if (Now.Ended != null) Now = new Term();
@@ -58,8 +63,14 @@ namespace Muster.Internal {
 			Func<T, bool> last = null, bool takesSeat = false, string key = null) where T : Message {
 			if (request is Cast) return (T)await loop.Result(Cast((Cast)(Message)request), cancel);
 			var body = request.Freeze();
-			return await loop.Result(Rules.IsWrite(request.Method, body) ?
-				writes.Enqueue(request, body, cancel, takesSeat, key) : Query(request, body, Now, cancel, last));
+			lifecycle.Wake();
+			Running++;
+			try {
+				return await loop.Result(Rules.IsWrite(request.Method, body) ?
+					writes.Enqueue(request, body, cancel, takesSeat, key) : Query(request, body, Now, cancel, last));
+			} finally {
+				Running--;
+			}
 		}
 
 		Task<Message> Cast(Cast cast) {

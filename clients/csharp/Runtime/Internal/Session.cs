@@ -47,6 +47,7 @@ namespace Muster.Internal {
 
 		/// <summary>The protocol revision of the server.</summary>
 		public uint Revision { get; private set; }
+		public bool HasSync => Revision >= Legacy.SyncRevision;
 
 		public Session(MusterClient client, Uri url) {
 			this.client = client;
@@ -63,6 +64,7 @@ namespace Muster.Internal {
 
 		public long ServerTime => loop.Now + serverAhead;
 		public bool Begun => Connection.State != ConnectionState.Idle && Connection.State != ConnectionState.Closed;
+		public bool IsSuspended => Connection.State == ConnectionState.Suspended;
 		public bool InBackground => client.Activity.Background;
 		public void Report(MusterException error) => client.Report(error);
 		/// <summary>The server has accepted a new token, which does not allow the denied subscriptions.</summary>
@@ -160,7 +162,7 @@ namespace Muster.Internal {
 		void Dial() {
 			timer?.Stop();
 			DropSpare();
-			if (next != null || dial != null || !Begun) return;
+			if (next != null || dial != null || !Begun || IsSuspended) return;
 			if (Connection.State == ConnectionState.Waiting) {
 				Become(ConnectionState.Connecting, Connection.Code, Connection.Reason);
 			}
@@ -332,6 +334,27 @@ namespace Muster.Internal {
 			client.Lost();
 		}
 
+		void Disconnect() {
+			timer?.Stop();
+			next?.Discard();
+			next = null;
+			dial = null;
+			Drop();
+		}
+
+		/// <summary>Disconnects until Resume. Calls wait, as they do during an outage.</summary>
+		public void Suspend() {
+			Disconnect();
+			Become(ConnectionState.Suspended);
+		}
+
+		public void Resume() {
+			if (!IsSuspended) return;
+			tries = 0;
+			Become(ConnectionState.Connecting);
+			loop.Post(Dial);
+		}
+
 		/// <summary>
 		/// Closes the session until the next Begin, and fails the waiting calls with error. If it is resumable, the
 		/// next connect continues it during its grace period.
@@ -339,12 +362,8 @@ namespace Muster.Internal {
 		public void End(MusterException error, Queued queued, bool resumable) {
 			if (!resumable) id = "";
 			if (!Begun) return;
-			timer?.Stop();
-			next?.Discard();
-			next = null;
-			dial = null;
 			token.Current = null; // the next connect may be another user's
-			Drop();
+			Disconnect();
 			Ending = error;
 			Become(ConnectionState.Closed, error.Code, error.Code == 0 ? "" : error.Reply.Message);
 			client.Sending.End(error, queued);

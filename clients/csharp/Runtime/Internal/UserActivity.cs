@@ -53,6 +53,13 @@ namespace Muster.Internal {
 			}
 		}
 
+		/// <summary>Marks this device as away now, without waiting for the idle timeout.</summary>
+		public void ReportAway() {
+			var activity = new Activity { Away = true };
+			Note(activity);
+			client.Session.Link?.Tell(activity);
+		}
+
 		void Tell(long idleMs = 0) {
 			CancelLateReport();
 			if (client.Session.Link?.Offer(new Activity { IdleMs = (ulong)idleMs }) != false) reportedAt = at;
@@ -85,6 +92,7 @@ namespace Muster.Internal {
 				SendState(client.Session.Link);
 				if (!value && !hasSeenUser) Input();
 				if (!value) client.Session.Check();
+				client.Lifecycle.BackgroundChanged();
 			}
 		}
 
@@ -92,7 +100,7 @@ namespace Muster.Internal {
 			declaredAt = at;
 			hasSeenUser |= !background || connect.Class == DeviceClass.Bot;
 			if (hasSeenUser) connect.IdleMs = (ulong)Math.Max(client.Loop.Now - at, 0);
-			connect.Away = away || !hasSeenUser;
+			connect.Away = away || !hasSeenUser || client.Lifecycle.IsResting;
 			connect.Inactive = background;
 		}
 

@@ -38,6 +38,7 @@ namespace Muster.Internal {
 
 		Session Session => client.Session;
 		Loop Loop => client.Loop;
+		public bool IsEmpty => writes.Count == 0;
 		/// <summary>The writes that have neither a result nor been cancelled, oldest first.</summary>
 		public IEnumerable<Write> Pending => writes.Where(write => !write.Cancelled);
 
@@ -66,6 +67,7 @@ namespace Muster.Internal {
 
 		/// <summary>Enqueues a read position, or raises the one that is still waiting.</summary>
 		public void EnqueueRead(string room, ulong offset, Action<MusterException> failed) {
+			client.Lifecycle.Wake();
 			var waiting = writes.FindLast(write => write.Mergeable && write.Room == room && write.Attempt == null);
 			if (waiting == null || waiting.Epoch != client.EpochOf(room, "")) {
 				var read = new Read { Room = room, Offset = offset };

@@ -1,0 +1,157 @@
+namespace Muster.Internal {
+	using System;
+	using System.Collections.Generic;
+	using System.Linq;
+
+	// Loads the list on each connection: its changes with sync, or all of its pages from an older server.
+	sealed partial class ConversationList {
+		SyncState.Round declared; // the sync in the last connect
+		SyncState.Round round; // the sync that is waiting for a page
+		ulong? pagedUnread; // the server's total, while pages are outstanding
+		bool listing; // the list has not been complete on this connection
+		bool isPartial; // a page of the current listing was
+		int partialListings; // since the last connect
+		Wait relisting;
+
+		/// <summary>Whether a page that is still to come may have a room.</summary>
+		public bool IsListing(string room) => listing && !listed.Contains(room);
+		/// <summary>Whether a sync has further pages. The retries of a partial one don't count.</summary>
+		public bool AwaitsPages => round != null && partialListings == 0;
+
+		/// <summary>Adds a sync to a connect. A 0.5 server would reject a strict one for it.</summary>
+		public void Declare(Connect connect, bool plain) {
+			declared = client.Options.Conversations && !plain && !connect.Strict ? sync.Begin() : null;
+			connect.Sync = declared?.Request;
+		}
+
+		/// <summary>Applies a new token, which may have ended the subscription or may allow a failed load.</summary>
+		public void Refreshed(bool denied) {
+			if (client.Options.Conversations && (denied || State.Failure != null)) Connected(client.Session.Link, null);
+		}
+
+		/// <summary>Starts loading, with the first page in the reply to connect if there is one.</summary>
+		public void Connected(Link link, ConnectReply reply) {
+			listed.Clear();
+			gone.Clear();
+			early.Clear();
+			pushed.Clear();
+			pushedSettings.Clear();
+			pushedReplyCounts.Clear();
+			listing = client.Options.Conversations;
+			isPartial = false;
+			partialListings = 0;
+			relisting?.Stop();
+			if (!client.Session.HasSync) ListWithoutSync(link, reply?.Conversations);
+			else if (listing) ResumeSync(link, reply?.Sync);
+			foreach (var read in postponed.ToList()) SendRead(read.Key, read.Value);
+			postponed.Clear();
+			FetchStale();
+		}
+
+		void ResumeSync(Link link, SyncReply page) {
+			// A log may have lost its connection while it was catching up, and its row won't be returned for that.
+			foreach (var c in rows.Values.ToList()) client.Rooms.LogOf(c.Room)?.Compare(c);
+			if (page != null && declared != null && !sync.IsOutdated(declared)) TakeChanges(link, declared, page);
+			else RequestChanges(link, round = sync.Begin());
+		}
+
+		void RequestChanges(Link link, SyncState.Round mine) {
+			if (round != mine) return;
+			link.Call(mine.Request, page => {
+				if (round == mine) TakeChanges(link, mine, page);
+			}, error => {
+				if (round == mine) LoadFailed(link, error, () => RequestChanges(link, mine));
+			});
+		}
+
+		void TakeChanges(Link link, SyncState.Round mine, SyncReply page) {
+			ClearSegments(page);
+			sync.Take(mine, page);
+			client.ProfileCache.TakeListed(page.Conversations.SelectMany(SyncState.UsersOf), page.Profiles);
+			page.Conversations.ForEach(TakeSynced);
+			round = page.More ? mine : null;
+			pagedUnread = page.More ? page.Unread : null;
+			State.Load(page.More || page.Partial ? null : link);
+			Changed();
+			if (page.More) {
+				RequestChanges(link, mine);
+				return;
+			}
+			if (page.Partial) ListAgainLater(link, () => RequestChanges(link, round = sync.Begin()));
+			else Complete(rows.Values.Where(c => c.Segment == "").Select(c => c.Room).Except(pushed));
+			client.ProfileCache.KeepListed(sync.NamedUsers);
+		}
+
+		void ClearSegments(SyncReply page) {
+			var reset = rows.Values.Where(c => page.ResetAll || page.ResetSegments.Contains(c.Segment));
+			foreach (var c in reset.ToList()) Change(c.Room, now => now.Segment = "");
+		}
+
+		void TakeSynced(Conversation c) {
+			if (c.Gone) {
+				if (!pushed.Contains(c.Room)) Drop(c.Room);
+				return;
+			}
+			c.Settings = c.Settings ?? new ConversationSettings();
+			Apply(c.Copy(), c.Settings);
+			sync.Compare(c.Room, c, rows.Find(c.Room)); // they differ if a push was newer than the page
+		}
+
+		void ListWithoutSync(Link link, ConversationsReply page) {
+			ForgetSync();
+			if (!listing) client.Rooms.Saved.Clear(); // nothing shows what they have missed
+			if (page != null) TakePage(link, page);
+			else if (listing) RequestPage(link, 0);
+		}
+
+		void ForgetSync() {
+			round = null;
+			pagedUnread = null;
+			sync.Clear();
+			client.ProfileCache.KeepListed(sync.NamedUsers);
+		}
+
+		void RequestPage(Link link, ulong before) => link.Call(
+			new Conversations { Before = before, Partial = client.Session.Revision >= Legacy.PartialRevision },
+			page => TakePage(link, page), error => LoadFailed(link, error, () => RequestPage(link, before)));
+
+		void TakePage(Link link, ConversationsReply page) {
+			foreach (var c in page.Conversations.Concat(page.Pinned)) {
+				Apply(c, c.Settings ?? new ConversationSettings());
+			}
+			isPartial |= page.Partial;
+			var more = page.More && page.Conversations.Count > 0;
+			State.Load(more || isPartial ? null : link);
+			if (more) {
+				RequestPage(link, page.Conversations.Last().At);
+			} else if (isPartial) {
+				ListAgainLater(link, () => RequestPage(link, 0));
+			} else {
+				client.Rooms.Saved.KeepOnly(listed);
+				Complete(rows.Keys.Except(listed));
+			}
+		}
+
+		void LoadFailed(Link link, MusterException error, Action again) {
+			if (!error.Retryable && link == client.Session.Link) Empty(error);
+			client.Session.RetryOrReport(link, error, again);
+		}
+
+		/// <summary>Keeps the rows that a partial list lacks, and stays stale until a list is complete.</summary>
+		void ListAgainLater(Link link, Action list) {
+			isPartial = false;
+			relisting = client.Loop.After(client.Loop.Backoff(partialListings++, RefreshMs), () => {
+				if (link == client.Session.Link) list();
+			});
+		}
+
+		/// <summary>Ends the load, and removes the rooms that the server no longer lists.</summary>
+		void Complete(IEnumerable<string> missing) {
+			listing = false;
+			foreach (var room in missing.Except(early.Keys).ToList()) Drop(room);
+			// Conversations that moved to the top during the load are on no page.
+			foreach (var room in early.Keys.ToList()) Refresh(room);
+			Changed();
+		}
+	}
+}
