@@ -10,6 +10,7 @@ using Muster;
 /// <summary>One client, and the application around it.</summary>
 sealed class App : IQueueStore {
 	const int ReconnectMs = 50;
+	const string DeviceKey = "\ndevice", PositionKey = "\nposition"; // no user's queue has such a name
 
 	readonly MusterClient client;
 	readonly Fetched fetched;
@@ -20,6 +21,7 @@ sealed class App : IQueueStore {
 	readonly List<TypingPush> typing = new List<TypingPush>();
 	readonly List<ErrorReply> errors = new List<ErrorReply>();
 	readonly Dictionary<string, List<ulong[]>> heard = new Dictionary<string, List<ulong[]>>(); // runs of offsets
+	readonly List<OutboxEntry> outbox = new List<OutboxEntry>();
 	string[] watched = new string[0];
 	string token, tokenError;
 	long reconnectAt;
@@ -33,9 +35,14 @@ sealed class App : IQueueStore {
 			Strict = start["strict"].AsBool,
 		};
 		if (!start["stall_ms"].IsNull) options.UploadStallMs = start["stall_ms"].AsLong;
+		if (start["outbox"].AsBool) ReadOutbox(options);
 		client = new MusterClient(options);
+		if (start["lifecycle"].AsBool) client.SuspendInBackground();
 		fetched = new Fetched(client);
 		if (start["listen"].AsBool) client.MessageReceived += Hear;
+		client.ConversationsChanged += () => {
+			foreach (var conversation in client.Conversations) client.ProfileOf(conversation.User);
+		};
 		client.Error += error => errors.Add(error.Reply);
 		client.ConnectionChanged += connection => reconnectAt = client.ServerTime + ReconnectMs;
 		client.TypingChanged += push => {
@@ -58,6 +65,17 @@ sealed class App : IQueueStore {
 		tokenError = request["error"].IsNull ? null : request["error"].AsString;
 	}
 
+	void ReadOutbox(MusterOptions options) {
+		options.DeviceId = Load(DeviceKey) ?? Guid.NewGuid().ToString("N");
+		Save(DeviceKey, options.DeviceId);
+		options.OutboxPosition = OutboxPosition.FromJson(JsonValue.Parse(Load(PositionKey) ?? "null"));
+		options.Outbox = delivery => {
+			if (delivery.Entry != null) outbox.Add(delivery.Entry);
+			Save(PositionKey, delivery.Position.ToString());
+			return Task.CompletedTask;
+		};
+	}
+
 	void Hear(RoomMessage entry) {
 		if (!heard.ContainsKey(entry.Room)) heard[entry.Room] = new List<ulong[]>();
 		var last = heard[entry.Room].LastOrDefault();
@@ -73,7 +91,8 @@ sealed class App : IQueueStore {
 
 	public void Update() {
 		// The client has no option for its backoff, but reconnects at once when the game returns to the foreground.
-		if (client.Connection.State == ConnectionState.Waiting && client.ServerTime >= reconnectAt) {
+		var isWaiting = client.Connection.State == ConnectionState.Waiting && !client.Background;
+		if (isWaiting && client.ServerTime >= reconnectAt) {
 			client.Background = true;
 			client.Background = false;
 		}
@@ -176,6 +195,7 @@ sealed class App : IQueueStore {
 		if (cancellations.TryGetValue(call, out var cancellation)) cancellation.Cancel();
 	}
 
+	public void SetBackground(bool on) => client.Background = on;
 	public void Bye() => client.Bye();
 	public void Close() => client.Close();
 	public void Connect() => client.ConnectAsync();
@@ -202,7 +222,9 @@ sealed class App : IQueueStore {
 			["profiles"] = List(watched.Select(client.ProfileOf).Where(profile => profile != null)),
 			["notifications"] = fetched.Get(StaleData.Notifications),
 			["contacts"] = fetched.Get(StaleData.Contacts),
-			["conversations"] = List(client.Conversations),
+			["conversations"] = new JsonValue(client.Conversations.Select(ViewOf)),
+			["unread"] = client.Unread,
+			["outbox"] = List(outbox),
 			["conversations_status"] = client.ConversationsStatus.ToString().ToLowerInvariant(),
 			["scheduled"] = fetched.Get(StaleData.Scheduled),
 			["rooms"] = roomViews,
@@ -215,6 +237,12 @@ sealed class App : IQueueStore {
 			["lobbies"] = List(lobbies.Values.Where(lobby => lobby.LeftReason == null).Select(lobby => lobby.State)),
 			["tickets"] = List(client.Lobbies.Tickets),
 		};
+	}
+
+	JsonValue ViewOf(Conversation conversation) {
+		var json = conversation.ToJson();
+		json["name"] = client.ProfileOf(conversation.User)?.Name;
+		return json;
 	}
 
 	static JsonValue ViewOf(TimelineItem item) {

@@ -95,6 +95,9 @@ static class Program {
 		case "connect":
 			apps[name].Connect();
 			break;
+		case "background":
+			apps[name].SetBackground(request["on"].AsBool);
+			break;
 		case "stored":
 			reply["text"] = string.Join("\n", Storage(request).Values);
 			break;
