@@ -41,7 +41,7 @@ namespace Muster {
 		/// </summary>
 		public event Action<RoomMessage> MessageReceived;
 		public event Action<CastPush> CastReceived;
-		/// <summary>Raised when Conversations, Unread or ConversationsStatus changes.</summary>
+		/// <summary>Raised when Conversations, UnreadTotal or ConversationsStatus changes.</summary>
 		public event Action ConversationsChanged;
 		public event Action<Ticks> TicksChanged;
 		/// <summary>
@@ -71,7 +71,7 @@ namespace Muster {
 		/// The sum of UnreadVisible in the conversations that are neither muted nor hidden. It is complete as soon as
 		/// the first of them have loaded. No event reports that a mute has expired.
 		/// </summary>
-		public ulong Unread => conversations.Unread;
+		public ulong UnreadTotal => conversations.Unread;
 		public ViewStatus ConversationsStatus => conversations.State.Status(Session);
 		/// <summary>Why the conversations can't be loaded, or null.</summary>
 		public MusterException ConversationsError => conversations.State.Error(Session);
@@ -91,7 +91,7 @@ namespace Muster {
 		/// gets push notifications. Unfinished calls get up to 5 s, and a new call connects briefly. Use it in a chat
 		/// app, and not in a game whose players must keep their seats during a pause.
 		/// </summary>
-		public void SuspendInBackground() => Lifecycle.Enable();
+		public void FollowLifecycle() => Lifecycle.Enable();
 
 		/// <summary>
 		/// Processes incoming data, raises events and completes tasks. It allocates nothing when idle. An exception

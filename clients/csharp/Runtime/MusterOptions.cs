@@ -80,7 +80,7 @@ namespace Muster {
 		void Close();
 	}
 
-	/// <summary>Suspended occurs only after <see cref="MusterClient.SuspendInBackground"/>.</summary>
+	/// <summary>Suspended occurs only after <see cref="MusterClient.FollowLifecycle"/>.</summary>
 	public enum ConnectionState { Idle, Connecting, Connected, Waiting, Closed, Suspended }
 
 	/// <summary>The connection state, with the reason if the client is waiting or the server closed it.</summary>

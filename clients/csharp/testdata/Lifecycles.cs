@@ -1,15 +1,20 @@
-using System.Linq;
 using System.Threading.Tasks;
 using Muster;
 
 static class Lifecycles {
 	static Sim Start() {
 		var sim = new Sim().Connected();
-		sim.Client.SuspendInBackground();
+		sim.Client.FollowLifecycle();
 		return sim;
 	}
 
 	static Task Send(Sim sim) => sim.Client.CallAsync(new Send { Room = "t:a", Body = "hi" });
+
+	static void Leave(Sim sim) {
+		Want.True(!sim.Last.Closed, "an open socket until the server has seen that the user is away");
+		Want.Equal(sim.Answer("activity"), "{'away':true}");
+		Want.True(sim.Last.Closed && sim.All("bye").Count == 0, "a closed socket without bye");
+	}
 
 	public static void NothingChangesWithoutTheCall() {
 		var sim = new Sim().Connected();
@@ -22,8 +27,8 @@ static class Lifecycles {
 	public static void AnIdleClientLeavesAtOnceAndReturnsAtOnce() {
 		var sim = Start();
 		sim.Client.Background = true;
-		Want.True(sim.Last.Closed, "a closed socket without another Update");
-		Want.All(sim.All("activity").Concat(sim.All("bye")), "{'away':true}");
+		Want.All(sim.All("activity"), "{'away':true}"); // without another Update
+		Leave(sim);
 		sim.Pass(120000);
 		sim.Sleep(3600000);
 		sim.Pass(1000);
@@ -41,7 +46,8 @@ static class Lifecycles {
 		var sent = Send(sim);
 		sim.Client.Background = true;
 		Want.All(sim.All("activity"), "{'away':true}");
-		Want.Between(sim.Until(() => sim.Last.Closed), 5000, 5000);
+		Want.Between(sim.Until(() => sim.All("activity").Count == 2), 5000, 5000);
+		Want.Between(sim.Until(() => sim.Last.Closed), 1000, 1000);
 		sim.Pass(60000);
 		Want.Equal(sim.Sockets.Count, 1);
 		sim.Client.Background = false;
@@ -55,23 +61,24 @@ static class Lifecycles {
 		var stale = 0;
 		sim.Client.Stale += (data, room) => stale++;
 		sim.Client.Background = true;
+		Leave(sim);
 		sim.Pass(60000);
 		Send(sim);
 		var connect = sim.Welcome();
 		Want.True(connect["away"].AsBool && connect["inactive"].AsBool, "an away and inactive connect");
 		sim.Answer("send", "{'offset':1}");
-		Want.True(sim.Last.Closed, "a closed socket");
-		Want.Equal(sim.Last.Sent.Last(), "{'activity':{'away':true}}");
+		Leave(sim);
 
 		var contacts = sim.Client.ContactsAsync();
 		sim.Welcome();
 		sim.Answer("contacts");
-		Want.True(contacts.IsCompleted && sim.Last.Closed, "a reply and a closed socket");
+		Want.Equal(contacts.Status, TaskStatus.RanToCompletion);
+		Leave(sim);
 
 		sim.Client.MarkRead("t:a", 1);
 		sim.Welcome();
 		sim.Answer("read", "{'room':'t:a'}");
-		Want.True(sim.Last.Closed, "a closed socket");
+		Leave(sim);
 		Want.Equal(stale, 0);
 		sim.Client.Background = false;
 		sim.Pass(10);

@@ -60,6 +60,13 @@ static class SavedRooms {
 		Want.All(sim.All("sync").Select(request => request["rooms"].Items.Count), "10");
 	}
 
+	public static void AWindowThatIsBehindIsNotShown() {
+		var sim = Visited("t:a", "t:b");
+		Syncs.Return(sim, Syncs.Page("'token':'k2'", Syncs.Row("t:a", 6)));
+		sim.Push("'messages':[{'room':'t:b','offset':6,'at':6,'edits':5,'deleted':true}]");
+		Want.Equal(Shown(sim, "t:a") + Shown(sim, "t:b"), "");
+	}
+
 	public static void ARoomOutsideTheListIsCheckedOnEachConnection() {
 		var sim = Syncs.Start();
 		Visit(sim, "t:a");

@@ -34,7 +34,7 @@ static class Syncs {
 		Want.Equal(Return(sim), "{'conversations':true,'token':'k1'}");
 		sim.Push($"'messages':[{Entry("t:b", 6)}]");
 		Want.All(Rooms(sim), "t:b t:a");
-		Want.Equal(sim.Client.Unread, 1);
+		Want.Equal(sim.Client.UnreadTotal, 1);
 		Want.Equal(sim.Client.TicksOf("t:a").Delivered, 3);
 		Want.Equal(sim.Client.ConversationsStatus, ViewStatus.Ready);
 		sim.Pass(2000);
@@ -48,16 +48,16 @@ static class Syncs {
 		var first = Page("'token':'k1','more':true,'unread':9", Row("t:a", more: ",'unread_visible':2"));
 		sim.Welcome(Revision + ",'sync':" + first);
 		Want.All(Rooms(sim), "t:a");
-		Want.Equal(sim.Client.Unread, 9);
+		Want.Equal(sim.Client.UnreadTotal, 9);
 		Want.True(!connected.IsCompleted, "no connection before the last page");
 		var last = Page("'token':'k2','unread':9", Row("t:b", more: ",'unread_visible':4"),
 			Row("t:c", more: ",'unread_visible':8,'settings':{'hidden':true}"),
 			Row("t:d", more: $",'unread_visible':16,'settings':{{'muted_until':{sim.ServerAt + 1000}}}"));
 		Want.Equal(sim.Answer("sync", last), "{'conversations':true,'token':'k1'}");
 		Want.True(connected.IsCompleted, "a connection");
-		Want.Equal(sim.Client.Unread, 6);
+		Want.Equal(sim.Client.UnreadTotal, 6);
 		sim.Pass(1100);
-		Want.Equal(sim.Client.Unread, 22);
+		Want.Equal(sim.Client.UnreadTotal, 22);
 	}
 
 	public static void ResetSegmentsLoseTheirRowsOnlyAtTheEnd() {
@@ -102,7 +102,7 @@ static class Syncs {
 			Row("t:b", more: ",'members':3,'unread_visible':8"), Row("t:c")));
 		Want.All(sim.Client.Conversations.Select(c => $"{c.Room},{c.Head},{c.Settings.PinnedAt},{c.Members}"),
 			"t:a,6,7,0 t:b,5,0,4");
-		Want.Equal(sim.Client.Unread, 1);
+		Want.Equal(sim.Client.UnreadTotal, 1);
 		Want.All(Return(sim)["refresh"].Items.Select(room => room.AsString).OrderBy(room => room), "t:a t:b t:c");
 	}
 

@@ -77,7 +77,7 @@ namespace Muster.Internal {
 		public SavedWindows.Saved Save() => stale ? null : new SavedWindows.Saved {
 			Room = view.Home.Id, Epoch = log.Epoch, Head = HasNewer ? log.Last : To, Stops = HasNewer,
 			More = view.More, Entries = entries.ToList(), Keys = view.Items.Keys, Filter = view.Filter,
-			CheckedOn = IsCurrent ? client.Session.Link : null,
+			CheckedIn = client.Session.Connections,
 		};
 
 		/// <summary>Shows saved messages until the first page replaces them.</summary>

@@ -84,7 +84,8 @@ namespace Muster.Internal {
 			if (room == null) {
 				room = rooms[id] = new Room(client, how);
 				if (id.Contains(":")) (logs[id] = logs.Find(id) ?? new Log(client, id)).ShowIn(room);
-				if (Saved.Get(id) != null && !how.EnterOnly) room.Window.Restore(Saved.Get(id));
+				var saved = Saved.Get(id);
+				if (saved != null && !how.EnterOnly && !WindowSync.IsBehind(saved)) room.Window.Restore(saved);
 			} else if (room.How.ToString() != how.ToString()) {
 				room.How = how;
 			}

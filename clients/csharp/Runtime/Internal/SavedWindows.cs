@@ -4,8 +4,8 @@ namespace Muster.Internal {
 
 	/// <summary>
 	/// The newest messages of the rooms that were left most recently, to show at once when they are entered again. A
-	/// window that misses a change falls behind until <see cref="WindowSync"/> updates it. With an older server it is
-	/// discarded instead.
+	/// window that misses a change is not shown until <see cref="WindowSync"/> has updated it. With an older server it
+	/// is discarded instead.
 	/// </summary>
 	sealed class SavedWindows {
 		public const int MaxEntries = 100;
@@ -19,7 +19,7 @@ namespace Muster.Internal {
 			public Filter Filter;
 			public List<RoomMessage> Entries;
 			public Dictionary<ulong, string> Keys; // see Timeline
-			public Link CheckedOn; // the link on which it was last known to be current
+			public int CheckedIn; // Session.Connections when it was last saved or updated
 
 			/// <summary>Removes the entries before first, and the oldest ones if there are too many.</summary>
 			public void Trim(ulong first = 0) {
@@ -54,9 +54,8 @@ namespace Muster.Internal {
 		public void Take(RoomMessage entry, bool rewrites) {
 			var saved = Get(entry.Room);
 			if (saved == null || entry.Offset <= saved.Head) return;
-			var removes = rewrites || entry.Ended || (entry.Edits != 0 && entry.Deleted); // it must not show again
-			if (removes || entry.Edits != 0 || entry.Offset != saved.Head + 1) {
-				if (removes || !session.HasSync) all.Remove(saved);
+			if (rewrites || entry.Edits != 0 || entry.Ended || entry.Offset != saved.Head + 1) {
+				if (!session.HasSync || entry.Ended) all.Remove(saved);
 				return;
 			}
 			saved.Head = entry.Offset;

@@ -47,6 +47,8 @@ namespace Muster.Internal {
 
 		/// <summary>The protocol revision of the server.</summary>
 		public uint Revision { get; private set; }
+		/// <summary>How many connections the server has accepted.</summary>
+		public int Connections { get; private set; }
 		public bool HasSync => Revision >= Legacy.SyncRevision;
 
 		public Session(MusterClient client, Uri url) {
@@ -238,6 +240,7 @@ namespace Muster.Internal {
 			next = null;
 			id = reply.SessionId;
 			Revision = reply.Revision;
+			Connections++;
 			Pace.Adopt(reply.Limits);
 			Refusals = failedConnects = 0;
 			plain = failureReported = false;

@@ -53,13 +53,6 @@ namespace Muster.Internal {
 			}
 		}
 
-		/// <summary>Marks this device as away now, without waiting for the idle timeout.</summary>
-		public void ReportAway() {
-			var activity = new Activity { Away = true };
-			Note(activity);
-			client.Session.Link?.Tell(activity);
-		}
-
 		void Tell(long idleMs = 0) {
 			CancelLateReport();
 			if (client.Session.Link?.Offer(new Activity { IdleMs = (ulong)idleMs }) != false) reportedAt = at;

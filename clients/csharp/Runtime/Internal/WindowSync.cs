@@ -26,7 +26,7 @@ namespace Muster.Internal {
 
 		void Request(Link link) {
 			if (link != client.Session.Link) return;
-			var due = Saved.LatestFirst.Where(saved => IsDue(link, saved)).Take(MaxRooms).ToList();
+			var due = Saved.LatestFirst.Where(IsDue).Take(MaxRooms).ToList();
 			if (due.Count == 0) {
 				busy = null;
 				return;
@@ -36,7 +36,7 @@ namespace Muster.Internal {
 			link.Call(request, reply => {
 				for (var i = 0; i < Math.Min(due.Count, reply.Rooms.Count); i++) {
 					var isUnchanged = Saved.Get(due[i].Room) == due[i] && due[i].Head == heads[i];
-					if (isUnchanged) Take(link, due[i], request.Rooms[i], reply.Rooms[i]);
+					if (isUnchanged) Take(due[i], request.Rooms[i], reply.Rooms[i]);
 				}
 				var failure = reply.Rooms.Find(update => update.Error?.Retryable == true)?.Error;
 				Continue(link, failure != null ? client.Loop.Backoff(3, failure.RetryAfterMs) : 0);
@@ -51,12 +51,18 @@ namespace Muster.Internal {
 			UpdateSoon();
 		});
 
-		bool IsDue(Link link, SavedWindows.Saved saved) {
-			if (client.Rooms.Get(saved.Room) != null) return false; // it is saved again when the room is left
+		/// <summary>Whether a window has missed entries, which may have removed some of its messages.</summary>
+		public bool IsBehind(SavedWindows.Saved saved) {
+			if (!client.Session.HasSync) return false; // it would have been discarded
 			var c = client.ConversationOf(saved.Room);
-			if (c == null) return saved.CheckedOn != link;
-			if (client.Rooms.LogOf(saved.Room)?.Last < c.Head) return false; // its log is fetching the same entries
+			if (c == null) return saved.CheckedIn != client.Session.Connections;
 			return c.Epoch != saved.Epoch || c.Head > saved.Head;
+		}
+
+		bool IsDue(SavedWindows.Saved saved) {
+			var isOpen = client.Rooms.Get(saved.Room) != null; // it is saved again when the room is left
+			var logFetchesIt = client.Rooms.LogOf(saved.Room)?.Last < client.ConversationOf(saved.Room)?.Head;
+			return !isOpen && !logFetchesIt && IsBehind(saved);
 		}
 
 		SyncRoom Describe(SavedWindows.Saved saved) {
@@ -72,7 +78,7 @@ namespace Muster.Internal {
 			return held;
 		}
 
-		void Take(Link link, SavedWindows.Saved saved, SyncRoom held, SyncedRoom update) {
+		void Take(SavedWindows.Saved saved, SyncRoom held, SyncedRoom update) {
 			if (update.Error?.Retryable == true) return;
 			// With an outdated row, the window would be due again at once.
 			var contradictsRow = update.Epoch != (client.ConversationOf(saved.Room)?.Epoch ?? update.Epoch);
@@ -89,7 +95,7 @@ namespace Muster.Internal {
 			saved.Entries.RemoveAll(entry => !saved.Filter.Selects(entry));
 			saved.Epoch = update.Epoch;
 			saved.Head = update.To;
-			saved.CheckedOn = update.To >= update.Head ? link : null;
+			if (update.To >= update.Head) saved.CheckedIn = client.Session.Connections;
 			saved.Trim(update.First);
 		}
 

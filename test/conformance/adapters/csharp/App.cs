@@ -37,7 +37,7 @@ sealed class App : IQueueStore {
 		if (!start["stall_ms"].IsNull) options.UploadStallMs = start["stall_ms"].AsLong;
 		if (start["outbox"].AsBool) ReadOutbox(options);
 		client = new MusterClient(options);
-		if (start["lifecycle"].AsBool) client.SuspendInBackground();
+		if (start["lifecycle"].AsBool) client.FollowLifecycle();
 		fetched = new Fetched(client);
 		if (start["listen"].AsBool) client.MessageReceived += Hear;
 		client.ConversationsChanged += () => {
@@ -223,7 +223,7 @@ sealed class App : IQueueStore {
 			["notifications"] = fetched.Get(StaleData.Notifications),
 			["contacts"] = fetched.Get(StaleData.Contacts),
 			["conversations"] = new JsonValue(client.Conversations.Select(ViewOf)),
-			["unread"] = client.Unread,
+			["unread"] = client.UnreadTotal,
 			["outbox"] = List(outbox),
 			["conversations_status"] = client.ConversationsStatus.ToString().ToLowerInvariant(),
 			["scheduled"] = fetched.Get(StaleData.Scheduled),
