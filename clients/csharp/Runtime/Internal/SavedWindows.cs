@@ -56,6 +56,7 @@ namespace Muster.Internal {
 			if (saved == null || entry.Offset <= saved.Head) return;
 			if (rewrites || entry.Edits != 0 || entry.Ended || entry.Offset != saved.Head + 1) {
 				if (!session.HasSync || entry.Ended) all.Remove(saved);
+				saved.CheckedIn = 0; // a room outside the list has no row that shows this
 				return;
 			}
 			saved.Head = entry.Offset;
