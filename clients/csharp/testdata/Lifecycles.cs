@@ -36,7 +36,8 @@ static class Lifecycles {
 		sim.Client.Background = false;
 		Want.Between(sim.Until(() => sim.Sockets.Count == 2), 0, 0);
 		var connect = sim.Welcome();
-		Want.Equal($"{connect["session_id"]} {connect["away"].AsBool} {connect["inactive"].AsBool}", "'s1' False False");
+		Want.Equal(connect["session_id"], "'s1'");
+		Want.True(!connect["away"].AsBool && !connect["inactive"].AsBool, "an active connect");
 		Want.All(sim.Errors, "");
 	}
 
