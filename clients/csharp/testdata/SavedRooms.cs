@@ -67,6 +67,20 @@ static class SavedRooms {
 		Want.Equal(Shown(sim, "t:a") + Shown(sim, "t:b"), "");
 	}
 
+	public static void AChunkThatOvertakesItsMessageIsFetched() {
+		var sim = Visited("t:a");
+		var room = sim.Client.Enter("t:a");
+		sim.Answer("room.enter", "{'room':'t:a'}");
+		var page = "{'room':'t:a','epoch':'e','head':6,'from':6,'to':6,'messages':[" +
+			"{'room':'t:a','offset':6,'body':'m6','open':true,'text':''}]}";
+		while (room.Status != ViewStatus.Ready) sim.Answer("history", "{'room':'t:a','epoch':'e','head':5,'to':5}");
+		sim.Push("'missed':['t:a']");
+		sim.Push("'append':[{'room':'t:a','offset':6,'text':'hi'}]");
+		sim.Answer("history", page);
+		sim.Answer("history", page.Replace("'text':''", "'text':'hi'"));
+		Want.Equal(room.Messages.Last().Text, "hi");
+	}
+
 	public static void ARoomOutsideTheListIsCheckedOnEachConnection() {
 		var sim = Syncs.Start();
 		Visit(sim, "t:a");

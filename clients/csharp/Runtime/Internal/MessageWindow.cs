@@ -158,6 +158,8 @@ namespace Muster.Internal {
 				if (To >= after) Join(added.FindAll(entry => entry.Offset > To && view.Filter.Selects(entry)), end);
 				foreach (var entry in added) ApplyToTargets(entry, entry.Offset > fetchedTo);
 			});
+			// Chunks that arrived while the log was catching up found no message to extend.
+			if (fetchedTo > 0) added.FindAll(entry => entry.Open).ForEach(entry => Reread(entry.Offset));
 			if (added.Any(Invalidates)) Invalidate();
 		}
 
