@@ -21,6 +21,9 @@
 //	stories_sessions_test.go               stories about how a session ends, and about errors
 //	stories_apps_test.go                   stories about one user ID in two apps
 //	stories_revisions_test.go              stories about the revisions of the protocol
+//	stories_sync_test.go                   stories about what a sync transfers, and what its token does not describe
+//	stories_phones_test.go                 stories about a slow line and the background
+//	stories_outbox_test.go                 stories about reading the outbox
 //	stories_timelines_test.go              stories about the window of a long room
 //	stories_status_test.go                 stories about what a view shows while it is loading or offline
 //	stories_pace_test.go, stories_overload_test.go
@@ -32,9 +35,11 @@
 //	                                       what stories are written with
 //	writes_test.go, actions_test.go        the kinds of calls
 //	ledger_test.go                         checking the first promise
-//	view_test.go                           checking the second promise
+//	view_test.go, view_summary_test.go, view_threads_test.go
+//	                                       checking the second promise
 //	sdks_test.go, adapter_test.go          the table of SDKs; talking to an adapter
 //	proxy_test.go, proxy_files_test.go     the faults of a client's network
+//	proxy_line_test.go                     its bandwidth
 //	proxy_script_test.go                   the proxy in the server's place: rejections, close codes and limits
 //	servers_test.go, backend_test.go       the servers; requests that bypass the SDKs
 //	json_test.go                           JSON values

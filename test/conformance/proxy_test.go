@@ -39,6 +39,7 @@ var subprotocols = []string{"muster.v1.json"}
 type link struct {
 	run      *run
 	listener *httptest.Server
+	line     *line
 
 	mu       sync.Mutex
 	fault    fault
@@ -47,6 +48,7 @@ type link struct {
 	sockets  []*socket
 	methods  []string // of all commands so far, with their JSON in commands
 	commands []string
+	outputs  []string // all lines from the servers while the client had their socket
 
 	handshakes   []int // the statuses with which the next handshakes fail
 	uploadFaults []uploadFault
@@ -60,6 +62,7 @@ type socket struct {
 	token          string
 	session        string
 	clientGone     bool
+	closeCode      websocket.StatusCode // from the client, or -1 if it sent none
 	serverGone     bool
 	unanswered     map[int64]string // the methods of commands, by ID
 	heldCommands   []string
@@ -70,7 +73,10 @@ type socket struct {
 
 func (r *run) newLink(initial fault) *link {
 	l := &link{run: r, fault: initial, changed: make(chan struct{}), nextNode: len(r.links)}
-	l.listener = httptest.NewServer(l)
+	l.listener = httptest.NewUnstartedServer(l)
+	l.line = newLine(r.ctx, l.listener.Listener)
+	l.listener.Listener = l.line
+	l.listener.Start()
 	r.links = append(r.links, l)
 	return l
 }
@@ -165,6 +171,7 @@ func (l *link) readClient(s *socket) {
 			s.unanswered[id] = method
 		}
 		l.methods, l.commands = append(l.methods, method), append(l.commands, line)
+		line = l.run.olderCommand(line, command)
 		held := l.fault == holdCommands && method != "connect" && method != "ping"
 		if held || s.silent || l.script.holds(method, command) {
 			s.heldCommands = append(s.heldCommands, line)
@@ -176,7 +183,7 @@ func (l *link) readClient(s *socket) {
 	})
 	l.mu.Lock()
 	forward := !s.clientGone && len(s.heldCommands) == 0
-	s.clientGone = true
+	s.clientGone, s.closeCode = true, code
 	l.mu.Unlock()
 	if forward {
 		closeWith(s.server, code)
@@ -194,7 +201,9 @@ func (l *link) readServer(s *socket) {
 			delete(s.unanswered, output.num("id"))
 			return
 		}
+		line = l.run.olderOutput(line, output)
 		line = l.run.rewriteOutput(l.script.rewritten(line, output))
+		l.outputs = append(l.outputs, line)
 		if method == "ping" && !s.silent { // or the client would move whenever a slow machine prolongs a fault
 			l.write(s.client, line)
 			return
@@ -326,6 +335,21 @@ func (l *link) sent() (methods, commands []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clip(l.methods), slices.Clip(l.commands)
+}
+
+// received returns the lines that the servers have sent to the client so far, including those that a fault has held.
+func (l *link) received() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clip(l.outputs)
+}
+
+// countReceived returns how often a text occurs in what the client has received.
+func (l *link) countReceived(text string) (n int) {
+	for _, line := range l.received() {
+		n += strings.Count(line, text)
+	}
+	return n
 }
 
 // deliverLateCopies delivers the commands that were held on dead sockets, and waits for their results.

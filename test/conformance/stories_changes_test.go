@@ -15,7 +15,7 @@ func changeStories() (stories []story) {
 		presenceChanges, ownStatusChanges, contactChanges, newMessages, editsAndDeletions, reactions, pins,
 		memberChanges, roomSettings, historySetting, removal, removalUnderSinceJoin, endedRoom, roomCreatedLater,
 		directMessages, conversationChanges, receipts, scheduledMessages, scheduledMessageFails, lobbyChanges,
-		lobbyEnds, tickets, erasure, erasureWithMessages, longGap,
+		lobbyEnds, tickets, erasure, erasureWithMessages, longGap, streamedText,
 	}, chatChanges...) {
 		stories = append(stories, story{name: nameOf(c), body: c.play})
 	}
@@ -331,4 +331,26 @@ func longGap(r *run) []func() {
 		r.logf("bob sends 120 messages")
 		r.concurrently(120, func(i int) { r.command("bob", "send", message(team, fmt.Sprint("message ", i))) })
 	}}
+}
+
+// startStream starts a streamed message of Bob's with its first chunk, and returns its offset.
+func (r *run) startStream(room, text string) int64 {
+	offset := r.as("bob", "send", object{"room": room, "body": r.marker(), "open": true}).num("offset")
+	r.as("bob", "append", object{"room": room, "offset": offset, "text": text})
+	return offset
+}
+
+// Chunks are not entries, so a client that has missed one finds no gap in the log. Their positions count UTF-8 bytes.
+func streamedText(r *run) []func() {
+	const first, second = "Grüße 👋", ", and more"
+	var offset int64
+	add := func(params object) {
+		params["room"], params["offset"] = team, offset
+		r.as("bob", "append", params)
+	}
+	return []func(){
+		func() { offset = r.startStream(team, first) },
+		func() { add(object{"at": len(first), "text": second}) },
+		func() { add(object{"at": len(first + second), "text": ".", "end": true, "outcome": "stopped"}) },
+	}
 }

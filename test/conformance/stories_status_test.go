@@ -1,11 +1,15 @@
 package conformance
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // statusStories are about what a view shows before things are quiet.
 var statusStories = storiesOf(sharedServers,
 	everyViewHasAStatus, returnToRoomOffline, savedWindowLosesWhatIsGone, messageKeepsItsKey, stalePushIsFollowed,
 	opensFromTheDevice, erasureReachesTheDevice, endOfSessionClearsTheDevice, partialListIsCompletedLater,
+	offlineStart,
 )
 
 // Eve's conversation list is empty, and so is the room that she opens later.
@@ -47,12 +51,11 @@ func partialListIsCompletedLater(r *run) {
 	r.removeMember(team, "ann")
 	r.addMember(club, "ann")
 	r.awaitListed("ann", club)
-	r.await("the team to leave the list", func() string {
-		return when(find(r.conversations("ann"), "room", team) != nil, "it has not")
-	})
+	r.awaitUnlisted("ann", team)
 	isTeam := func(row any) bool { return asObject(row).str("room") == team }
+	method := choose(r.withoutSync.Load(), "conversations", "sync")
 	ann.link.play(script{rewrite: func(output object) bool {
-		for _, page := range []object{output.obj("connect.sync"), output.obj("sync")} {
+		for _, page := range []object{output.obj("connect." + method), output.obj(method)} {
 			if page != nil {
 				page["partial"] = true
 				page["conversations"] = slices.DeleteFunc(page.array("conversations"), isTeam)
@@ -60,10 +63,15 @@ func partialListIsCompletedLater(r *run) {
 		}
 		return true
 	}})
+	before := len(ann.sentParams(method))
 	ann.goOnline()
 	r.await("the client to ask again", func() string {
-		return when(!ann.lastSent("sync").flag("sync.conversations"), "it has not")
+		field := choose(method == "sync", "conversations", "partial")
+		return when(find(ann.sentParams(method)[before:], field, true) == nil, "it has not set %s", field)
 	})
+	if method == "conversations" && !ann.lastSent("connect").flag("connect.partial_conversations") {
+		r.fail("connect does not allow a partial list")
+	}
 	shown := ann.awaitStatus("stale").list("conversations")
 	if find(shown, "room", team) == nil || find(shown, "room", club) == nil {
 		r.fail("the client shows %s", encode(shown))
@@ -275,5 +283,47 @@ func endOfSessionClearsTheDevice(r *run) {
 		ann.awaitStored(cachedText, false)
 		ann.awaitStored(team, false)
 		ann.connectAgain()
+	}
+}
+
+// Ann never opens her direct rooms. Bob writes while she is connected, and Cat while she is not.
+func offlineStart(r *run) {
+	if !r.adapter.cache {
+		return
+	}
+	fullName := func(user string) string { return "the name of " + user }
+	bodies := map[string][]string{}
+	write := func(user string) {
+		r.backend("PUT /users/"+user+"/profile", object{"name": fullName(user)})
+		for i := range 3 {
+			bodies[user] = append(bodies[user], fmt.Sprintf("message %d of %s", i+1, user))
+			r.as(user, "send", object{"user": "ann", "body": bodies[user][i], "preview": "a message"})
+		}
+	}
+	ann := r.openWith(object{"cache": true, "user": "ann"}, "ann")
+	write("bob")
+	r.checkViews()
+	ann.goOffline()
+	write("cat")
+	ann.goOnline()
+	r.checkViews()
+	r.awaitAcknowledged("ann")
+	for user := range bodies {
+		ann.awaitStored(fullName(user), true)
+		ann.awaitStored(bodies[user][2], true)
+	}
+
+	ann.goOffline()
+	ann.reload()
+	for user := range bodies {
+		view := ann.awaitView("name the room with "+user, func(view object) string {
+			row := find(view.list("conversations"), "user", user)
+			return when(row.str("name") != fullName(user), "it has %s", encode(row))
+		})
+		room := find(view.list("conversations"), "user", user).str("room")
+		ann.show(room)
+		for _, body := range bodies[user] {
+			ann.awaitMessage(room, "body", body)
+		}
 	}
 }

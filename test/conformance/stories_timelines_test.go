@@ -2,7 +2,7 @@ package conformance
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 	"sync/atomic"
 
 	"muster/clients/wire"
@@ -116,11 +116,25 @@ func (r *run) closeRooms() {
 	r.together(func() {})
 }
 
+// logsRequested returns the rooms whose entries a command asks for.
+func logsRequested(method, command string) (rooms []string) {
+	params := asObject(decode(command)[method])
+	switch method {
+	case "history":
+		return []string{params.str("room")}
+	case "histories", "sync":
+		for _, request := range params.list("rooms") {
+			rooms = append(rooms, request.str("room"))
+		}
+	}
+	return rooms
+}
+
 // historyRequests counts the client's requests for the team's log.
 func (t *tab) historyRequests() (n int) {
 	methods, commands := t.link.sent()
 	for i, method := range methods {
-		if (method == "history" || method == "histories") && strings.Contains(commands[i], team) {
+		if slices.Contains(logsRequested(method, commands[i]), team) {
 			n++
 		}
 	}
@@ -174,16 +188,16 @@ func catchUpAfterLongGap(r *run) {
 	listener.awaitWindow(head, maxPage, false)
 	listener.link.play(script{})
 	listener.link.set(healthy, false)
-	listener.awaitHeard(start+1, head)
+	listener.awaitHeard(team, start+1, head)
 	listener.awaitWindow(head, maxPage, false)
 	checkRequests()
 	r.closeRooms()
 }
 
 // awaitHeard waits until the tab's listener has got all entries in a range, each once and in order.
-func (t *tab) awaitHeard(from, to int64) {
-	t.awaitView(fmt.Sprintf("hear the entries %d to %d", from, to), func(view object) string {
-		runs := view.room(team).array("heard")
+func (t *tab) awaitHeard(room string, from, to int64) {
+	t.awaitView(fmt.Sprintf("hear the entries %d to %d of %s", from, to, room), func(view object) string {
+		runs := view.room(room).array("heard")
 		if len(runs) == 1 {
 			if bounds, _ := runs[0].([]any); len(bounds) == 2 && bounds[1] == float64(to) {
 				first, _ := bounds[0].(float64)

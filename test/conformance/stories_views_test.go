@@ -41,9 +41,11 @@ func (r *run) concurrently(n int, f func(int)) {
 	}
 }
 
-// A client sends about 20 commands a second, so this story counts commands instead of measuring time.
-func manyConversationsAfterSleep(r *run) {
-	const rooms, maxRequests, maxAhead = 300, 60, 20
+func manyConversationsAfterSleep(r *run) { r.sleepWithConversations(300) }
+
+// A client sends about 20 commands a second, so this counts commands instead of measuring time.
+func (r *run) sleepWithConversations(rooms int) {
+	const maxRequests, maxAhead = 60, 20
 	name := func(i int) string { return fmt.Sprintf("team:%03d", i) }
 	r.logf("backend: creates %d rooms", rooms)
 	r.concurrently(rooms, func(i int) {
@@ -68,8 +70,8 @@ func manyConversationsAfterSleep(r *run) {
 	methods, commands := ann.link.sent()
 	requests, ahead := 0, -1
 	for i := len(before); i < len(methods); i++ {
-		if methods[i] == "history" || methods[i] == "histories" {
-			if ahead < 0 && strings.Contains(commands[i], onScreen) {
+		if logs := logsRequested(methods[i], commands[i]); logs != nil {
+			if ahead < 0 && slices.Contains(logs, onScreen) {
 				ahead = requests
 			}
 			requests++
@@ -192,16 +194,34 @@ func everyPartOfTheViewIsCompared(r *run) {
 	ann.doEverything(r.allVariables("ann"), 1)
 	r.settle()
 	r.postFile("bob")
+	r.backend("PUT /users/cat/profile", object{"name": "Cat"})
+	r.as("cat", "send", object{"user": "ann", "body": "hi"})
+	r.startStream(team, "one")
+	r.as("bob", "append", object{"room": team, "offset": r.startStream(team, "two"), "at": 3, "end": true})
+	r.directRoom("ann", "cat")
 	var view object
 	r.await("the view", func() string { view = ann.view(); return ann.differences(view) })
 	server := ann.serverView(view)
 	for _, field := range []string{
 		"connected", "user", "self", "presence", "profiles", "notifications", "contacts", "conversations", "scheduled",
 		"lobbies", "tickets", "messages", "pins", "threads", "members", "state", "occupants", "ticks",
-		"public", "unread_visible", "pinned_at", "files",
+		"public", "unread_visible", "pinned_at", "files", "open", "outcome",
 	} {
 		damaged := decode(strings.ReplaceAll(encode(view), `"`+field+`":`, `"missing":`))
 		if maps.Equal(factsOf(damaged, server), factsOf(view, server)) {
+			r.fail("a view without %s passes", field)
+		}
+	}
+	// These names also occur in other parts of the view.
+	for field, owner := range map[string]object{
+		"unread":  view,
+		"members": find(view.list("conversations"), "room", team),
+		"name":    find(view.list("conversations"), "user", "cat"),
+		"text":    find(view.room(team).list("messages"), "open", true),
+	} {
+		complete := factsOf(view, server)
+		delete(owner, field)
+		if maps.Equal(factsOf(view, server), complete) {
 			r.fail("a view without %s passes", field)
 		}
 	}

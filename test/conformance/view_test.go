@@ -18,15 +18,16 @@ const (
 	conversationFields = "user read unread unread_visible mentions unread_replies reply_mentions public settings " +
 		"last.offset last.from last.from_erased last.preview last.deleted"
 	scheduledFields = "failed send.room send.due"
-	messageFields   = "from from_erased body deleted reply_to replies files in_room last_reply_at participants"
-	threadFields    = "offset replies following read unread last.offset message.body message.deleted"
-	pinFields       = "offset from body"
-	memberFields    = "role muted_until"
-	stateFields     = "role document settings.send settings.join settings.history settings.closed settings.slow_ms"
-	ticksFields     = "delivered read"
-	lobbyFields     = "role document lobby.phase"
-	seatFields      = "state type ready owner public"
-	ticketFields    = "id state users room"
+	messageFields   = "from from_erased body deleted reply_to replies files in_room last_reply_at participants " +
+		"text open outcome"
+	threadFields = "offset replies following read unread last.offset message.body message.deleted"
+	pinFields    = "offset from body"
+	memberFields = "role muted_until"
+	stateFields  = "role document settings.send settings.join settings.history settings.closed settings.slow_ms"
+	ticksFields  = "delivered read"
+	lobbyFields  = "role document lobby.phase"
+	seatFields   = "state type ready owner public"
+	ticketFields = "id state users room"
 )
 
 // maxThreads is how many of a room's threads are compared. Every first page has that many.
@@ -54,7 +55,7 @@ func (t *tab) serverView(shown object) object {
 	for _, room := range t.rooms {
 		rooms[room] = r.serverRoomView(user, room)
 	}
-	return t.addThreads(object{
+	return t.addSummary(t.addThreads(object{
 		"connected":     true,
 		"user":          user,
 		"self":          object{"presence": presenceOf(user), "invisible": r.userState(user).flag("invisible")},
@@ -67,7 +68,7 @@ func (t *tab) serverView(shown object) object {
 		"rooms":         rooms,
 		"lobbies":       t.seatedLobbies(shown.list("lobbies")),
 		"tickets":       r.query(user, "lobby.mine", object{}).list("tickets"),
-	})
+	}))
 }
 
 func (r *run) serverRoomView(user, room string) object {
@@ -197,6 +198,7 @@ func factsOf(view, server object) facts {
 	f.addEach("contact", view.list("contacts"), "user", contactFields)
 	f.addEach("conversation", view.list("conversations"), "room", conversationFields)
 	f["order of conversations"] = conversationOrder(view.list("conversations"), server.list("conversations"))
+	f.addSummary(view, server)
 	f.addEach("scheduled message", view.list("scheduled"), "send.body", scheduledFields)
 	for room, roomView := range view.obj("rooms") {
 		f.addRoom(room, asObject(roomView))

@@ -40,6 +40,33 @@ func (r *run) awaitListed(user, room string) {
 	})
 }
 
+func (r *run) awaitUnlisted(user, room string) {
+	r.await(room+" to leave the list", func() string {
+		return when(find(r.conversations(user), "room", room) != nil, "%s still has it", user)
+	})
+}
+
+// awaitAcknowledged waits until a client has reported all of the user's conversations as delivered.
+func (r *run) awaitAcknowledged(user string) {
+	r.await("the acknowledgements", func() string {
+		for _, c := range r.conversations(user) {
+			if c["ticks"] != nil && c.num("acked") < c.num("head") {
+				return c.str("room") + " has none"
+			}
+		}
+		return ""
+	})
+}
+
+// directRoom returns the ID of a user's direct room with another, once it is in the first user's list.
+func (r *run) directRoom(user, other string) (room string) {
+	r.await("the direct room to be listed", func() string {
+		room = find(r.conversations(user), "user", other).str("room")
+		return when(room == "", "%s has none with %s", user, other)
+	})
+	return room
+}
+
 func (r *run) addMember(room, user string) {
 	r.backend("POST /rooms/"+room+"/members", object{"users": []string{user}, "client_id": newClientID()})
 }

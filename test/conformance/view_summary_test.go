@@ -1,0 +1,73 @@
+package conformance
+
+import (
+	"maps"
+	"strings"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// This file compares what a conversation list shows beyond the reply to the command conversations: the total of unread
+// messages, the sizes of groups and the names of direct rooms.
+
+// maxSized is how many of the first conversations have their size compared, because each takes a request.
+const maxSized = 10
+
+// addSummary adds those parts to a view from the server. It leaves out what the tab can't know.
+func (t *tab) addSummary(view object) object {
+	if t.predatesSync() {
+		return view
+	}
+	var unread int64
+	var rows []object
+	for i, listed := range view.list("conversations") {
+		row := maps.Clone(listed) // the original is in the run's cache
+		rows = append(rows, row)
+		if !row.flag("settings.hidden") && row.num("settings.muted_until") <= time.Now().UnixMilli() {
+			unread += row.num("unread_visible")
+		}
+		isDirect := strings.HasPrefix(row.str("room"), wire.DirectKind+":")
+		switch {
+		case t.run.withoutSync.Load():
+		case isDirect:
+			row["name"] = t.run.nameSeenBy(t.user, row.str("user"))
+		case i < maxSized:
+			row["members"] = t.run.query(t.user, "room.get", object{"room": row["room"]}).num("members")
+		}
+	}
+	view["conversations"], view["unread"] = rows, float64(unread)
+	return view
+}
+
+// predatesSync reports whether the flag -commit has selected an SDK without sync.
+func (t *tab) predatesSync() bool {
+	return *commitFlag != "" && t.lastSent("connect").get("connect.sync") == nil && len(t.sentParams("sync")) == 0
+}
+
+// nameSeenBy returns the name in another user's profile. The other user is "" after an erasure.
+func (r *run) nameSeenBy(user, other string) string {
+	if other == "" {
+		return ""
+	}
+	profiles := r.query(user, "profiles", object{"users": []string{other}}).list("profiles")
+	return find(profiles, "user", other).str("name")
+}
+
+// addSummary describes those parts of a view that the server's view has too.
+func (f facts) addSummary(view, server object) {
+	if server["unread"] != nil {
+		f["total of unread messages"] = describe(view, "unread")
+	}
+	rows := map[string]object{}
+	for _, row := range view.list("conversations") {
+		rows[row.str("room")] = row
+	}
+	for _, listed := range server.list("conversations") {
+		for _, field := range []string{"name", "members"} {
+			if room := listed.str("room"); listed[field] != nil {
+				f[field+" of conversation "+room] = describe(rows[room], field)
+			}
+		}
+	}
+}
