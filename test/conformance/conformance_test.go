@@ -68,6 +68,9 @@ func TestConformance(t *testing.T) {
 	if len(stories) == 0 {
 		t.Fatalf("no group is called %s", *groupFlag)
 	}
+	if stories = inSelectedParts(t, stories); len(stories) == 0 {
+		t.Fatalf("no story needs only the parts %s", *partFlag)
+	}
 	runStories(t, stories)
 }
 
@@ -178,6 +181,7 @@ func runOnce(t *testing.T, s story, sdk *sdk, r *run) {
 	repeat := choose(s.repeat != "", s.repeat, fmt.Sprintf("-run '^TestConformance$/^%s$'", s.name))
 	repeat += choose(*adapterFlag != "", fmt.Sprintf(" -adapter '%s'", *adapterFlag), " -sdk "+sdk.name)
 	repeat += when(*commitFlag != "", " -commit %s", *commitFlag)
+	repeat += when(*partFlag != "", " -part %s", *partFlag)
 	t.Errorf("\n%s\n\n%s\n\nTo repeat: go test -count=1 ./test/conformance %s -patience 10s",
 		strings.Join(r.steps, "\n"), problem, repeat)
 }

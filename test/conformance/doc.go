@@ -29,6 +29,7 @@
 //	stories_pace_test.go, stories_overload_test.go
 //	                                       stories about casts, rate limits and BUSY
 //	stories_servers_test.go                stories with a failover, a restart and a restore
+//	parts_test.go                          which stories belong to which part of the guide for SDKs
 //	random_test.go                         the random mode
 //	bugs_test.go                           an injected bug for each check
 //	run_test.go, tab_test.go, screen_test.go, world_test.go

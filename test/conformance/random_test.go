@@ -70,7 +70,7 @@ var moves = []move{
 	{2, (*walk).switchUser},
 	{3, func(w *walk, t *tab) { t.show(subset(w, team, volatile, club)...) }},
 	{1, func(w *walk, t *tab) { t.watchUsers(subset(w, "ann", "bob", "eve")...) }},
-	{2, func(w *walk, t *tab) { t.call("room.join", object{"room": lobby}) }},
+	{2, (*walk).joinLobby},
 
 	{6, func(w *walk, t *tab) { w.changeElsewhere(t.user, pick(w, w.variables[t.user])) }},
 	{6, (*walk).guestWrites},
@@ -159,8 +159,14 @@ func (w *walk) changeVariable(t *tab) {
 	}
 }
 
+func (w *walk) joinLobby(t *tab) {
+	if lobbiesPart.isSelected() {
+		t.call("room.join", object{"room": lobby})
+	}
+}
+
 func (w *walk) cancelCall(t *tab) {
-	if t.signedIn && !t.hasSibling() { // a sibling could send the call first
+	if cancellation.isSelected() && t.signedIn && !t.hasSibling() { // a sibling could send the call first
 		t.goOffline()
 		t.cancel(pick(w, cancellable)(t))
 	}

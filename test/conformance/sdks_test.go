@@ -105,7 +105,8 @@ func newSDK(t *testing.T, root string, spec sdkSpec) *sdk {
 		}
 		a, err := startAdapter(dir, expand(spec.run))
 		if err == nil {
-			a.cache = a.cache || spec.cache
+			a.cache = (a.cache || spec.cache) && offlineCache.isSelected()
+			a.sharedStorage = a.sharedStorage && sharedTabs.isSelected()
 			t.Cleanup(a.stop)
 		}
 		return a, err

@@ -68,7 +68,9 @@ func (r *run) openBusyScreen() *tab {
 	r.as("ann", "pin", object{"room": team, "offset": r.post("cat", team)})
 	r.as("ann", "send", object{"room": team, "body": "later", "due": farFuture})
 	ann := r.openPlayer("ann")
-	r.awaitResult(ann.call("queue.join", object{"pool": pool}))
+	if lobbiesPart.isSelected() {
+		r.awaitResult(ann.call("queue.join", object{"pool": pool}))
+	}
 	ann.watchUsers("cat")
 	r.checkViews()
 	return ann

@@ -99,7 +99,9 @@ func nextUserSeesNothingOfThePrevious(r *run) {
 	for _, v := range []*variable{r.statusText("ann"), r.block("ann"), r.hidden("ann")} {
 		t.change(v)
 	}
-	t.call("queue.join", object{"pool": pool})
+	if lobbiesPart.isSelected() {
+		t.call("queue.join", object{"pool": pool})
+	}
 	r.settle()
 	t.switchUser("eve")
 	r.settle()

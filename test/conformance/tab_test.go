@@ -73,6 +73,7 @@ func (t *tab) logf(format string, args ...any) {
 
 func (t *tab) request(op string, fields object) object {
 	fields["op"], fields["client"] = op, t.client
+	t.run.checkParts(fields)
 	reply, err := t.run.adapter.request(fields)
 	if err != nil {
 		t.run.fail("%v", err)
@@ -268,8 +269,11 @@ func (t *tab) checkQuery(method string, params object, list, fields string, want
 	}
 }
 
-// join takes a seat in a lobby, or returns to it, and shows the lobby.
+// join takes a seat in a lobby, or returns to it, and shows the lobby. It does nothing unless lobbies are selected.
 func (t *tab) join(lobby string) {
+	if !lobbiesPart.isSelected() {
+		return
+	}
 	t.call("room.join", object{"room": lobby})
 	t.awaitCalls()
 }

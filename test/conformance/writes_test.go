@@ -14,14 +14,17 @@ import (
 // allVariables returns one variable of each kind for a user of the standard world.
 func (r *run) allVariables(user string) []*variable {
 	target := r.post(user, team)
-	return []*variable{
+	variables := []*variable{
 		r.statusText(user), r.claim(user), r.privacyRule(user), r.block(user), r.contactRequest(user),
 		r.messageText(user, team, target), r.reaction(user, team, target), r.pin(team, target),
 		r.mutedUntil(user), r.hidden(user), r.scheduledText(user),
 		r.profileName(user), r.notificationLevel(user), r.pinnedConversation(user),
 		r.topic(team), r.membership(team, "guest-of-"+user), r.memberMute(), r.ownMembership(user, club),
-		r.ready(user), r.seatData(user), r.ownMembership(user, otherLobby), r.ticket(user),
 	}
+	if !lobbiesPart.isSelected() {
+		return variables
+	}
+	return append(variables, r.ready(user), r.seatData(user), r.ownMembership(user, otherLobby), r.ticket(user))
 }
 
 // actions are the calls that add something.
