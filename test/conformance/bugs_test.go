@@ -125,6 +125,14 @@ var bugStories = []story{
 			return ticketTime.ReplaceAllString(line, `"since":4000000000000`)
 		},
 	}},
+	{name: "bugKeptSetting", body: changedBackWhileOffline, bug: bug{
+		symptom: `ann/1: conversation team:closed\n.*client: .*"muted_until"`,
+		command: withoutRefresh,
+	}},
+	{name: "bugKeptRoom", body: joinedLiveAndLeftOffline, bug: bug{
+		symptom: `ann/1: conversation club:a\n.*\n.*server: nothing`,
+		command: withoutRefresh,
+	}},
 	{name: "bugWrongOrder", body: func(r *run) {
 		pinnedConversations(r)[0]()
 		r.open("ann")
@@ -137,6 +145,9 @@ var bugStories = []story{
 		},
 	}},
 }
+
+// withoutRefresh hides which rows a client has changed since its sync token.
+var withoutRefresh = replace(`"refresh":[`, `"ignored":[`)
 
 var ticketTime = regexp.MustCompile(`"since":\d{13}`)
 

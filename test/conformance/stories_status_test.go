@@ -58,7 +58,9 @@ func partialListIsCompletedLater(r *run) {
 		for _, page := range []object{output.obj("connect." + method), output.obj(method)} {
 			if page != nil {
 				page["partial"] = true
-				page["conversations"] = slices.DeleteFunc(page.array("conversations"), isTeam)
+			}
+			if rows := page.array("conversations"); rows != nil {
+				page["conversations"] = slices.DeleteFunc(rows, isTeam)
 			}
 		}
 		return true

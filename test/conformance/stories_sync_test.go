@@ -35,7 +35,16 @@ func latestToken(pages []object) string {
 }
 
 // openPhones opens a tab of Ann's that keeps its list in memory, and one with a cache if the SDK has that option.
+//
+// Another device has acknowledged her conversations. Otherwise the next sync would return them in any case.
 func (r *run) openPhones() {
+	for _, c := range r.conversations("ann") {
+		r.as("ann", "ack", object{"rooms": []object{{"room": c["room"], "offset": c["head"]}}})
+	}
+	r.await("the ticks", func() string {
+		return when(find(r.conversations("ann"), "ticks", object{}) != nil, "a room has none yet")
+	})
+	r.awaitAcknowledged("ann")
 	r.open("ann")
 	if r.adapter.cache {
 		r.openWith(object{"cache": true, "user": "ann"}, "ann")
@@ -63,7 +72,6 @@ func unchangedReturn(r *run) {
 	r.directRoom("ann", "bob")
 	r.as("ann", "conversation", object{"room": team, "pinned": true})
 	r.openPhones()
-	r.awaitAcknowledged("ann")
 	r.suspendPhones(func(t *tab) string { return latestToken(t.syncPages()) })
 	for _, t := range r.tabs {
 		methods, _ := t.link.sent()
@@ -139,7 +147,6 @@ func changedBackWhileOffline(r *run) {
 	r.directRoom("ann", "bob")
 	set(farFuture, "Bob")
 	r.openPhones()
-	r.awaitAcknowledged("ann") // or the rows would come again anyway
 	set(farFuture+1, "Robert")
 	r.checkViews()
 	r.suspendPhones(func(*tab) string { return "Robert" })

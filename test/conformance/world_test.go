@@ -46,7 +46,7 @@ func (r *run) awaitUnlisted(user, room string) {
 	})
 }
 
-// awaitAcknowledged waits until a client has reported all of the user's conversations as delivered.
+// awaitAcknowledged waits until a device has reported all of the user's conversations as delivered.
 func (r *run) awaitAcknowledged(user string) {
 	r.await("the acknowledgements", func() string {
 		for _, c := range r.conversations(user) {
