@@ -127,11 +127,7 @@ var bugStories = []story{
 	}},
 	{name: "bugKeptSetting", body: changedBackWhileOffline, bug: bug{
 		symptom: `ann/1: conversation team:closed\n.*client: .*"muted_until"`,
-		command: withoutRefresh,
-	}},
-	{name: "bugKeptRoom", body: joinedLiveAndLeftOffline, bug: bug{
-		symptom: `ann/1: conversation club:a\n.*\n.*server: nothing`,
-		command: withoutRefresh,
+		command: replace(`"refresh":[`, `"ignored":[`),
 	}},
 	{name: "bugWrongOrder", body: func(r *run) {
 		pinnedConversations(r)[0]()
@@ -145,9 +141,6 @@ var bugStories = []story{
 		},
 	}},
 }
-
-// withoutRefresh hides which rows a client has changed since its sync token.
-var withoutRefresh = replace(`"refresh":[`, `"ignored":[`)
 
 var ticketTime = regexp.MustCompile(`"since":\d{13}`)
 

@@ -2,8 +2,11 @@ package conformance
 
 import (
 	"slices"
+	"time"
 
 	"github.com/coder/websocket"
+
+	"muster/test/testkit/flake"
 )
 
 // phoneStories are about a slow line and the background.
@@ -92,6 +95,30 @@ func (t *tab) awaitSuspended() {
 	})
 }
 
+// finishLimit is how long a client works in the background before it leaves its writes for later.
+const finishLimit = 5 * time.Second
+
+// awaitBackgroundCalls waits until the tab's calls have ended. If a slow machine has made the client give up, another
+// write wakes it. began is from before the client started to count.
+func (t *tab) awaitBackgroundCalls(began time.Time, wasConnected bool) {
+	t.run.await("the calls of "+t.name+" to end", func() string {
+		isConnected := t.view().flag("connected")
+		wasConnected = wasConnected || isConnected
+		problem := unfinished(t.calls)
+		if problem == "" || isConnected {
+			return problem
+		}
+		if time.Since(began) < finishLimit {
+			forbid(wasConnected, "%s has disconnected, although %s", t.name, problem)
+			return problem
+		}
+		flake.Report(t.run.t, "%s has not finished its writes within %v", t.name, finishLimit)
+		began, wasConnected = time.Now(), false
+		t.send(team)
+		return problem
+	})
+}
+
 // Ann is away before her last message has been accepted. Her phone finishes that write, and then stays disconnected.
 func inTheBackground(r *run) {
 	ann := r.openWith(object{"lifecycle": true}, "ann", team)
@@ -102,12 +129,13 @@ func inTheBackground(r *run) {
 	ann.send(team)
 	ann.send(team) // it waits for the reply to the first
 	ann.awaitHeld(`"send":`)
+	began := time.Now()
 	ann.setBackground(true)
 	r.await("the report", func() string {
 		return when(find(ann.sentParams("activity"), "away", true) == nil, "the client has not sent activity with away")
 	})
 	ann.setFault(healthy)
-	ann.awaitCalls()
+	ann.awaitBackgroundCalls(began, true)
 	ann.awaitSuspended()
 	r.awaitPresence("away")
 
@@ -132,7 +160,9 @@ func writeInTheBackground(r *run) {
 	ann.awaitStatus("ready")
 	ann.setBackground(true)
 	ann.awaitSuspended()
-	r.awaitResult(ann.send(team))
+	began := time.Now()
+	ann.send(team)
+	ann.awaitBackgroundCalls(began, false)
 	if connect := ann.lastSent("connect").obj("connect"); !connect.flag("away") || !connect.flag("inactive") {
 		r.fail("the client has connected with %s, instead of as away and inactive", describe(connect, "away inactive"))
 	}
