@@ -148,6 +148,7 @@ func inTheBackground(r *run) {
 	}
 	ann.setBackground(false)
 	ann.awaitConnected()
+	ann.call("activity", object{})
 	r.awaitPresence("online")
 	if ann.link.session() != session {
 		r.fail("the client has not resumed its session")
