@@ -41,6 +41,9 @@ func (r *run) keepUpWithThread(parent int64, steps ...func()) {
 
 // watchThread opens a tab on a thread that Ann follows in a room of its own, and returns a function that adds a reply.
 func (r *run) watchThread() (reply func()) {
+	if !threadsPart.isSelected() {
+		return func() {}
+	}
 	room := r.createListed("team:threads")
 	r.setRoom(room, object{"threads": true})
 	parent := r.post("ann", room)
