@@ -36,7 +36,8 @@ func ShrinkBatch(n int, err error) int {
 	switch status := statusOf(err); {
 	case IsBackingOff(err): // nothing was sent
 		return n
-	case isTimeout(err), status == http.StatusRequestEntityTooLarge:
+	case errors.Is(err, context.DeadlineExceeded), status == http.StatusRequestEntityTooLarge,
+		status == http.StatusRequestTimeout, status == http.StatusGatewayTimeout:
 		return half
 	case status == http.StatusTooManyRequests, status == http.StatusServiceUnavailable, status == http.StatusGone:
 		return n // more requests would not help
@@ -57,13 +58,6 @@ func growBatch(limit int, took time.Duration) int {
 // IsTooLarge reports whether a request of some bytes has exceeded the receiver's limit.
 func IsTooLarge(err error, bytes int) bool {
 	return statusOf(err) == http.StatusRequestEntityTooLarge && !IsBackingOff(err) && bytes > minBodyLimit
-}
-
-// isTimeout reports whether Muster or a gateway has given up waiting for the receiver.
-func isTimeout(err error) bool {
-	status := statusOf(err)
-	return errors.Is(err, context.DeadlineExceeded) || status == http.StatusRequestTimeout ||
-		status == http.StatusGatewayTimeout
 }
 
 // statusOf returns the HTTP status that caused an error, or 0.

@@ -95,10 +95,6 @@ func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (ou
 			return d.abandon(events[:1]), nil
 		case tooLarge:
 			w.limit = (r.events + 1) / 2
-		case evidence.alwaysTimesOut(r, err):
-			log.Error("webhook: an event always times out, although the receiver accepts others; see /v1/events/dead",
-				"id", r.id, "type", events[0].Type, "tries", try)
-			return d.abandon(events[:1]), nil
 		}
 		w.recordFailure(err)
 		gone := statusOf(err) == http.StatusGone
@@ -133,7 +129,6 @@ func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (ou
 		if err := w.wait(retryAfter, held); err != nil { // if it wakes early, the gate still blocks the request
 			return outcome{}, err
 		}
-		evidence.probeBeforeRetry(events[0])
 		w.reloadEvents(events)
 	}
 }

@@ -7,7 +7,7 @@
 // nothing is queued in memory.
 //
 // Batches are bounded by bytes, and shrink after a failure, so that a backlog drains whatever the receiver's limits. An
-// event that is too large, or that alone times out, becomes a dead letter within minutes (diagnose.go).
+// event that is too large by itself becomes a dead letter at once (diagnose.go).
 //
 // A batch that fails for a day is stored as dead letters, in the write that advances the cursor. It therefore neither
 // blocks later events forever nor gets lost.
