@@ -9,8 +9,8 @@ import (
 // Found holds profiles by user. A user without a profile has one with only their ID.
 type Found map[string]*wire.Profile
 
-// Lookup reads the profiles that a socket may see of distinct users. It does not wait for a shard that has no leader, and
-// complete is false if one has not answered.
+// Lookup reads the profiles that a socket may see of distinct users. It does not wait for a shard that has no leader,
+// and complete is false if one has not answered.
 func (sv *Service) Lookup(s *conn.Socket, users []string, then func(found Found, complete bool)) {
 	sv.withVisible(s, users, then, func(visible []string) { sv.fetchNow(s, visible, then) })
 }

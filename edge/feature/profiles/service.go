@@ -224,8 +224,8 @@ func (sv *Service) fetch(s *conn.Socket, users []string, then func([]*wire.Profi
 	}, func(err *wire.Error) { then(found, err) })
 }
 
-// call sends requests to their shards. In turns of this hub, it passes each successful response to each, in order with
-// the other messages of its shard. Finally it calls then, with an error if any request has failed.
+// call sends requests to their shards. In turns of this hub, it passes each successful response to each, in order
+// with the other messages of its shard. Finally it calls then, with an error if any request has failed.
 func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), then func(*wire.Error)) {
 	left := len(requests)
 	if left == 0 {
