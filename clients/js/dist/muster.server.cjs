@@ -127,14 +127,16 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/apps",
-			query: ["cursor", "limit"]
+			query: ["cursor", "limit"],
+			reply: "AppsReply"
 		}, request, options);
 	}
 	appStatus(name, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/apps/{name}",
-			args: [name]
+			args: [name],
+			reply: "AppStatus"
 		}, void 0, options);
 	}
 	eraseApp(name, request, options) {
@@ -142,7 +144,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/apps/{name}/erase",
 			args: [name],
-			body: true
+			body: true,
+			reply: "AppStatus"
 		}, request, options);
 	}
 	backup(options) {
@@ -556,7 +559,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/retention",
-			query: ["after"]
+			query: ["after"],
+			reply: "RetentionPage"
 		}, request, options);
 	}
 	listRooms(request, options) {
@@ -1009,7 +1013,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/users",
-			query: ["cursor", "limit"]
+			query: ["cursor", "limit"],
+			reply: "UsersReply"
 		}, request, options);
 	}
 	eraseUser(user, request, options) {
@@ -1415,14 +1420,20 @@ const shapes = {
 		"questions": "[]number",
 		"results": "[]Result",
 		"settings": "RoomSettings",
+		"unclaimed": "[]string",
 		"ver": "number",
 		"working": "[]string"
 	},
+	"AppStatus": { "erased_at": "number" },
 	"AppUsage": {
 		"file_bytes": "number",
 		"files": "number"
 	},
 	"AppendReply": { "length": "number" },
+	"AppsReply": {
+		"apps": "[]string",
+		"cursor": "string"
+	},
 	"BackupDoc": {
 		"age_ms": "number",
 		"error": "string",
@@ -1434,6 +1445,7 @@ const shapes = {
 	},
 	"BotClaimReply": { "leases": "[]BotLease" },
 	"BotLease": {
+		"app": "string",
 		"checkpoints": "boolean",
 		"context": "[]RoomMessage",
 		"first": "number",
@@ -1481,9 +1493,11 @@ const shapes = {
 		"head": "number",
 		"large": "boolean",
 		"last": "RoomMessage",
+		"members": "number",
 		"mentions": "number",
 		"read": "number",
 		"reply_mentions": "number",
+		"segment": "string",
 		"settings": "ConversationSettings",
 		"ticks": "Ticks",
 		"unread": "number",
@@ -1733,6 +1747,7 @@ const shapes = {
 	"NodeDoc": {
 		"address": "string",
 		"counters": "CountersDoc",
+		"hold_level": "string",
 		"meta": "boolean",
 		"problem": "string",
 		"sick": "SickDoc",
@@ -1885,6 +1900,7 @@ const shapes = {
 		"questions": "[]number",
 		"results": "[]Result",
 		"settings": "RoomSettings",
+		"unclaimed": "[]string",
 		"ver": "number",
 		"working": "[]string"
 	},
@@ -1919,6 +1935,10 @@ const shapes = {
 	},
 	"Result": { "error": "Error" },
 	"Results": { "results": "[]Result" },
+	"RetentionPage": {
+		"next": "string",
+		"rooms": "[]RoomRetention"
+	},
 	"RoomChange": {
 		"document": "RoomDocument",
 		"settings": "RoomSettings"
@@ -1974,6 +1994,10 @@ const shapes = {
 		"text": "string",
 		"thread_only": "boolean"
 	},
+	"RoomRetention": {
+		"current": "Retention",
+		"default": "Retention"
+	},
 	"RoomSettings": { "lobby": "LobbySettings" },
 	"RoomState": {
 		"asking": "boolean",
@@ -1992,6 +2016,7 @@ const shapes = {
 		"place": "number",
 		"questions": "[]number",
 		"settings": "RoomSettings",
+		"unclaimed": "[]string",
 		"ver": "number",
 		"working": "[]string"
 	},
@@ -2144,6 +2169,10 @@ const shapes = {
 		"since_at": "number",
 		"text": "string",
 		"ver": "[]number"
+	},
+	"UsersReply": {
+		"cursor": "string",
+		"users": "[]string"
 	},
 	"Vacancy": {
 		"players": "[]TicketMember",

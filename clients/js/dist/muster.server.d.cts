@@ -48,6 +48,8 @@ interface Call {
   keyed?: boolean;
   /** Whether the response is a stream, which is not JSON and has no timeout. */
   stream?: boolean;
+  /** The shape of the response. */
+  reply?: string;
 }
 interface CallOptions {
   /** Aborts the call, which then rejects with the signal's reason. The request may still have been applied. */
@@ -82,6 +84,16 @@ declare abstract class Operations {
    * move data in bulk. Their operations have x-action in this document.
    */
   actions(request?: ActionsRequest, options?: CallOptions): Promise<ActionPage>;
+  /** List apps. Returns the apps that have data, except those that are being erased. */
+  listApps(request?: ListAppsRequest, options?: CallOptions): Promise<AppsReply>;
+  /** Get an app's size, and the progress of its erasure. */
+  appStatus(name: string, options?: CallOptions): Promise<AppStatus>;
+  /**
+   * Erase an app with all of its data. Responds once the app is closed: its clients are disconnected, and its
+   * tokens and requests are rejected for good. The deletion then finishes by itself. The API key's scope must
+   * name erase-apps, because * allows only a dry run. The operation is idempotent.
+   */
+  eraseApp(name: string, request: EraseAppRequest, options?: CallOptions): Promise<AppStatus>;
   /**
    * Download a backup. Returns all shards of the cluster, each as a point-in-time snapshot, and the node's local
    * attachments unless you add ?no_files=true. Restore it with muster restore. If the backup fails partway, the
@@ -406,6 +418,11 @@ declare abstract class Operations {
    */
   usage(request?: UsageRequest, options?: CallOptions): Promise<DiskUsage>;
   /**
+   * List an app's users. Returns everyone who has connected, or has a profile, a conversation or other data of
+   * their own.
+   */
+  listUsers(request?: ListUsersRequest, options?: CallOptions): Promise<UsersReply>;
+  /**
    * Erase a user's data. Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules
    * and claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens
    * cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either kept
@@ -662,6 +679,8 @@ interface AddMembersReply {
   self?: unknown;
   /** The room's settings. */
   settings?: RoomSettings;
+  /** Those of `working` for which no worker is answering now. A `stale` push reports changes. */
+  unclaimed?: string[];
   /**
    * The offset of the log entry that created the room or last changed its settings or document. Pass it as
    * `if_ver` to `room.set`.
@@ -688,6 +707,25 @@ interface AddMembersRequest {
   role?: "member" | "moderator" | "owner";
   /** The users to add or update. At most 1,000. */
   users: string[];
+}
+interface AppStatus {
+  /** The app's name. */
+  app: string;
+  /** When the erasure began, in Unix milliseconds. */
+  erased_at?: number;
+  /** The number of attachments that it has left, including unsent ones. */
+  files: number;
+  /** The number of messages in those rooms. */
+  messages: number;
+  /** The number of persistent rooms that it has left. */
+  rooms: number;
+  /** While it is being erased, how many of the 64 shards are still deleting its rows. */
+  shards_left: number;
+  /**
+   * erasing: the app is closed, and its data is being deleted. erased: its data and files are gone. Any other
+   * name is active, even if it has no data.
+   */
+  state: "active" | "erasing" | "erased";
 }
 interface AppUsage {
   app: string;
@@ -757,6 +795,12 @@ interface AppendRequest {
    */
   writer?: string;
 }
+interface AppsReply {
+  /** The names of the apps, shortest first. */
+  apps: string[];
+  /** The cursor for the next page. Absent on the last page. Other pages can be short or empty. */
+  cursor?: string;
+}
 /** Attachment describes a file of a message. */
 interface Attachment {
   /** The file's ID. */
@@ -800,6 +844,8 @@ interface BotClaimReply {
 }
 /** BotLease is the exclusive right to answer some messages of a room as a bot. */
 interface BotLease {
+  /** With `all_apps`: the room's app. Make every request for this lease in that app. */
+  app?: string;
   /** The number of this attempt, from 1 to 5. */
   attempt: number;
   /** The bot's user ID. Pass it as the query parameter `user` with each write. */
@@ -894,6 +940,11 @@ interface CheckFileStoreRequest {
 }
 /** ClaimBotWorkRequest holds the parameters of ClaimBotWork. */
 interface ClaimBotWorkRequest {
+  /**
+   * Lease work in all apps, which take turns. It needs an API key that is not bound to an app, and a bot that is
+   * declared for all apps.
+   */
+  all_apps?: boolean;
   /**
    * An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases
    * expire.
@@ -1090,6 +1141,11 @@ interface Conversation {
   large?: boolean;
   /** The last message, without its body. */
   last?: RoomMessage;
+  /**
+   * The number of members, unless the room is a direct room. Only a session that uses `sync` gets it. Keep the
+   * previous value if it is absent.
+   */
+  members?: number;
   /** The number of unread messages that mention the user. */
   mentions?: number;
   /** The `public` part of the room's document. By convention, its `title` field names the room. */
@@ -1100,6 +1156,11 @@ interface Conversation {
   reply_mentions?: number;
   /** The room ID. */
   room: string;
+  /**
+   * Set only in the reply to `sync`: the part of the list that the conversation is in. Store it for
+   * `reset_segments`.
+   */
+  segment?: string;
   /** The user's own settings for this conversation. */
   settings?: ConversationSettings;
   /** How far the other members have received and read the room. Present if the room has receipts. */
@@ -1498,6 +1559,13 @@ interface EndBotLeaseRequest {
    * replaces an earlier time.
    */
   wake_at?: number;
+}
+/** EraseAppRequest holds the parameters of EraseApp. */
+interface EraseAppRequest {
+  /** The app's name again. */
+  confirm: string;
+  /** If true, only check the request and return what it would erase. */
+  dry_run?: boolean;
 }
 /** EraseUserRequest holds the parameters of EraseUser. */
 interface EraseUserRequest {
@@ -2146,6 +2214,13 @@ interface KeyReply {
    */
   scope?: string;
 }
+/** ListAppsRequest holds the parameters of ListApps. */
+interface ListAppsRequest {
+  /** Pagination cursor: the cursor value of the previous page. */
+  cursor?: string;
+  /** The maximum number of IDs to return. */
+  limit?: number;
+}
 /** ListLobbiesRequest holds the parameters of ListLobbies. */
 interface ListLobbiesRequest {
   /** The pagination cursor: the `next` value of the previous page. */
@@ -2197,6 +2272,13 @@ interface ListRoomsRequest {
   /** The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next. */
   after?: string;
   /** The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend. */
+  limit?: number;
+}
+/** ListUsersRequest holds the parameters of ListUsers. */
+interface ListUsersRequest {
+  /** Pagination cursor: the cursor value of the previous page. */
+  cursor?: string;
+  /** The maximum number of IDs to return. */
   limit?: number;
 }
 /** ListedLobby is the public summary of a listed lobby. */
@@ -3525,6 +3607,8 @@ interface RemoveMembersReply {
   self?: unknown;
   /** The room's settings. */
   settings?: RoomSettings;
+  /** Those of `working` for which no worker is answering now. A `stale` push reports changes. */
+  unclaimed?: string[];
   /**
    * The offset of the log entry that created the room or last changed its settings or document. Pass it as
    * `if_ver` to `room.set`.
@@ -4103,6 +4187,8 @@ interface RoomState {
   self?: unknown;
   /** The room's settings. */
   settings?: RoomSettings;
+  /** Those of `working` for which no worker is answering now. A `stale` push reports changes. */
+  unclaimed?: string[];
   /**
    * The offset of the log entry that created the room or last changed its settings or document. Pass it as
    * `if_ver` to `room.set`.
@@ -5102,6 +5188,12 @@ interface UserTurnsRequest {
   /** If true, also list the user's finished games that are kept: see the setting result_ms. */
   finished?: boolean;
 }
+interface UsersReply {
+  /** The cursor for the next page. Absent on the last page. Other pages can be short or empty. */
+  cursor?: string;
+  /** The user IDs, shortest first. */
+  users: string[];
+}
 /** Vacancy is a match's lobby that is waiting for backfill. */
 interface Vacancy {
   /** The number of players that the lobby accepts. */
@@ -5155,6 +5247,8 @@ interface BotOptions {
   signal?: AbortSignal;
   /** Gives each question a job of its own. A room's threads and users are then answered side by side. */
   perQuestion?: boolean;
+  /** Serves all apps, which take turns. Each job names its `app`. */
+  allApps?: boolean;
   /** The number of earlier messages in each job's `context`, up to 100. */
   context?: number;
   /** The number of jobs that the worker answers at a time. Default: 16. */
@@ -5180,6 +5274,8 @@ interface BackendOptions {
   noRetry?: boolean;
   /** Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields. */
   strict?: boolean;
+  /** Adds the fields that the server omits from a response, as `[]`, `{}`, `0`, `false` or `""`. */
+  fillDefaults?: boolean;
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 /** Runs API operations. It retries temporary failures on the next address, with the same `client_id`. */
@@ -5197,6 +5293,8 @@ declare class Caller extends Operations {
    * fail.
    */
   withUserRights(): this;
+  /** Returns a client that acts in another app. It throws if the name is empty, so that a bug cannot use "default". */
+  inApp(app: string): this;
   protected call<T>(call: Call, request: object | undefined, options: CallOptions | undefined): Promise<T>;
 }
 /** A client for Muster's HTTP API. See docs/guides/backend.md. */
@@ -5373,4 +5471,4 @@ export declare class Webhook {
     end(): unknown;
   }) => Promise<void>;
 }
-export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppUsage, AppendReply, AppendRequest, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileRestoreDoc, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, ItemTransfer, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PromoteRequest, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportActivityRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, Retention, RetentionPage, RetentionRequest, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomRetention, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, SeenItem, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetCopiesRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SharedZone, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, SurvivalDoc, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, TransferRule, UnreadThreadsReply, UnreadThreadsRequest, UpdateStatusRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, Vacancy, ValueDoc, WebhookDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };
+export type { Action, ActionPage, ActionsRequest, AddMembersReply, AddMembersRequest, Answer, AppStatus, AppUsage, AppendReply, AppendRequest, AppsReply, Attachment, BackendOptions, BackupDoc, BanUserRequest, BotClaimReply, BotHandler, BotJob, BotLease, BotOptions, BotRenewReply, BotResult, CallOptions, CastRequest, CheckFileStoreRequest, ClaimBotWorkRequest, ClaimTicketsRequest, Claims, ClearRoomRequest, ClusterActionsRequest, ClusterDoc, ClusterRequest, CommitMatchRequest, ContactRequest, ContactRow, ContactsReply, ContactsRequest, ContentRemovalRequest, Conversation, ConversationRequest, ConversationSettings, ConversationsReply, ConversationsRequest, Cooldown, CountersDoc, CountsReply, CreateRoomRequest, CreateUploadRequest, DeadEventsRequest, DeadReply, DeleteAllReply, DeleteAllRequest, DeviceRequest, DifferenceDoc, DisconnectRequest, DiskUsage, DownloadLink, DownloadReply, DrainNodeRequest, Draw, EditRequest, EndBotLeaseRequest, EraseAppRequest, EraseUserRequest, ErrorName, Event, EventHandler, EventsReply, EventsRequest, ExplainRequest, FileRestoreDoc, FileStoreCheck, FileStoreProblem, FindLobbyRequest, Finding, FollowThreadRequest, Forward, FreeSeats, Game, GameClaim, GameItem, GameMove, GamePlayer, GameResult, GameZone, GhostAudit, Grant, HandshakeReply, HistoryReply, HistoryRequest, ImportContactsRequest, ImportReply, ImportResult, ImportRow, InviteRequest, ItemTransfer, JoinQueueRequest, JoinRoomRequest, JoinToken, KeyReply, ListAppsRequest, ListLobbiesRequest, ListReportsRequest, ListRoomsRequest, ListUsersRequest, ListedLobby, Lobby, LobbyFilter, LobbyList, LobbyMatch, LobbyMineReply, LobbyMoveReply, LobbyMoveRequest, LobbyOwnerRequest, LobbyPage, LobbyReadyRequest, LobbyServerRequest, LobbySettings, LobbyStartRequest, LobbyTurnsReply, MatchDetails, MatchPlayer, MatchPreferences, MemberChange, MemberData, MembersRequest, Move, MuteMembersRequest, MuteUserRequest, NewLobby, NodeDoc, NodeUsage, NotificationSettings, NotifyWhenRequest, Occupant, OccupantsReply, OccupantsRequest, OnlineReply, OnlineRequest, OpenDirectRoomRequest, OpenReport, Operations, OutboxRequest, OwnGame, OwnSeat, Pile, PinMessageRequest, PinsReply, PinsRequest, PoolList, PoolStatus, Presence, PresenceReply, PresenceRequest, Profile, ProfilesReply, ProfilesRequest, ProgressDoc, PromoteRequest, PublishReply, PublishRequest, Published, PurgeDoc, PurgeReply, QueueClaimReply, QueueCommitReply, QuickJoin, QuietHours, QuietPeriod, ReactRequest, Reacted, Reaction, ReactionsReply, ReactionsRequest, Reactor, ReadRequest, ReadThreadRequest, ReceiptsReply, Recipients, Refusal, ReleaseTicketsRequest, Reload, Removal, RemoveContentRequest, RemoveMembersReply, RemoveMembersRequest, RenewBotLeaseRequest, ReplayEventsRequest, ReplayReply, ReplicaDoc, ReplicasDoc, ReplicasRequest, ReportActivityRequest, ReportAddition, ReportListReply, ReportReply, ReportRequest, ReportedContent, ReserveRequest, ResolveReportsRequest, Restrictions, RestrictionsRequest, Result, Results, Retention, RetentionPage, RetentionRequest, RevokeRequest, RoomChange, RoomDocument, RoomListReply, RoomMember, RoomMembersReply, RoomMessage, RoomRetention, RoomSettings, RoomState, RoomSummary, RoomThread, RoomUsage, Rule, SafeToStopRequest, ScheduledMessage, ScheduledReply, ScheduledRequest, SearchConversationsRequest, SearchReply, SearchRoomRequest, Seat, SeatAssignment, SeatRequest, SeatType, Seen, SeenItem, Send, SendReply, SendRequest, Session, SetAudienceRequest, SetBlocksRequest, SetClaimRequest, SetContactsRequest, SetCopiesRequest, SetNotificationSettingsRequest, SetProfileRequest, SetRoomRequest, SetStatusRequest, ShardDoc, ShardUsage, SharedZone, SickDoc, SignerOptions, StopBotsRequest, StopCheckDoc, Subscription, SurvivalDoc, ThreadsReply, ThreadsRequest, Ticket, TicketMember, TicketPick, Ticks, Traffic, TransferRule, UnreadThreadsReply, UnreadThreadsRequest, UpdateStatusRequest, UploadHeader, UploadReply, UsageRequest, UsageTotals, User, UserRequest, UserTurnsRequest, UsersReply, Vacancy, ValueDoc, WebhookDoc, WebhookEvent, WebhookHeaders, WebhookOptions, WebhookRequest, WebpushKeyReply };

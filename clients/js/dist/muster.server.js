@@ -104,14 +104,16 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/apps",
-			query: ["cursor", "limit"]
+			query: ["cursor", "limit"],
+			reply: "AppsReply"
 		}, request, options);
 	}
 	appStatus(name, options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/apps/{name}",
-			args: [name]
+			args: [name],
+			reply: "AppStatus"
 		}, void 0, options);
 	}
 	eraseApp(name, request, options) {
@@ -119,7 +121,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/apps/{name}/erase",
 			args: [name],
-			body: true
+			body: true,
+			reply: "AppStatus"
 		}, request, options);
 	}
 	backup(options) {
@@ -533,7 +536,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/retention",
-			query: ["after"]
+			query: ["after"],
+			reply: "RetentionPage"
 		}, request, options);
 	}
 	listRooms(request, options) {
@@ -986,7 +990,8 @@ var Operations = class {
 		return this.call({
 			method: "GET",
 			path: "/v1/users",
-			query: ["cursor", "limit"]
+			query: ["cursor", "limit"],
+			reply: "UsersReply"
 		}, request, options);
 	}
 	eraseUser(user, request, options) {
@@ -1392,14 +1397,20 @@ const shapes = {
 		"questions": "[]number",
 		"results": "[]Result",
 		"settings": "RoomSettings",
+		"unclaimed": "[]string",
 		"ver": "number",
 		"working": "[]string"
 	},
+	"AppStatus": { "erased_at": "number" },
 	"AppUsage": {
 		"file_bytes": "number",
 		"files": "number"
 	},
 	"AppendReply": { "length": "number" },
+	"AppsReply": {
+		"apps": "[]string",
+		"cursor": "string"
+	},
 	"BackupDoc": {
 		"age_ms": "number",
 		"error": "string",
@@ -1411,6 +1422,7 @@ const shapes = {
 	},
 	"BotClaimReply": { "leases": "[]BotLease" },
 	"BotLease": {
+		"app": "string",
 		"checkpoints": "boolean",
 		"context": "[]RoomMessage",
 		"first": "number",
@@ -1458,9 +1470,11 @@ const shapes = {
 		"head": "number",
 		"large": "boolean",
 		"last": "RoomMessage",
+		"members": "number",
 		"mentions": "number",
 		"read": "number",
 		"reply_mentions": "number",
+		"segment": "string",
 		"settings": "ConversationSettings",
 		"ticks": "Ticks",
 		"unread": "number",
@@ -1710,6 +1724,7 @@ const shapes = {
 	"NodeDoc": {
 		"address": "string",
 		"counters": "CountersDoc",
+		"hold_level": "string",
 		"meta": "boolean",
 		"problem": "string",
 		"sick": "SickDoc",
@@ -1862,6 +1877,7 @@ const shapes = {
 		"questions": "[]number",
 		"results": "[]Result",
 		"settings": "RoomSettings",
+		"unclaimed": "[]string",
 		"ver": "number",
 		"working": "[]string"
 	},
@@ -1896,6 +1912,10 @@ const shapes = {
 	},
 	"Result": { "error": "Error" },
 	"Results": { "results": "[]Result" },
+	"RetentionPage": {
+		"next": "string",
+		"rooms": "[]RoomRetention"
+	},
 	"RoomChange": {
 		"document": "RoomDocument",
 		"settings": "RoomSettings"
@@ -1951,6 +1971,10 @@ const shapes = {
 		"text": "string",
 		"thread_only": "boolean"
 	},
+	"RoomRetention": {
+		"current": "Retention",
+		"default": "Retention"
+	},
 	"RoomSettings": { "lobby": "LobbySettings" },
 	"RoomState": {
 		"asking": "boolean",
@@ -1969,6 +1993,7 @@ const shapes = {
 		"place": "number",
 		"questions": "[]number",
 		"settings": "RoomSettings",
+		"unclaimed": "[]string",
 		"ver": "number",
 		"working": "[]string"
 	},
@@ -2121,6 +2146,10 @@ const shapes = {
 		"since_at": "number",
 		"text": "string",
 		"ver": "[]number"
+	},
+	"UsersReply": {
+		"cursor": "string",
+		"users": "[]string"
 	},
 	"Vacancy": {
 		"players": "[]TicketMember",

@@ -860,7 +860,7 @@ class Operations(ABC):
         lag behind recent changes.
         :param after: The value of next from the previous page.
         """
-        return typing.cast("t.RetentionPage", self._run(Call("GET", "/v1/retention", [], {"after": after})))
+        return typing.cast("t.RetentionPage", self._run(Call("GET", "/v1/retention", [], {"after": after}, reply="RetentionPage")))
 
     def list_rooms(
         self,
@@ -3295,7 +3295,7 @@ class AsyncOperations(ABC):
         lag behind recent changes.
         :param after: The value of next from the previous page.
         """
-        return typing.cast("t.RetentionPage", await self._run(Call("GET", "/v1/retention", [], {"after": after})))
+        return typing.cast("t.RetentionPage", await self._run(Call("GET", "/v1/retention", [], {"after": after}, reply="RetentionPage")))
 
     async def list_rooms(
         self,

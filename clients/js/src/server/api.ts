@@ -414,7 +414,7 @@ export abstract class Operations {
    * lag behind recent changes.
    */
   retention(request?: RetentionRequest, options?: CallOptions): Promise<RetentionPage> {
-    return this.call({ method: "GET", path: "/v1/retention", query: ["after"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/retention", query: ["after"], reply: "RetentionPage" }, request, options);
   }
 
   /**
