@@ -54,6 +54,9 @@ func TestShardNamesNoCommand(t *testing.T) {
 			t.Fatal(err)
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
+			if _, isImport := n.(*ast.ImportSpec); isImport { // a package can have a command's name
+				return false
+			}
 			e, ok := n.(ast.Expr)
 			named := ok && names[types.ExprString(e)]
 			if s, ok := n.(*ast.SelectorExpr); ok && getters[s.Sel.Name] {
