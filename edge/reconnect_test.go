@@ -2,8 +2,12 @@ package edge_test
 
 import (
 	"fmt"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"muster/actors/link"
 )
 
 // The shard keeps a room that has lost its last subscriber. That must not hide what happens in the meantime.
@@ -40,6 +44,35 @@ func TestManyFollowersComeAndGo(t *testing.T) {
 		w.backend(`"send":{"room":"team:a","body":"hello",$id}`)
 		for i, c := range all {
 			c.heard(100*time.Millisecond, []string{"!hello", "hello"}[i%2])
+		}
+	})
+}
+
+func TestEdgeUnsubscribesOnlyFromRoomsWithoutFollowers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var unwanted atomic.Int32
+		count := func(m *link.Down) {
+			if m.GetEntries().GetRoom() == "team:bob" {
+				unwanted.Add(1)
+			}
+		}
+		c := newCluster(t, 1, false, faults{edge: func(e link.Edge) link.Edge { return altering{e, count} }})
+		t.Cleanup(c.close)
+		time.Sleep(4 * time.Second)
+		w := &c.world
+		for _, user := range []string{"ann", "bob"} {
+			w.backend(`"room.create":{"room":"team:%s","members":["%[1]s"]}`, user)
+			conversing(w, user).ws.CloseNow()
+		}
+		synctest.Wait()
+		ann := conversing(w, "ann")
+		time.Sleep(2 * time.Second)
+		unwanted.Store(0)
+		w.backend(`"send":{"room":"team:ann","body":"wanted",$id}`)
+		w.backend(`"send":{"room":"team:bob","body":1,$id}`)
+		ann.heard(time.Second, "wanted")
+		if unwanted.Load() != 0 {
+			t.Error("the edge node still gets a room that nobody follows")
 		}
 	})
 }

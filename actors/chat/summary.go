@@ -24,7 +24,7 @@ func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
 			r.positions.add(user, p)
 		}
 	}
-	return r.conversationAt(user, p, rows)
+	return r.conversationAt(p, rows)
 }
 
 // listedMember returns a user's row if the room belongs in their conversation list, and otherwise nil.
@@ -39,7 +39,7 @@ func (r *Room) listedMember(user string, rows core.Rows) *schema.Member {
 
 // summarize returns the conversation of a user who is known to be a member.
 func (r *Room) summarize(user string, m *schema.Member, rows core.Rows) *wire.Conversation {
-	return r.conversationAt(user, r.positionOf(user, m, rows), rows)
+	return r.conversationAt(r.positionOf(user, m, rows), rows)
 }
 
 // position is the part of a conversation that depends on the member's row.
@@ -47,6 +47,7 @@ type position struct {
 	peer                      string
 	number                    uint64 // Member.Number
 	first, read, acked        uint64 // offsets
+	ticksDelivered, ticksRead uint64 // likewise
 	unread, visible, mentions uint64 // counts
 	replies, replyMentions    uint64 // likewise, in followed threads
 }
@@ -60,6 +61,7 @@ func (r *Room) positionOf(user string, m *schema.Member, rows core.Rows) positio
 	}
 	// If the receipt lags behind the read position, acked stays 0, so the client sends an ack that updates it.
 	receipt := r.receiptOf(user, rows)
+	p.ticksDelivered, p.ticksRead = receipt.GetTicksDelivered(), receipt.GetTicksRead()
 	if receipt.GetRead() == m.Read {
 		p.acked = receipt.GetDelivered()
 	} else if receipt == nil && m.Read == m.Since && r.offersReceipts() {
@@ -71,12 +73,15 @@ func (r *Room) positionOf(user string, m *schema.Member, rows core.Rows) positio
 	return p
 }
 
-func (r *Room) conversationAt(user string, p position, rows core.Rows) *wire.Conversation {
+func (r *Room) conversationAt(p position, rows core.Rows) *wire.Conversation {
 	c := &wire.Conversation{
 		Room: r.id, User: p.peer, Epoch: wire.EpochWord(r.Epoch()), Head: r.head.Offset,
 		Read: p.read, Acked: p.acked, Unread: p.unread, UnreadVisible: p.visible, Mentions: p.mentions,
 		UnreadReplies: p.replies, ReplyMentions: p.replyMentions,
-		Large: r.Large(), Ticks: r.ticks(user, rows), Public: r.publicDocument(rows),
+		Large: r.Large(), Public: r.publicDocument(rows),
+	}
+	if r.offersReceipts() {
+		c.Ticks = &wire.Ticks{Delivered: p.ticksDelivered, Read: p.ticksRead}
 	}
 	if p.first > 1 {
 		c.First = p.first
@@ -113,9 +118,10 @@ const positionsCached = 64
 // position alternate, each after its length.
 type positionCache []byte
 
-func (p *position) numbers() [9]*uint64 {
+func (p *position) numbers() [11]*uint64 {
 	return [...]*uint64{
 		&p.number, &p.first, &p.read, &p.acked, &p.unread, &p.visible, &p.mentions, &p.replies, &p.replyMentions,
+		&p.ticksDelivered, &p.ticksRead,
 	}
 }
 

@@ -154,7 +154,7 @@ func (h *Host) loadView(k core.Key, now time.Time) {
 		if h.shard.Parked(core.Actor{Key: k}, now) {
 			return
 		}
-		records, _, err := h.readRecords(k)
+		records, _, err := h.readRecordsFrom(h.storage.Cached(), k)
 		if err != nil {
 			h.park(k, err, now)
 			return

@@ -10,6 +10,7 @@
 //	service.go         one hub's share of the feature
 //	entries.go         batching log entries and writing them; sockets that fall behind
 //	followers.go       which sockets follow which rooms
+//	unsubscribe.go     telling leaders of the rooms that nobody follows any more
 //	conversations.go   a user's conversation list
 //	largerooms.go      rooms with too many followers to send each entry to
 //	stale.go           telling clients to repeat a query

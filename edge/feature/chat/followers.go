@@ -108,21 +108,13 @@ func (sv *Service) addFollower(shard uint32, key rooms.Key, s *conn.Socket) bool
 	return true
 }
 
-// removeFollower removes a socket from some rooms, but not the rooms from sv.following. It tells each leader in one
-// message which of them this edge node is no longer interested in.
+// removeFollower removes a socket from some rooms, but not the rooms from sv.following.
 func (sv *Service) removeFollower(s *conn.Socket, from ...*followedRoom) {
-	var ended [link.Shards][]string
 	for _, f := range from {
 		f.remove(s)
 		if len(f.followers) == 0 {
 			delete(sv.followed[f.shard], f.key)
-			ended[f.shard] = append(ended[f.shard], f.key.ID)
-		}
-	}
-	for shard, ids := range ended {
-		if ids != nil {
-			end := &link.Follow{App: s.User.Key.App, Rooms: ids}
-			sv.hub.Notify(uint32(shard), &link.Up{Body: &link.Up_Follow{Follow: end}})
+			sv.unsubscribeSoon(f)
 		}
 	}
 }

@@ -32,6 +32,7 @@ type Service struct {
 	followed  [link.Shards]map[rooms.Key]*followedRoom
 	following map[*conn.Socket][]*followedRoom
 	syncing   map[*conn.Socket]bool // they have used the command sync, so their conversations have member counts
+	abandoned []*followedRoom       // see unsubscribeSoon
 
 	batches map[rooms.Key]batch
 	missed  map[*conn.Socket][]rooms.Key // the rooms in which a socket has missed entries
