@@ -25,7 +25,7 @@ type Service struct {
 	watched  [link.Shards]map[conn.UserKey]*watched
 	watchers map[*conn.Socket]*watcher
 	public   [link.Shards]publicProfiles // of this hub's shards
-	reloads  [link.Shards]uint64         // counts the reloads that have begun, so that a newer one replaces an older one
+	reloads  [link.Shards]uint64         // counts those that have begun, so that a newer one replaces an older one
 }
 
 // watched is a user whose profile sockets of this hub watch.
