@@ -2625,6 +2625,33 @@ var BlockList = class {
 		this.#blocked = this.#pushed = void 0;
 	}
 };
+// src/conversation.ts
+/** @internal */
+function withDefaults(settings = {}) {
+	const { muted_until = 0, hidden = false, marked = false, marked_from = 0, pinned_at = 0 } = settings;
+	return {
+		muted_until,
+		hidden,
+		marked,
+		marked_from,
+		pinned_at,
+		level: settings.level ?? "default"
+	};
+}
+/** @internal */
+const replyCounts = ({ unread_replies = 0, reply_mentions = 0 }) => ({
+	unread_replies,
+	reply_mentions
+});
+/** @internal */
+function titleOf(document) {
+	const { title } = document ?? {};
+	return typeof title === "string" ? title : void 0;
+}
+/** @internal Returns whether a conversation is muted or archived. */
+const isSilenced = ({ hidden, muted_until }) => hidden || muted_until > Date.now();
+/** @internal */
+const inListOrder = (a, b) => b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
 // src/listsync.ts
 const MAX_REFRESH = 200;
 /** @internal Returns the users whose names a conversation needs. */
@@ -2721,28 +2748,6 @@ const ALL_READ = {
 	mentions: 0
 };
 const LEGACY_KEY$1 = "read";
-function withDefaults(settings = {}) {
-	const { muted_until = 0, hidden = false, marked = false, marked_from = 0, pinned_at = 0 } = settings;
-	return {
-		muted_until,
-		hidden,
-		marked,
-		marked_from,
-		pinned_at,
-		level: settings.level ?? "default"
-	};
-}
-const replyCounts = ({ unread_replies = 0, reply_mentions = 0 }) => ({
-	unread_replies,
-	reply_mentions
-});
-function titleOf(document) {
-	const { title } = document ?? {};
-	return typeof title === "string" ? title : void 0;
-}
-/** @internal Returns whether a conversation is muted or archived. */
-const isSilenced = ({ hidden, muted_until }) => hidden || muted_until > Date.now();
-const inListOrder = (a, b) => b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
 /**
 * @internal
 * The user's conversation list. It is synced on each connection, and then updated from pushes. Where pushes and replies
@@ -6852,8 +6857,10 @@ var Session = class {
 	/** Sends `connect`, which declares the session's whole desired state in one frame. */
 	async #open(conn, token, transport) {
 		const { restoring } = this.#owner;
-		if (restoring) await restoring;
-		if (restoring && conn !== this.#next) return;
+		if (restoring !== void 0) {
+			await restoring;
+			if (conn !== this.#next) return;
+		}
 		if (this.conn?.stalled) {
 			this.#spare = false;
 			this.conn.abandoned = true;

@@ -1,6 +1,6 @@
 // How the device's cache is stored: an index, and one part for each room. Later releases read it, so change `FORMAT`
 // along with its fields. Format 1, up to release 0.5, had everything in the index.
-import type { SavedConversation } from "./conversations.js";
+import type { SavedConversation } from "./conversation.js";
 import type { SyncState } from "./listsync.js";
 import type { SavedWindow } from "./window.js";
 import type * as wire from "./wire.js";

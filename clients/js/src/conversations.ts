@@ -1,12 +1,14 @@
 import type { BlockList } from "./blocks.js";
 import type { Conn } from "./conn.js";
+import type { Conversation, SavedConversation } from "./conversation.js";
+import { inListOrder, isSilenced, replyCounts, titleOf, withDefaults } from "./conversation.js";
 import type { DurableQueue } from "./durable.js";
 import { isMessage, outdatedBy, withFields } from "./entries.js";
 import { type MusterError, asError } from "./error.js";
 import { canSync, hasPartialLists, hasUnreadVisible } from "./legacy.js";
 import { ListSync, type SyncRequest, type SyncState, namedBy } from "./listsync.js";
 import type { Logs } from "./logs.js";
-import type { Receipts, Ticks } from "./receipts.js";
+import type { Receipts } from "./receipts.js";
 import { backoff } from "./retry.js";
 import { patched } from "./seats.js";
 import type { Session } from "./session.js";
@@ -21,34 +23,6 @@ const MAX_MENTIONS = 100; // the server's limit for each kind of mention
 const FIRST_ROWS = 100; // `connect` resolves with this many conversations
 const ALL_READ = { unread: 0, unread_visible: 0, mentions: 0 };
 const LEGACY_KEY = "read"; // where earlier releases saved read positions
-
-/** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
-export interface Conversation
-  extends Readonly<Required<
-    Pick<wire.Conversation, "room" | "epoch" | "head" | "at" | "read" | "unread" | "unread_visible" | "mentions"> &
-    Pick<wire.Conversation, "unread_replies" | "reply_mentions"> &
-    Pick<wire.ConversationSettings, "muted_until" | "hidden" | "marked" | "marked_from" | "pinned_at">
-  >> {
-  /** Which messages cause push notifications. With `default`, the user's notification settings decide. */
-  readonly level: NonNullable<wire.ConversationSet["level"]>;
-  /** The `public` part of the room's document. */
-  readonly public?: unknown;
-  /** The `title` field of `public`, if it is a string. */
-  readonly title?: string | undefined;
-  /** The other user, if this is a direct room. */
-  readonly user?: string | undefined;
-  /** The number of members, unless this is a direct room. Servers before 0.6 don't report it. */
-  readonly members?: number | undefined;
-  /** The last message, without its body. Display its `preview`. */
-  readonly last?: Readonly<wire.RoomMessage> | undefined;
-  /** True if `last` is absent because the user has blocked its author. It needs the option `hideBlocked`. */
-  readonly last_blocked?: true;
-}
-
-/** @internal A conversation in the device's cache, with all that a sync does not repeat. */
-export interface SavedConversation extends Conversation, Pick<wire.Conversation, "first" | "large" | "segment"> {
-  ticks?: Ticks | undefined;
-}
 
 /** @internal */
 export interface ConversationHost {
@@ -104,21 +78,6 @@ interface Load {
 
 /** Where a description of a conversation comes from. A sync confirms the rows that it does not return. */
 type Source = "reply" | "push" | "sync" | "confirmation";
-
-function withDefaults(settings: wire.ConversationSettings = {}) {
-  const { muted_until = 0, hidden = false, marked = false, marked_from = 0, pinned_at = 0 } = settings;
-  return { muted_until, hidden, marked, marked_from, pinned_at, level: settings.level ?? ("default" as const) };
-}
-const replyCounts = ({ unread_replies = 0, reply_mentions = 0 }: Partial<wire.Conversation>) =>
-  ({ unread_replies, reply_mentions });
-function titleOf(document: unknown): string | undefined {
-  const { title } = (document ?? {}) as { title?: unknown };
-  return typeof title === "string" ? title : undefined;
-}
-/** @internal Returns whether a conversation is muted or archived. */
-export const isSilenced = ({ hidden, muted_until }: Conversation): boolean => hidden || muted_until > Date.now();
-const inListOrder = (a: Conversation, b: Conversation) =>
-  b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
 
 /**
  * @internal

@@ -1,4 +1,4 @@
-import type { Conversation } from "./conversations.js";
+import type { Conversation } from "./conversation.js";
 import type { MusterError } from "./error.js";
 import type { Notified, PushState } from "./push.js";
 import type { Ticks } from "./receipts.js";

@@ -16,7 +16,6 @@ import type { FileWatch } from "./media.js";
 import { loadOccupants } from "./occupants.js";
 import type { MusterOptions, SendOptions } from "./options.js";
 import { Outbox, positionIn } from "./outbox.js";
-import type { AppState } from "./page.js";
 import { ProfileCache, type ProfileHost } from "./profiles.js";
 import { Push } from "./push.js";
 import { Queries } from "./queries.js";

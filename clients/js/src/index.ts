@@ -29,7 +29,7 @@ export { TurnGame } from "./game.js";
 export { View } from "./view.js";
 export type { CacheOptions } from "./cache.js";
 export type { Commands } from "./commands.js";
-export type { Conversation } from "./conversations.js";
+export type { Conversation } from "./conversation.js";
 export type { MusterEvent, MusterEvents, PresenceEvents, Stale } from "./events.js";
 export type { FileUrl, UploadOptions } from "./files.js";
 export type { MoveOptions, PlayedMove } from "./game.js";

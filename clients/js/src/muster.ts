@@ -1,6 +1,6 @@
 import type { Commands } from "./commands.js";
 import type { Answer, Params } from "./conn.js";
-import type { Conversation } from "./conversations.js";
+import type { Conversation } from "./conversation.js";
 import { MusterError } from "./error.js";
 import type { MusterEvents } from "./events.js";
 import type { FileUrl, UploadOptions } from "./files.js";

@@ -227,8 +227,10 @@ export class Session {
   /** Sends `connect`, which declares the session's whole desired state in one frame. */
   async #open(conn: Conn, token: string, transport: Transport): Promise<void> {
     const { restoring } = this.#owner;
-    if (restoring) await restoring;
-    if (restoring && conn !== this.#next) return;
+    if (restoring !== undefined) {
+      await restoring;
+      if (conn !== this.#next) return;
+    }
     if (this.conn?.stalled) {
       this.#spare = false;
       this.conn.abandoned = true;

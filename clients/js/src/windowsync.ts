@@ -1,5 +1,5 @@
 import type { Conn } from "./conn.js";
-import { type Conversation, isSilenced } from "./conversations.js";
+import { type Conversation, isSilenced } from "./conversation.js";
 import { type MusterError, asError } from "./error.js";
 import { lists } from "./filter.js";
 import type { Session } from "./session.js";

@@ -88,7 +88,7 @@ test("a row of a reset segment goes only when the sync is complete", async () =>
 test("the first page shows with the total, and connect waits for the others", async () => {
   const m = client({ conversations: true });
   let connected = false;
-  m.connect().then(() => (connected = true));
+  void m.connect().then(() => (connected = true));
   const socket = await up(m, reply({ ...FIRST, more: true, unread: 7 }));
   assert.deepEqual([connected, rooms(m).length, m.unreadTotal], [false, 2, 7]);
   socket.say({ push: { conversations: [{ room: "team:b", settings: { muted_until: 8e15 } }] } });

@@ -1,0 +1,53 @@
+import type { Ticks } from "./receipts.js";
+import type * as wire from "./wire.js";
+
+/** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
+export interface Conversation
+  extends Readonly<
+    Required<
+      Pick<wire.Conversation, "room" | "epoch" | "head" | "at" | "read" | "unread" | "unread_visible" | "mentions"> &
+        Pick<wire.Conversation, "unread_replies" | "reply_mentions"> &
+        Pick<wire.ConversationSettings, "muted_until" | "hidden" | "marked" | "marked_from" | "pinned_at">
+    >
+  > {
+  /** Which messages cause push notifications. With `default`, the user's notification settings decide. */
+  readonly level: NonNullable<wire.ConversationSet["level"]>;
+  /** The `public` part of the room's document. */
+  readonly public?: unknown;
+  /** The `title` field of `public`, if it is a string. */
+  readonly title?: string | undefined;
+  /** The other user, if this is a direct room. */
+  readonly user?: string | undefined;
+  /** The number of members, unless this is a direct room. Servers before 0.6 don't report it. */
+  readonly members?: number | undefined;
+  /** The last message, without its body. Display its `preview`. */
+  readonly last?: Readonly<wire.RoomMessage> | undefined;
+  /** True if `last` is absent because the user has blocked its author. It needs the option `hideBlocked`. */
+  readonly last_blocked?: true;
+}
+
+/** @internal A conversation in the device's cache, with all that a sync does not repeat. */
+export interface SavedConversation extends Conversation, Pick<wire.Conversation, "first" | "large" | "segment"> {
+  ticks?: Ticks | undefined;
+}
+
+/** @internal */
+export function withDefaults(settings: wire.ConversationSettings = {}) {
+  const { muted_until = 0, hidden = false, marked = false, marked_from = 0, pinned_at = 0 } = settings;
+  return { muted_until, hidden, marked, marked_from, pinned_at, level: settings.level ?? ("default" as const) };
+}
+/** @internal */
+export const replyCounts = ({ unread_replies = 0, reply_mentions = 0 }: Partial<wire.Conversation>) => ({
+  unread_replies,
+  reply_mentions,
+});
+/** @internal */
+export function titleOf(document: unknown): string | undefined {
+  const { title } = (document ?? {}) as { title?: unknown };
+  return typeof title === "string" ? title : undefined;
+}
+/** @internal Returns whether a conversation is muted or archived. */
+export const isSilenced = ({ hidden, muted_until }: Conversation): boolean => hidden || muted_until > Date.now();
+/** @internal */
+export const inListOrder = (a: Conversation, b: Conversation) =>
+  b.pinned_at - a.pinned_at || b.at - a.at || (a.room < b.room ? -1 : 1);
