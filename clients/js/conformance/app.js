@@ -75,7 +75,10 @@ export class App {
     currentState: "active",
     changed() {},
     /** @type {(type: string, listener: () => void) => { remove(): void }} */
-    addEventListener: (_, listener) => ((this.#appState.changed = listener), { remove() {} }),
+    addEventListener(_, listener) {
+      this.changed = listener;
+      return { remove() {} };
+    },
   };
 
   /**
