@@ -1491,6 +1491,45 @@ var Lobby = class extends Target {
 		this.dispatchEvent(new CustomEvent(type, { detail }));
 	}
 };
+// src/cachemerge.ts
+function parse$1(drafts) {
+	try {
+		return Object(JSON.parse(drafts || "{}"));
+	} catch {
+		return {};
+	}
+}
+var CacheMerger = class {
+	#others;
+	#storedDrafts;
+	#ownDrafts;
+	constructor(restored) {
+		this.#storedDrafts = this.#ownDrafts = restored?.drafts;
+	}
+	merge(own, stored, connected) {
+		if (stored) this.#storedDrafts = stored.drafts;
+		this.#others = connected ? void 0 : stored ?? this.#others;
+		return {
+			...this.#others ?? own,
+			drafts: this.#mergeDrafts(own.drafts)
+		};
+	}
+	#mergeDrafts(own) {
+		if (own === this.#ownDrafts) return this.#storedDrafts;
+		const [before, after, merged] = [
+			parse$1(this.#ownDrafts),
+			parse$1(own),
+			parse$1(this.#storedDrafts)
+		];
+		for (const key of Object.keys({
+			...before,
+			...after
+		})) if (JSON.stringify(before[key]) !== JSON.stringify(after[key])) merged[key] = after[key];
+		const text = JSON.stringify(merged);
+		[this.#ownDrafts, this.#storedDrafts] = [own, text === "{}" ? "" : text];
+		return this.#storedDrafts;
+	}
+};
 // src/cacheformat.ts
 const FORMAT = 2;
 const DRAFTS = "drafts";
@@ -1627,8 +1666,11 @@ var CacheParts = class {
 		return join(index ?? "", [...this.#slots.values()].map(({ text }) => text), isWhole);
 	}
 	async catchUp(skip) {
-		if (skip) this.#unsure = true;
-		else if (this.#unsure || (await this.#item.load() || "") !== (this.#index || "")) await this.load();
+		const known = this.#index || "";
+		this.#unsure ||= skip;
+		if (skip || !this.#unsure && (await this.#item.load() || "") === known) return void 0;
+		const stored = await this.load();
+		return this.#index === known ? void 0 : stored;
 	}
 	get isEmpty() {
 		return !this.#index && !this.#slots.size && !this.#strays.length;
@@ -1886,6 +1928,7 @@ var DeviceCache = class {
 		const parts = new CacheParts(item);
 		const cached = await parts.load();
 		[open.parts, open.writable] = [parts, item.writable];
+		open.merger = new CacheMerger(open.loaded ? void 0 : cached);
 		return cached;
 	}
 	get loading() {
@@ -1927,10 +1970,9 @@ var DeviceCache = class {
 	async #write(open, mayUnload) {
 		const { identity } = open;
 		try {
-			if (open.parts) await open.parts.catchUp(mayUnload);
-			else await this.#load(open);
-			if (open !== this.#open || !open.writable) return;
-			const contents = this.#host.contents();
+			const stored = await (open.parts?.catchUp(mayUnload) ?? this.#load(open));
+			if (open !== this.#open || !open.writable || !open.merger) return;
+			const contents = open.merger.merge(this.#host.contents(), stored, !!this.#host.session.conn);
 			if (open.parts?.isEmpty && !contents.conversations && !contents.windows.length && !contents.drafts) return;
 			await open.parts?.save(contents);
 			await this.#store.setItem(this.#prefix + LAST_USER, identity.user);

@@ -1675,6 +1675,51 @@ var Lobby = class extends Target {
 		this.dispatchEvent(new CustomEvent(type, { detail }));
 	}
 };
+// src/cachemerge.ts
+function parse$1(drafts) {
+	try {
+		return Object(JSON.parse(drafts || "{}"));
+	} catch {
+		return {};
+	}
+}
+/** @internal Decides what one tab stores, so that it undoes nothing that another tab has stored. */
+var CacheMerger = class {
+	#others;
+	#storedDrafts;
+	#ownDrafts;
+	constructor(restored) {
+		this.#storedDrafts = this.#ownDrafts = restored?.drafts;
+	}
+	/**
+	* Returns what to store. A tab without a connection may hold messages that are gone, so it yields to another.
+	* @param stored The store's contents, if another tab has changed them.
+	*/
+	merge(own, stored, connected) {
+		if (stored) this.#storedDrafts = stored.drafts;
+		this.#others = connected ? void 0 : stored ?? this.#others;
+		return {
+			...this.#others ?? own,
+			drafts: this.#mergeDrafts(own.drafts)
+		};
+	}
+	/** Applies the drafts that this tab has changed to the stored ones. */
+	#mergeDrafts(own) {
+		if (own === this.#ownDrafts) return this.#storedDrafts;
+		const [before, after, merged] = [
+			parse$1(this.#ownDrafts),
+			parse$1(own),
+			parse$1(this.#storedDrafts)
+		];
+		for (const key of Object.keys({
+			...before,
+			...after
+		})) if (JSON.stringify(before[key]) !== JSON.stringify(after[key])) merged[key] = after[key];
+		const text = JSON.stringify(merged);
+		[this.#ownDrafts, this.#storedDrafts] = [own, text === "{}" ? "" : text];
+		return this.#storedDrafts;
+	}
+};
 // src/cacheformat.ts
 const FORMAT = 2;
 const DRAFTS = "drafts";
@@ -1825,10 +1870,16 @@ var CacheParts = class {
 		const isWhole = !!index?.startsWith(`{"checksum":${checksumOf(this.#slots.values())},`);
 		return join(index ?? "", [...this.#slots.values()].map(({ text }) => text), isWhole);
 	}
-	/** Finds out what is stored now. A page that is unloading has no time for that, and must pass `skip`. */
+	/**
+	* Finds out what is stored now, and returns it if another tab has changed it. A page that is unloading has no time
+	* for that, and must pass `skip`.
+	*/
 	async catchUp(skip) {
-		if (skip) this.#unsure = true;
-		else if (this.#unsure || (await this.#item.load() || "") !== (this.#index || "")) await this.load();
+		const known = this.#index || "";
+		this.#unsure ||= skip;
+		if (skip || !this.#unsure && (await this.#item.load() || "") === known) return void 0;
+		const stored = await this.load();
+		return this.#index === known ? void 0 : stored;
 	}
 	/** Whether nothing is stored. */
 	get isEmpty() {
@@ -2119,6 +2170,7 @@ var DeviceCache = class {
 		const parts = new CacheParts(item);
 		const cached = await parts.load();
 		[open.parts, open.writable] = [parts, item.writable];
+		open.merger = new CacheMerger(open.loaded ? void 0 : cached);
 		return cached;
 	}
 	/** While the cache is loading, returns a promise that resolves when it has, or has taken too long. */
@@ -2162,10 +2214,9 @@ var DeviceCache = class {
 	async #write(open, mayUnload) {
 		const { identity } = open;
 		try {
-			if (open.parts) await open.parts.catchUp(mayUnload);
-			else await this.#load(open);
-			if (open !== this.#open || !open.writable) return;
-			const contents = this.#host.contents();
+			const stored = await (open.parts?.catchUp(mayUnload) ?? this.#load(open));
+			if (open !== this.#open || !open.writable || !open.merger) return;
+			const contents = open.merger.merge(this.#host.contents(), stored, !!this.#host.session.conn);
 			if (open.parts?.isEmpty && !contents.conversations && !contents.windows.length && !contents.drafts) return;
 			await open.parts?.save(contents);
 			await this.#store.setItem(this.#prefix + LAST_USER, identity.user);

@@ -108,8 +108,8 @@ declare abstract class Operations {
   /** Get the cluster's nodes and shards. */
   cluster(request?: ClusterRequest, options?: CallOptions): Promise<ClusterDoc>;
   /**
-   * List the cluster's action log. The action log is an audit trail. It records who administered the cluster or
-   * took a backup.
+   * List the cluster's action log. The action log is an audit trail. It records who administered the cluster,
+   * took a backup or erased an app.
    */
   clusterActions(request?: ClusterActionsRequest, options?: CallOptions): Promise<ActionPage>;
   /**

@@ -900,9 +900,12 @@ var Drafts = class {
 			...saved,
 			epoch
 		} : void 0;
-		const text = JSON.stringify(this.#saved);
-		this.#store?.keep(nameOf(this.#user), text);
-		if (this.#user) this.#muster.cachedDrafts = text === "{}" ? "" : text;
+		this.#store?.keep(nameOf(this.#user), JSON.stringify(this.#saved));
+		const cached = {
+			...parseDrafts(this.#muster.cachedDrafts),
+			[key]: this.#saved[key]
+		};
+		if (this.#user) this.#muster.cachedDrafts = JSON.stringify(cached);
 	}
 };
 const nameOf = (user) => `drafts.${user}`;

@@ -1,4 +1,5 @@
 import type { Cached } from "./cacheformat.js";
+import { CacheMerger } from "./cachemerge.js";
 import { CacheParts } from "./cacheparts.js";
 import { MusterError, asError } from "./error.js";
 import { type Identity, isSameIdentity } from "./identity.js";
@@ -27,6 +28,7 @@ export interface CacheOptions {
 /** @internal */
 export interface CacheHost {
   readonly store: Store;
+  readonly session: { readonly conn: unknown };
   /** Returns what to keep now. */
   contents(): Cached;
   /** Returns false if the client does not act for that identity, so that it has ignored the data. */
@@ -41,6 +43,7 @@ export interface CacheHost {
 interface Opened {
   identity: Identity;
   parts?: CacheParts | undefined;
+  merger?: CacheMerger;
   writable?: boolean;
   loaded?: boolean;
 }
@@ -107,6 +110,7 @@ export class DeviceCache {
     const parts = new CacheParts(item);
     const cached = await parts.load();
     [open.parts, open.writable] = [parts, item.writable];
+    open.merger = new CacheMerger(open.loaded ? undefined : cached);
     return cached;
   }
   /** While the cache is loading, returns a promise that resolves when it has, or has taken too long. */
@@ -144,10 +148,9 @@ export class DeviceCache {
   async #write(open: Opened, mayUnload: boolean): Promise<void> {
     const { identity } = open;
     try {
-      if (open.parts) await open.parts.catchUp(mayUnload);
-      else await this.#load(open);
-      if (open !== this.#open || !open.writable) return;
-      const contents = this.#host.contents();
+      const stored = await (open.parts?.catchUp(mayUnload) ?? this.#load(open));
+      if (open !== this.#open || !open.writable || !open.merger) return;
+      const contents = open.merger.merge(this.#host.contents(), stored, !!this.#host.session.conn);
       if (open.parts?.isEmpty && !contents.conversations && !contents.windows.length && !contents.drafts) return;
       await open.parts?.save(contents);
       await this.#store.setItem(this.#prefix + LAST_USER, identity.user);

@@ -50,10 +50,16 @@ export class CacheParts {
       isWhole,
     );
   }
-  /** Finds out what is stored now. A page that is unloading has no time for that, and must pass `skip`. */
-  async catchUp(skip: boolean): Promise<void> {
-    if (skip) this.#unsure = true;
-    else if (this.#unsure || ((await this.#item.load()) || "") !== (this.#index || "")) await this.load();
+  /**
+   * Finds out what is stored now, and returns it if another tab has changed it. A page that is unloading has no time
+   * for that, and must pass `skip`.
+   */
+  async catchUp(skip: boolean): Promise<Cached | undefined> {
+    const known = this.#index || "";
+    this.#unsure ||= skip;
+    if (skip || (!this.#unsure && ((await this.#item.load()) || "") === known)) return undefined;
+    const stored = await this.load();
+    return this.#index === known ? undefined : stored;
   }
   /** Whether nothing is stored. */
   get isEmpty(): boolean {

@@ -197,6 +197,41 @@ test("a tab removes what another tab has stored and it does not have", async () 
   assert.equal(store.items.size, 0);
 });
 
+test("each tab's drafts stay in the cache", async () => {
+  const store = new Store();
+  const [first, second] = [await start(FIRST, { cache: { store } }), await start(FIRST, { cache: { store } })];
+  await save();
+  for (const [{ m }, room, text] of [
+    [first, "team:a", "first"],
+    [first, "team:b", "discarded"],
+    [second, "direct:1", "second"],
+    [first, "team:b", ""],
+  ]) {
+    composerStore(m, room).setText(text);
+    await save();
+  }
+  const later = await startOffline(store);
+  const texts = ["team:a", "team:b", "direct:1"].map((room) => composerStore(later, room).get().text);
+  assert.deepEqual(texts, ["first", "", "second"]);
+});
+
+test("a tab without a connection does not store again what another tab has removed", async () => {
+  const store = new Store();
+  const asleep = await start({ ...FIRST, conversations: [row("team:a"), row("team:secret")] }, { cache: { store } });
+  const [app, composer] = [phone(), composerStore(asleep.m, "team:a")];
+  asleep.m.followLifecycle(app);
+  await app.become("background");
+  await save();
+  await start(FIRST, { cache: { store } });
+  await save();
+  for (const text of ["one", "two"]) {
+    composer.setText(text);
+    await save();
+    assert.doesNotMatch([...store.items.values()].join(), /secret/);
+    assert.match([...store.items.values()].join(), new RegExp(text));
+  }
+});
+
 function phone() {
   const listeners = new Set();
   return {

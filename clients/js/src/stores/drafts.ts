@@ -96,9 +96,10 @@ class Drafts {
     const [place, thread] = JSON.parse(key);
     const epoch = thread ? (this.#saved[key]?.epoch ?? this.#muster.epochOf(place)) : undefined;
     this.#saved[key] = hasContent ? { ...saved, epoch } : undefined;
-    const text = JSON.stringify(this.#saved);
-    this.#store?.keep(nameOf(this.#user), text);
-    if (this.#user) this.#muster.cachedDrafts = text === "{}" ? "" : text;
+    this.#store?.keep(nameOf(this.#user), JSON.stringify(this.#saved));
+    // The cache also has the drafts of other tabs.
+    const cached = { ...parseDrafts(this.#muster.cachedDrafts), [key]: this.#saved[key] };
+    if (this.#user) this.#muster.cachedDrafts = JSON.stringify(cached);
   }
 }
 
