@@ -32,10 +32,10 @@ func TestProfileFromStandardClaims(t *testing.T) {
 			var found []backend.Profile
 			wait.Until(t, "the profile of "+user, func() bool {
 				found = must(api.Profiles(t.Context(), backend.ProfilesRequest{Users: []string{user}})).Profiles
-				return len(found) > 0
+				return len(found) > 0 && found[0].Name == name
 			})
-			if found[0].Name != name || found[0].Picture != picture {
-				t.Errorf("got %+v, want the name %q and the picture", found[0], name)
+			if found[0].Picture != picture {
+				t.Errorf("%+v lacks the picture", found[0])
 			}
 		}
 		connect("invalid", jwt.MapClaims{"nickname": 7}) // the token is still valid
@@ -45,6 +45,12 @@ func TestProfileFromStandardClaims(t *testing.T) {
 		want("unlisted", "")
 		connect("both", jwt.MapClaims{"nickname": "Ann", "picture": picture, "info": map[string]any{"name": "Al"}})
 		want("both", name)
+		if usesInfo {
+			continue
+		}
+		must(api.SetProfile(t.Context(), "kept", backend.SetProfileRequest{Picture: picture}))
+		connect("kept", jwt.MapClaims{"nickname": "Kim"})
+		want("kept", "Kim")
 	}
 }
 

@@ -8559,7 +8559,8 @@ func (x *ProfileChange) GetPrivate() bool {
 type TokenProfile struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Profile       *wire.Profile          `protobuf:"bytes,1,opt,name=profile,proto3" json:"profile,omitempty"`
-	Iat           int64                  `protobuf:"varint,2,opt,name=iat,proto3" json:"iat,omitempty"` // Unix seconds; 0 if the token has none
+	Iat           int64                  `protobuf:"varint,2,opt,name=iat,proto3" json:"iat,omitempty"`         // Unix seconds; 0 if the token has none
+	Partial       bool                   `protobuf:"varint,3,opt,name=partial,proto3" json:"partial,omitempty"` // the fields that it lacks keep their values
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8606,6 +8607,13 @@ func (x *TokenProfile) GetIat() int64 {
 		return x.Iat
 	}
 	return 0
+}
+
+func (x *TokenProfile) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
 }
 
 // ProfileLookup requests a profile from another shard, or answers that request. Either message can be lost.
@@ -13574,10 +13582,11 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\rProfileChange\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12,\n" +
 	"\aprofile\x18\x02 \x01(\v2\x12.muster.v1.ProfileR\aprofile\x12\x18\n" +
-	"\aprivate\x18\x03 \x01(\bR\aprivate\"N\n" +
+	"\aprivate\x18\x03 \x01(\bR\aprivate\"h\n" +
 	"\fTokenProfile\x12,\n" +
 	"\aprofile\x18\x01 \x01(\v2\x12.muster.v1.ProfileR\aprofile\x12\x10\n" +
-	"\x03iat\x18\x02 \x01(\x03R\x03iat\"\xad\x01\n" +
+	"\x03iat\x18\x02 \x01(\x03R\x03iat\x12\x18\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"\xad\x01\n" +
 	"\rProfileLookup\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +

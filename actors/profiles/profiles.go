@@ -6,6 +6,7 @@
 package profiles
 
 import (
+	"cmp"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -50,6 +51,14 @@ func FromToken(now time.Time, current *Stored, offered *wire.Profile, issued int
 		return nil
 	}
 	return &Stored{Profile: p, ChangedAt: issued, TokenDigest: digest}
+}
+
+// KeepAbsent gives the empty fields of a token's row the values that they have in the current one.
+func (s *Stored) KeepAbsent(current *Stored) {
+	p, old := s.Profile, current.GetProfile()
+	p.Name = cmp.Or(p.Name, old.GetName())
+	p.Picture = cmp.Or(p.Picture, old.GetPicture())
+	p.Data = cmp.Or(p.Data, old.GetData())
 }
 
 // Removed returns the row of a profile that the backend has removed. The tokens issued so far cannot bring it back.

@@ -243,7 +243,7 @@ func (sv *Service) startSession(o *opener) {
 	s.Set(conn.Attached, true)
 	sv.all.Count.Sessions.Add(1)
 	if o.profile != nil {
-		sv.profiles.OfferToken(s, o.profile, stateOf(s).issuedAt)
+		sv.offerProfile(s, o.profile)
 	}
 	watch.InitHidden(s.User, a.Hidden)
 	if a.Self != nil && sv.applySelf(s.User, o.attached.Term, a.Self) && len(s.User.Sockets()) > 1 {

@@ -107,6 +107,12 @@ func (d *Dispatcher) profileOf(claims *auth.Claims) *wire.Profile {
 	return p
 }
 
+// offerProfile applies the result of profileOf. Only the info claim can hold a whole profile, so without it the other
+// fields stay as the backend has set them.
+func (sv *Service) offerProfile(s *conn.Socket, p *wire.Profile) {
+	sv.profiles.OfferToken(s, &link.TokenProfile{Profile: p, Iat: stateOf(s).issuedAt, Partial: !sv.cfg.TokenProfiles})
+}
+
 // expiryOf returns when a token expires in Unix ms, or 0 for never.
 func expiryOf(claims *auth.Claims) uint64 {
 	if claims.Expires.IsZero() {
@@ -146,7 +152,7 @@ func (sv *Service) reattach(s *conn.Socket, id uint64, claims *auth.Claims) {
 		if a := d.GetAttached(); a != nil && a.Code == link.Code_OK {
 			sv.postOutbox(s, a.Outbox)
 			if p := sv.all.profileOf(claims); p != nil {
-				sv.profiles.OfferToken(s, p, stateOf(s).issuedAt)
+				sv.offerProfile(s, p)
 			}
 		}
 	})

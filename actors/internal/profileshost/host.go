@@ -142,7 +142,13 @@ func (h *Host) applyToken(k core.Key, m *link.TokenProfile, now time.Time) {
 	if connected, inGrace := h.users.Connection(k); !connected && !inGrace {
 		return
 	}
-	if next := profiles.FromToken(now, profiles.Read(h.profiles.Rows(k)), m.Profile, m.Iat); next != nil {
-		h.profiles.Deliver(k, &shard.DurableStep{In: kernel.Input{Message: next}}, now)
+	current := profiles.Read(h.profiles.Rows(k))
+	next := profiles.FromToken(now, current, m.Profile, m.Iat)
+	if next == nil {
+		return
 	}
+	if m.Partial {
+		next.KeepAbsent(current)
+	}
+	h.profiles.Deliver(k, &shard.DurableStep{In: kernel.Input{Message: next}}, now)
 }

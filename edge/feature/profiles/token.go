@@ -44,11 +44,9 @@ func FromToken(user string, info []byte, claims map[string]json.RawMessage) (*wi
 	return nil, nil
 }
 
-// OfferToken sends the profile in the token of an attached session to its user's shard. issued is in Unix seconds, or
-// 0. Nothing waits for the outcome: watchers receive the change, and the next connect offers the profile again.
-func (sv *Service) OfferToken(s *conn.Socket, p *wire.Profile, issued int64) {
-	ask := &link.Ask{App: s.User.Key.App, What: &link.Ask_TokenProfile{TokenProfile: &link.TokenProfile{
-		Profile: p, Iat: issued,
-	}}}
+// OfferToken sends the profile in the token of an attached session to its user's shard. Nothing waits for the outcome:
+// watchers receive the change, and the next connect offers the profile again.
+func (sv *Service) OfferToken(s *conn.Socket, offer *link.TokenProfile) {
+	ask := &link.Ask{App: s.User.Key.App, What: &link.Ask_TokenProfile{TokenProfile: offer}}
 	sv.hub.Call(s.User.Shard, &link.Up{Body: &link.Up_Ask{Ask: ask}}, nil, func(*link.Down) {})
 }
