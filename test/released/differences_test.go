@@ -14,6 +14,7 @@ import (
 
 const (
 	differencesPage    = "docs/operations/upgrading.md"
+	olderPage          = "docs/operations/upgrading-older.md" // has the same heading
 	differencesHeading = "## Differences between releases"
 )
 

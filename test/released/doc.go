@@ -19,9 +19,9 @@
 //
 // No failure is retried, because a released test reports a lost message and a slow machine as the same timeout.
 //
-// A released test may fail only if a line of "Differences between releases" in docs/operations/upgrading.md names it,
-// and then it must. Such a line gives the wrong result or security hole that justifies the difference, and ends with a
-// comment that holds patterns of path.Match:
+// A released test may fail only if a line of "Differences between releases" in docs/operations/upgrading*.md names
+// it, and then it must. Such a line gives the wrong result or security hole that justifies the difference, and ends
+// with a comment that holds patterns of path.Match:
 //
 //	<!-- fails: 0.4/new-clients/stories/TestConformance/busyRoom/* -->
 //

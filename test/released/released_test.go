@@ -24,6 +24,7 @@ func isQuickRun() bool { return *releasesFlag == "" }
 
 func TestReleased(t *testing.T) {
 	listed := parseDifferences(t, testkit.ReadFile(t, differencesPage))
+	listed = append(listed, parseDifferences(t, testkit.ReadFile(t, olderPage))...)
 	for _, release := range selectReleases(t) {
 		t.Run(release.Name, func(t *testing.T) {
 			if _, known := layouts[release.Name]; !known {
