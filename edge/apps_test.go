@@ -167,5 +167,6 @@ func TestErasingAnAppIsGuarded(t *testing.T) {
 		s.expect("POST", path, confirmed, `"state":"erased","rooms":0,"messages":0,`)
 		s.expect("GET", "/v1/cluster/actions", "", `"what":"erase-app","target":"acme","detail":"dry run"`)
 		s.expect("GET", "/v1/cluster/actions", "", `"what":"erase-app","target":"acme","outcome":"OK"`)
+		s.expect("GET", "/v1/cluster/actions", "", `"what":"erase-app","target":"acme","detail":"requested"`)
 	})
 }

@@ -99,6 +99,14 @@ func backupsIn(location string) (names []string) {
 	return names
 }
 
+func removeBackupsExcept(location string, kept []string) {
+	for _, name := range backupsIn(location) {
+		if !slices.Contains(kept, name) {
+			must(0, os.Remove(name))
+		}
+	}
+}
+
 // The backend of docs/guides/one-app-per-customer.md, from sign-up to a restore after a customer's deletion.
 //
 //muster:race release runs a whole cluster in one process
@@ -159,11 +167,7 @@ func TestOneAppPerCustomer(t *testing.T) {
 	stopWorker()
 	nodes.Stop()
 
-	for _, name := range backupsIn(cfg.BackupLocation) { // so that only the ledger knows of the erasure
-		if !slices.Contains(earlier, name) {
-			must(0, os.Remove(name))
-		}
-	}
+	removeBackupsExcept(cfg.BackupLocation, earlier) // so that only the ledger knows of the erasure
 	cfg.Data, cfg.BackupIfEmpty = t.TempDir(), "restore"
 	restored := testkit.StartNode(t, cfg)
 	b = customersBackend(restored)
@@ -176,6 +180,37 @@ func TestOneAppPerCustomer(t *testing.T) {
 	if _, reply := connectTo(t, restored, b, "acme", "ann"); reply.GetConnect() != nil {
 		t.Error("a token of Acme works again")
 	}
+}
+
+func TestHeldLevelRejectsARestoreThatMustEraseAnApp(t *testing.T) {
+	t.Parallel()
+	ctx, cfg := t.Context(), customersConfig(t)
+	cfg.BackupLocation, cfg.BackupInterval, cfg.HoldLevel = t.TempDir(), time.Hour, "0.5"
+	held := testkit.StartNode(t, cfg)
+	wait.Until(t, "a backup", func() bool {
+		var cluster node.ClusterDoc
+		must(0, json.Unmarshal([]byte((&pushes{t: t, ctx: ctx, api: held}).call("GET", "/cluster", "")), &cluster))
+		return cluster.Backup.LastAt > 0
+	})
+	held.Stop()
+	earlier := backupsIn(cfg.BackupLocation)
+
+	cfg.HoldLevel = ""
+	upgraded := testkit.StartNode(t, cfg)
+	b := customersBackend(upgraded)
+	defer b.API.Close()
+	defer b.Eraser.Close()
+	must(0, b.Delete(ctx, "acme"))
+	(&pushes{t: t, ctx: ctx, api: upgraded}).call("POST", "/purge", "")
+	upgraded.Stop()
+	removeBackupsExcept(cfg.BackupLocation, earlier)
+
+	cfg.Data, cfg.BackupIfEmpty, cfg.HoldLevel = t.TempDir(), "restore", "0.5"
+	restored, err := node.Start(ctx, cfg)
+	if err == nil {
+		restored.Stop()
+	}
+	wantReply(t, fmt.Sprint(err), "hold-level: the restore must erase the app acme")
 }
 
 func TestErasedAppLeavesNoFile(t *testing.T) {

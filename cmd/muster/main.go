@@ -20,7 +20,7 @@ func run(args []string) int {
 	err := root.Execute()
 	if err != nil {
 		stderr := newLogQueue(Config{}, root.ErrOrStderr()) // nobody may read it
-		fmt.Fprintln(stderr, "muster: "+oneLine(err.Error()))
+		fmt.Fprintln(stderr, "muster: "+strings.TrimPrefix(oneLine(err.Error()), "muster: "))
 		stderr.Close()
 	}
 	return exitCode(err)

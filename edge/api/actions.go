@@ -31,7 +31,8 @@ func (a *API) addActionRoutes() {
 	Operator(a, access.Reads(access.Audit), huma.Operation{
 		OperationID: "cluster-actions", Method: http.MethodGet, Path: "/v1/cluster/actions",
 		Summary:     "List the cluster's action log",
-		Description: "The action log is an audit trail. It records who administered the cluster or took a backup.",
+		Description: "The action log is an audit trail. It records who administered the cluster, took a backup " +
+			"or erased an app.",
 	}, map[wire.Code]string{
 		wire.CodeNotReady: "the action log's shard did not respond, or a rolling upgrade is in progress",
 	}, func(ctx context.Context, in *actionsRequest) (actions.ActionPage, error) {

@@ -241,6 +241,9 @@ func (a *API) eraseApp(ctx context.Context, in *eraseAppRequest) (AppStatus, err
 		return AppStatus{}, Fail(wire.CodePermissionDenied, 0,
 			"the API key's scope must name erase-apps, as in NAME/*/erase-apps:KEY; the scope * allows only a dry run")
 	}
+	if !in.Body.DryRun {
+		a.recordIntent(ctx)
+	}
 	ctx, cancel := context.WithTimeout(inApp(ctx, in.Name), appTimeout)
 	defer cancel()
 	if in.Body.DryRun {

@@ -49,6 +49,14 @@ func describeCommand(ctx context.Context, user string, c *wire.Command) {
 	}
 }
 
+// recordIntent gives a request an entry before it takes effect, so that a crash cannot hide who made it.
+func (a *API) recordIntent(ctx context.Context) {
+	from := callerOf(ctx)
+	action := from.action
+	action.Detail = "requested"
+	a.recordAction(ctx, from.log, action, nil)
+}
+
 // recordAction writes an action to the log, with its caller and its outcome. It skips malformed requests, and commands
 // that did not meet the route's condition.
 func (a *API) recordAction(ctx context.Context, log access.Log, action actions.Action, outcome error) {

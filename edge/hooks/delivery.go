@@ -91,7 +91,7 @@ func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (ou
 		switch {
 		case tooLarge && r.events == 1:
 			log.Error("webhook: an event is too large for the receiver; see /v1/events/dead",
-				"id", r.id, "type", events[0].Type, "bytes", len(r.body))
+				"id", r.id, "app", events[0].App, "type", events[0].Type, "bytes", len(r.body))
 			return d.abandon(events[:1]), nil
 		case tooLarge:
 			w.limit = (r.events + 1) / 2

@@ -108,7 +108,7 @@ func (c *Client) Cluster(ctx context.Context, r ClusterRequest) (ClusterDoc, err
 }
 
 // ClusterActions calls GET /v1/cluster/actions. List the cluster's action log. The action log is an audit
-// trail. It records who administered the cluster or took a backup.
+// trail. It records who administered the cluster, took a backup or erased an app.
 func (c *Client) ClusterActions(ctx context.Context, r ClusterActionsRequest) (ActionPage, error) {
 	return ask[ActionPage](ctx, c, call{
 		method: "GET", path: "/v1/cluster/actions",

@@ -119,8 +119,8 @@ class Operations(ABC):
         limit: int | None = None,
     ) -> t.ActionPage:
         """
-        List the cluster's action log. The action log is an audit trail. It records who administered the cluster or
-        took a backup.
+        List the cluster's action log. The action log is an audit trail. It records who administered the cluster,
+        took a backup or erased an app.
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """
@@ -2554,8 +2554,8 @@ class AsyncOperations(ABC):
         limit: int | None = None,
     ) -> t.ActionPage:
         """
-        List the cluster's action log. The action log is an audit trail. It records who administered the cluster or
-        took a backup.
+        List the cluster's action log. The action log is an audit trail. It records who administered the cluster,
+        took a backup or erased an app.
         :param before: Pagination cursor: the before value of the previous page.
         :param limit: The maximum number of actions to return.
         """

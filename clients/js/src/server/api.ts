@@ -102,8 +102,8 @@ export abstract class Operations {
   }
 
   /**
-   * List the cluster's action log. The action log is an audit trail. It records who administered the cluster or
-   * took a backup.
+   * List the cluster's action log. The action log is an audit trail. It records who administered the cluster,
+   * took a backup or erased an app.
    */
   clusterActions(request?: ClusterActionsRequest, options?: CallOptions): Promise<ActionPage> {
     return this.call({ method: "GET", path: "/v1/cluster/actions", query: ["before", "limit"], reply: "ActionPage" }, request, options);
