@@ -14,7 +14,8 @@ import (
 const cachedText = `new Promise((resolve) => {
 	indexedDB.open("muster").onsuccess = ({ target: { result: db } }) => {
 		const items = db.transaction("items").objectStore("items");
-		items.get("muster.ida.cache.ida").onsuccess = (e) => resolve(e.target.result ?? "");
+		const [keys, values] = [items.getAllKeys(), items.getAll()];
+		values.onsuccess = () => resolve(values.result.filter((_, i) => keys.result[i].endsWith("cache.ida")).join(""));
 	};
 })`
 

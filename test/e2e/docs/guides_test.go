@@ -31,11 +31,11 @@ var guides = []struct {
 	{page: "guides/guests.md", pasted: testGuests},
 	{page: "guides/authentication.md"},
 	{page: "guides/migrating.md"},
-	{page: "guides/one-app-per-customer.md"},
 	{page: "getting-started/game.md", story: testGameGuide},
 	{page: "guides/ranked-matches.md", pasted: testRanked},
 	{page: "guides/turn-based-games.md", story: testTurnsGuide},
 	{page: "guides/support-desk.md", pasted: testSupportDesk},
+	{page: "guides/one-app-per-customer.md"},
 }
 
 // chatGuide's story needs notifications, and leaves the page's last commands to TestPages.
