@@ -24,11 +24,12 @@ import (
 
 // TrimExtraSlashes returns r without extra slashes at the start and end of its path, such as a base URL that ends in a
 // slash produces. Repeated slashes in the middle stay, because they mean that an ID is missing. So does the trailing
-// slash of a DELETE: if an ID is missing there, the shorter path would delete more than the caller intended.
+// slash of a DELETE: if an ID is missing there, the shorter path would delete more than the caller intended. A user's
+// path without its ID must not return the list of all users either.
 func TrimExtraSlashes(r *http.Request) *http.Request {
 	path := r.URL.EscapedPath()
 	plain := "/" + strings.TrimLeft(path, "/")
-	if r.Method != http.MethodDelete {
+	if r.Method != http.MethodDelete && plain != "/v1/users/" {
 		plain = "/" + strings.Trim(path, "/")
 	}
 	if plain == path {
