@@ -18,7 +18,8 @@ type LaterKey =
   | "noQuietHours" | "weekdays" | "threads" | "noThreads" | "unreadReplies" | "threadMentions" | "whoReacted"
   | "reactions" | "markRead" | "markUnread" | "forward" | "forwardTo" | "findChat" | "forwarded" | "reportReaction"
   | "previousPicture" | "nextPicture" | "zoomIn" | "zoomOut" | "openFile" | "original" | "originalHint"
-  | "recordVoice" | "recording" | "voiceMessage" | "microphoneRefused" | "microphoneUnavailable";
+  | "recordVoice" | "recording" | "voiceMessage" | "microphoneRefused" | "microphoneUnavailable"
+  | "waitingForBot";
 
 /**
  * The later keys as index signatures. Like an optional property, such a key can be left out. Unlike one, it can be read
