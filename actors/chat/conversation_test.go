@@ -370,7 +370,7 @@ func TestRepeatedConversationReadsNoRows(t *testing.T) {
 
 func TestPositionCache(t *testing.T) {
 	var cache positionCache
-	want := map[string]position{"a": {}, "ab": {string(make([]byte, 128)), 1, 2, 3, 1 << 60, 5, 6, 700, 8, 9}}
+	want := map[string]position{"a": {}, "ab": {string(make([]byte, 128)), 1, 2, 3, 1 << 60, 5, 6, 700, 8, 9, 10, 11}}
 	for user, p := range want {
 		cache.add(user, p)
 	}
