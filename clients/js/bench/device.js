@@ -1,6 +1,7 @@
 /** @import { Muster } from "../dist/muster.js" */
 import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
+import { CACHED_ROOMS } from "./account.js";
 
 const ROWS_ON_SCREEN = 12;
 const QUIET_MS = 2_500; // longer than the pause between two frames of acknowledgements
@@ -38,6 +39,8 @@ export class Device {
   /** The payload in both directions, and the longest chain of commands that each waited for a reply. */
   traffic = { sockets: 0, bytes: 0, framesIn: 0, roundTrips: 0, lastAt: 0 };
   unanswered = 0;
+  /** @type {string | undefined} the address of a proxy for the next sockets */
+  line;
   /** @type {Set<() => void>} */
   #listeners = new Set();
   #appState = {
@@ -57,10 +60,10 @@ export class Device {
     this.account = account;
     this.muster = this.#create();
   }
-  #create(url = this.account.app.client(this.account.user).url) {
+  #create() {
     const { user, app } = this.account;
     const muster = new this.Client({
-      url,
+      url: app.client(user).url,
       token: app.client(user).token,
       WebSocket: /** @type {never} */ (this.#countingSocket()),
       conversations: true,
@@ -86,7 +89,7 @@ export class Device {
       #depths = new Map();
       #depth = 0;
       constructor(/** @type {string} */ url, /** @type {string[]} */ protocols) {
-        super(url, protocols);
+        super(device.line ?? url, protocols);
         device.traffic.sockets++;
         device.unanswered = 0;
         this.on("message", (data) => {
@@ -122,9 +125,9 @@ export class Device {
     this.cache.written = 0;
   }
   /** Starts the app from what it has stored, and counts from zero. */
-  start(/** @type {string | undefined} */ url = undefined) {
+  start() {
     this.resetCounts();
-    this.muster = this.#create(url);
+    this.muster = this.#create();
     this.muster.connect().catch(() => {});
   }
   async stop() {
@@ -135,6 +138,17 @@ export class Device {
   async settle() {
     const isQuiet = () => this.listIsReady && !this.unanswered && performance.now() - this.traffic.lastAt > QUIET_MS;
     if (!(await until(isQuiet, 120_000))) throw new Error("the client does not settle");
+  }
+  /** Reads the first groups, so that the cache has their messages. */
+  async openGroups() {
+    const { muster } = this;
+    for (const { room } of this.account.groups.slice(0, CACHED_ROOMS)) {
+      muster.enter(room);
+      await until(() => muster.viewState("messages", room).status === "ready");
+      await muster.older(room);
+      muster.leave(room);
+    }
+    await this.settle();
   }
   /** @param {"active" | "background"} state */
   setAppState(state) {
