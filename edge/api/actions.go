@@ -30,7 +30,7 @@ func (a *API) addActionRoutes() {
 	})
 	Operator(a, access.Reads(access.Audit), huma.Operation{
 		OperationID: "cluster-actions", Method: http.MethodGet, Path: "/v1/cluster/actions",
-		Summary:     "List the cluster's action log",
+		Summary: "List the cluster's action log",
 		Description: "The action log is an audit trail. It records who administered the cluster, took a backup " +
 			"or erased an app.",
 	}, map[wire.Code]string{
