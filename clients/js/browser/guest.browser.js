@@ -49,6 +49,7 @@ test("no prop blanks the app", async (t) => {
 
 test("no UUID shows while profiles load", async (t) => {
   const { user, maria, room } = await createChat();
+  await site.api(`users/${user}/profile`, { name: "Ann Lee" }, "PUT");
   await site.post(room, user, "Hi"); // the name of the last author comes with the conversation
   const page = await site.open(t, "/token");
   const held = [];

@@ -15,7 +15,8 @@ const cachedText = `new Promise((resolve) => {
 	indexedDB.open("muster").onsuccess = ({ target: { result: db } }) => {
 		const items = db.transaction("items").objectStore("items");
 		const [keys, values] = [items.getAllKeys(), items.getAll()];
-		values.onsuccess = () => resolve(values.result.filter((_, i) => keys.result[i].endsWith("cache.ida")).join(""));
+		const isContent = (_, i) => /^muster\.ida\.(part\d+:)?cache\.ida$/.test(keys.result[i]);
+		values.onsuccess = () => resolve(values.result.filter(isContent).join(""));
 	};
 })`
 

@@ -41,6 +41,13 @@ func TestChatFeatures(t *testing.T) {
 	f.clearAndLeave()
 }
 
+// useGroupMenu chooses an item that needs the room's state. A menu keeps the items that it had when it opened.
+func useGroupMenu(tb *chrome.Tab, item string) {
+	tb.T.Helper()
+	tb.Eventually("the room's state is loaded", saying(".mu-header", "members"))
+	use(tb, "Chat options", item)
+}
+
 // checkView waits for a condition, and then checks the view's width and accessibility.
 func checkView(tb *chrome.Tab, name, condition string) {
 	tb.T.Helper()
@@ -132,7 +139,7 @@ func (f features) readThread() {
 		return muster.react(first, "🎉").then(() => muster.send(room, { text: "Lovely" }, { reply_to: first.offset }));
 	}`)
 	f.pia.Eventually("the reply and the reaction", saying(".mu-reactions", "🎉 11 reply"))
-	use(f.pia, "Chat options", "Threads")
+	useGroupMenu(f.pia, "Threads")
 	checkView(f.pia, "threads",
 		saying(".mu-panel li", "The view1 reply")+" && "+chrome.HasText(".mu-panel .mu-badge", "1"))
 	f.pia.Activate(".mu-panel li button")
@@ -245,7 +252,7 @@ func (f features) blockAndDeleteAll() {
 	for _, tb := range []*chrome.Tab{f.pia, f.paul} {
 		tb.Eventually("only his message is deleted", shows("The view")+" && "+saying("article", "message was deleted"))
 	}
-	use(f.paul, "Chat options", "Leave")
+	useGroupMenu(f.paul, "Leave")
 	save(f.paul)
 	f.pia.Eventually("he has left", saying(".mu-notice", "Paul Roy left"))
 }
