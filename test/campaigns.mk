@@ -9,6 +9,7 @@ HISTORY_MB  ?= 5000
 MODEL       ?= 1h
 CONFORMANCE ?= 30m
 PEER     := github.com/centrifugal/centrifugo/v6@v6.9.1
+NATS     := github.com/nats-io/nats-server/v2@v2.15.3
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 
 .PHONY: sim model conformance dotnet kill chaos history fuzz bench phone size peer release-binary colyseus realtime soak
@@ -74,9 +75,10 @@ phone: build bin/releases/$(RELEASE) $(MODULES)
 size: build
 	$(BIN) bench size
 
-## peer: builds Centrifugo, which `muster bench peer` measures beside Muster
+## peer: builds Centrifugo and NATS, which `muster bench` measures beside Muster
 peer:
 	GOBIN=$(CURDIR)/bin $(GO) install $(PEER)
+	GOBIN=$(CURDIR)/bin $(GO) install $(NATS)
 
 ## release-binary: builds RELEASE, a release's number or any commit, which `muster bench release` compares with this one
 release-binary: bin/releases/$(RELEASE)

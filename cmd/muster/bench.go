@@ -33,7 +33,7 @@ Comparisons with other servers:
   peer     presence, compared with Centrifugo (run "make peer" first)
   room     persistent rooms, compared with Centrifugo (run "make peer" first)
   online   windows of online lists of 10,000 people, compared with Centrifugo (run "make peer" first)
-  latency  delivery latency at fixed rates, with and without TLS, compared with Centrifugo (run "make peer" first)
+  latency  delivery latency at fixed rates, compared with Centrifugo and NATS JetStream (run "make peer" first)
 
 Scenarios for Muster's developers:
   costs    CPU, proposals and log bytes of fixed chat workloads, and costs on 3 to 12 nodes
@@ -108,10 +108,10 @@ func benchCommand() *cobra.Command {
 	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
 	f.StringVar(&opt.Part, "part", "", "run only one part. peer: watch, connect, churn;\n"+
 		"room: large, paced, small, tls, connect, pages, cursors, visitors; search: cost, latency;\n"+
-		"release: watch, churn, memory, large, small, latency, join, change, model, replicated, reconnect;\n"+
+		"release: watch, churn, memory, large, small, latency, join, change, model, replicated, cluster, reconnect;\n"+
 		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers, browsers, filter, quick, launch;\n"+
 		"size: users, messages;\n"+
-		"latency: rooms, tls, tls-memory, replicas; turns: moves, waiting; bots: latency, idle;\n"+
+		"latency: rooms, tls, tls-memory, replicas, jetstream; turns: moves, waiting; bots: latency, idle;\n"+
 		"online: occupants, members, centrifugo;\n"+
 		"overload: messages, messages-cluster, reconnects, reconnects-cluster;\n"+
 		"costs: rooms10, rooms50, absent, skew, nodes")
@@ -132,6 +132,7 @@ func benchCommand() *cobra.Command {
 	f.IntVar(&opt.Edges, "edges", 0, "number of edge nodes for across (default 1) and lobby (2)")
 	f.StringArrayVar(&opt.Serve, "serve", nil, "extra flag for the server, for example --serve=--gogc=50 (repeatable)")
 	f.StringVar(&opt.Peer, "peer", "", "path to Centrifugo 6 (default: centrifugo in this program's directory)")
+	f.StringVar(&opt.NATS, "nats", "", "latency: path to NATS 2 (default: nats-server in this program's directory)")
 	f.StringVar(&profile, "generator-profile", "", "write a CPU profile of the load generator to this file")
 	ignoreBenchFlags(cmd)
 	cmd.AddCommand(floorServerCommand(), floorWriterCommand(), trioCommand(), populateCommand(), compactCommand(),
@@ -142,7 +143,7 @@ func benchCommand() *cobra.Command {
 // ignoreBenchFlags declares the flags that only some scenarios use.
 func ignoreBenchFlags(cmd *cobra.Command) {
 	for flag, scenarios := range map[string]string{
-		"half": "watch churn", "law": "growth", "plot": "latency", "command": "abuse",
+		"half": "watch churn", "law": "growth", "plot": "latency", "nats": "latency", "command": "abuse",
 		"verbose": "app soak upgrade latency overload",
 		"peer":    "peer room latency", "release": "app costs lobby release latency overload push search upgrade",
 		"edges": "across cluster lobby release", "cores": "across cluster lobby release size latency overload",

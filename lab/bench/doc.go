@@ -50,6 +50,7 @@
 //	presence.go, size.go, sustained.go                  10,000 and 200,000 of them; half an hour of messages
 //	schedule.go, journal.go, messengers.go              open loop: fixed rates, what became of each operation, senders
 //	latency.go, plot.go, tls.go                         latency against load; its plot; the generator's TLS
+//	replicated.go, jetstream.go, natsclient.go          three nodes beside NATS JetStream or an earlier release
 //	overload.go, reconnectstorm.go                      three times the capacity, in messages or in reconnects
 //	app.go, costs.go, scale.go, appsoak.go              a chat app: users held, fixed workloads, more nodes, failures
 //	upgrade.go                                          that app during a rolling upgrade

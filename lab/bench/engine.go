@@ -40,6 +40,7 @@ type client struct {
 	code    uint16 // of the close frame
 	opened  func(*client)
 	line    func(*client, []byte) // one line of a text frame; valid during the call
+	binary  func([]byte)          // the payload of a binary frame; valid during the call
 	gone    func(*client, error)
 
 	tlsConfig *tls.Config // nil without TLS
@@ -321,6 +322,10 @@ func (e *engine) parse(c *client, data []byte) {
 		switch op {
 		case opText:
 			e.text(c, payload)
+		case opBinary:
+			if c.binary != nil {
+				c.binary(payload)
+			}
 		case opPing:
 			e.send(c, appendFrame(nil, opPong, payload))
 		case opClose:

@@ -8,10 +8,11 @@ import (
 
 // Opcodes of WebSocket frames.
 const (
-	opText  = 0x1
-	opClose = 0x8
-	opPing  = 0x9
-	opPong  = 0xA
+	opText   = 0x1
+	opBinary = 0x2
+	opClose  = 0x8
+	opPing   = 0x9
+	opPong   = 0xA
 )
 
 // appendFrame appends a client frame. The masking key is zero, which the protocol

@@ -50,6 +50,7 @@ func (r *runner) latency() error {
 		part{"tls", func() error { return r.withTLS(func() error { return compare("with TLS", tlsClients) }) }},
 		part{"tls-memory", func() error { return r.withTLS(r.compareTLSMemory) }},
 		part{"replicas", r.measureReplicas},
+		part{"jetstream", r.compareJetStream},
 	)
 }
 
@@ -60,6 +61,7 @@ func (r *runner) chooseLimits(clients int) { r.defaultLimits = clients >= latenc
 type latencyTurn struct {
 	sample
 	p50, p99 float64 // ms
+	rss      float64 // MB, at the end of the turn
 	rejected int
 }
 
@@ -91,6 +93,7 @@ func (s latencySide) put(res *Result, prefix string) {
 	put("p50_ms", func(t latencyTurn) float64 { return t.p50 })
 	put("p99_ms", func(t latencyTurn) float64 { return t.p99 })
 	put("cpu_per_message_µs", latencyTurn.microsEach)
+	put("rss_MB", func(t latencyTurn) float64 { return t.rss })
 	rejected := 0
 	for _, t := range s.turns {
 		rejected += t.rejected
@@ -136,7 +139,7 @@ func (r *runner) runLatencyTurn(g *messengers, perSecond float64, side *latencyS
 	o := g.scheduledIn(period{begin, e.now()})
 	side.turns = append(side.turns, latencyTurn{
 		sample{c, float64(len(o.latencies))}, quantileMillis(g.latency, 50), quantileMillis(g.latency, 99),
-		o.failures["BUSY"],
+		float64(g.f.t.resident()) / 1e6, o.failures["BUSY"],
 	})
 	delete(o.failures, "BUSY")
 	if len(o.failures) > 0 {

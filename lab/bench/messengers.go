@@ -71,13 +71,15 @@ func (g *messengers) addClients(r *runner, n int, watch func(i int) []int) error
 		m.gone = g.countDisconnect
 		if f.t.peer {
 			m.opened = func(*client) { m.subscribeOnPeer(c.room) }
+		} else if f.t.jetStream {
+			g.speakNATS(c)
 		}
 		if watch != nil {
 			m.watch = watch(i)
 		}
 		g.clients, added = append(g.clients, c), append(added, m)
 	}
-	if !f.t.peer {
+	if !f.t.peer && !f.t.jetStream {
 		err := r.newHall(f.t).each("creating rooms", len(added)/g.size, func(i int) error {
 			first := g.clients[had+i*g.size]
 			return f.t.makeRoom(first.room, g.size, func(j int) int { return first.user + j })
@@ -129,18 +131,27 @@ func (g *messengers) send(due int64) {
 		g.fail(n, g.f.e.now(), "disconnected")
 		return
 	}
-	b := strconv.AppendInt(append(g.payload[:0], idPrefix...), int64(firstMessageID+n), 10)
-	if g.f.t.peer {
-		b = fmt.Appendf(b, `,"publish":{"channel":"room:%d","data":"`, c.room)
-	} else {
-		b = fmt.Appendf(b, `,"send":{"room":"bench:%d","client_id":"%s","body":"`, c.room, clientID())
+	switch id, b := firstMessageID+n, g.payload[:0]; {
+	case g.f.t.jetStream:
+		g.payload = appendNATSMessage(b, c, n)
+	case g.f.t.peer:
+		b = fmt.Appendf(b, `{"id":%d,"publish":{"channel":"room:%d","data":`, id, c.room)
+		g.payload = append(appendMessageBody(b, n), "}}"...)
+	default:
+		b = fmt.Appendf(b, `{"id":%d,"send":{"room":"bench:%d","client_id":"%s","body":`, id, c.room, clientID())
+		g.payload = append(appendMessageBody(b, n), "}}"...)
 	}
-	end := len(b) + sendBody - 2
-	b = append(append(strconv.AppendInt(b, int64(n), 10), '.'), filler...)
-	g.payload = append(b[:end], `"}}`...)
 	g.frame = appendFrame(g.frame[:0], opText, g.payload)
 	g.unanswered++
 	g.f.e.send(&c.client, g.frame)
+}
+
+// appendMessageBody appends a JSON string of sendBody bytes that begins with n.
+func appendMessageBody(b []byte, n int) []byte {
+	end := len(b) + sendBody - 1
+	b = strconv.AppendInt(append(b, '"'), int64(n), 10)
+	b = append(append(b, '.'), filler...)
+	return append(b[:end], '"')
 }
 
 var idPrefix = []byte(`{"id":`)

@@ -34,6 +34,7 @@ type Options struct {
 	Edges    int           // across: edge processes; 0: 1
 	Serve    []string      // more flags for the child
 	Peer     string        // the program of Centrifugo 6; "": centrifugo beside this one
+	NATS     string        // the program of NATS; "": nats-server beside this one
 	Release  string        // the program of an earlier release; "": muster-release beside this one
 	Plot     string        // latency: the SVG file to write
 	Verbose  bool          // latency, overload: write a line of progress for each turn or second

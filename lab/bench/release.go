@@ -38,6 +38,7 @@ func (r *runner) release() error {
 		part{"change", func() error { return r.reportFullSpeed(r.compareChanges(p)) }},
 		part{"model", func() error { return r.compareModels(program) }},
 		part{"replicated", func() error { return r.compareReplicated(program) }},
+		part{"cluster", func() error { return r.compareReleaseCluster(program) }},
 		part{"reconnect", func() error { return r.compareReconnects(program) }},
 	)
 }

@@ -24,17 +24,18 @@ import (
 
 // target is the server that is measured: a child, or a running one.
 type target struct {
-	addr   netip.AddrPort
-	host   string // for the Host header; "": addr
-	path   string
-	api    string
-	apiKey string
-	pid    int              // 0: on another machine or unknown; figures come from /metrics
-	child  *launch.Process  // nil for a running server
-	peer   bool             // it is Centrifugo, to which clients speak in its own words
-	more   []*target        // the other processes of its cluster
-	edges  []netip.AddrPort // where clients go by turns; empty: addr
-	tls    *tls.Config      // for its clients; nil without TLS
+	addr      netip.AddrPort
+	host      string // for the Host header; "": addr
+	path      string
+	api       string
+	apiKey    string
+	pid       int              // 0: on another machine or unknown; figures come from /metrics
+	child     *launch.Process  // nil for a running server
+	peer      bool             // it is Centrifugo, to which clients speak in its own words
+	jetStream bool             // it is NATS JetStream, which only messengers can use
+	more      []*target        // the other processes of its cluster
+	edges     []netip.AddrPort // where clients go by turns; empty: addr
+	tls       *tls.Config      // for its clients; nil without TLS
 }
 
 // usage is what a server has used at one moment.
@@ -199,6 +200,15 @@ func (t *target) cpu() (sum time.Duration) {
 	}
 	u, _ := t.usage()
 	return u.cpu
+}
+
+// resident returns the RSS of all processes of a child cluster, in bytes.
+func (t *target) resident() (sum int64) {
+	for _, o := range append([]*target{t}, t.more...) {
+		bytes, _ := residentBytes(o.pid)
+		sum += bytes
+	}
+	return sum
 }
 
 func (t *target) get(path string) (io.ReadCloser, error) {
