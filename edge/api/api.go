@@ -142,6 +142,7 @@ func New(cfg Config) (*API, error) {
 	}
 	a.serveOpenAPI()
 	a.relaxEnums()
+	a.sharePatterns()
 	Health(a.mux, cfg.Ready)
 	a.passes = pass.New(cfg.GameSecrets, cfg.Caller.Call, cfg.Now)
 	a.PublishKeys(a.mux)

@@ -19,6 +19,7 @@
 //	authorize.go, record.go                        what a route's declaration implies: scopes and the action log
 //	routes.go, params.go, message.go, command.go   commands: their operations, parameters and bodies; running one
 //	dialects.go, floats.go                         JSON as other languages write it
+//	patterns.go                                    saving memory on the patterns of parameters
 //	idempotency.go                                 the header Idempotency-Key
 //	plainsend.go                                   a shortcut for the most frequent command
 //	users.go, item.go                              user IDs; the items of a batch
