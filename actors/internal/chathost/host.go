@@ -37,7 +37,7 @@ type Host struct {
 	rooms     *roomhost.Host
 	occupancy *occupancyhost.Host
 
-	subscriptions map[core.Key]subscription
+	subscriptions map[core.Key]*subscription
 	vacant        int // the number of those without an edge node
 }
 
@@ -52,8 +52,9 @@ func New(
 	})
 	s.On.Content = contentOf
 	s.On.Start.Add(func(shard.Start, time.Time) {
-		h.subscriptions, h.vacant = map[core.Key]subscription{}, 0
+		h.subscriptions, h.vacant = map[core.Key]*subscription{}, 0
 	})
+	s.On.Stop.Add(func() { clear(h.subscriptions) }) // frees the cached rooms
 	s.On.Minute.Add(h.expireVacant)
 	s.On.Message.Add(h.handleMessage)
 	s.On.Query.Add(h.answerClosed)

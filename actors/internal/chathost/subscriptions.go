@@ -32,10 +32,12 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow, now time.Time) {
 		case f.User == "":
 			h.unsubscribe(k, e, now)
 		default:
-			if !f.Once {
-				h.addSubscriber(k, e)
+			var room *roomhost.Room
+			if f.Once {
+				room = h.rooms.Peek(k)
+			} else {
+				room = h.rooms.PeekRetained(k, &h.addSubscriber(k, e).cache, now)
 			}
-			room := h.rooms.Peek(k)
 			c := room.Conversation(f.User, h.rooms.Rows(k))
 			if f.Members && !c.Gone && c.User == "" {
 				c.Members = room.Head().Members
@@ -70,19 +72,31 @@ func (h *Host) buildIndexes(k core.Key) {
 type subscription struct {
 	edges    []core.Edge
 	vacantAt int64 // since when, in Unix ms
+	cache    roomhost.Retained
 }
 
-func (h *Host) addSubscriber(k core.Key, e core.Edge) {
-	sub, known := h.subscriptions[k]
+// subscribers returns the edge nodes that subscribe to a room.
+func (h *Host) subscribers(k core.Key) []core.Edge {
+	if sub := h.subscriptions[k]; sub != nil {
+		return sub.edges
+	}
+	return nil
+}
+
+func (h *Host) addSubscriber(k core.Key, e core.Edge) *subscription {
+	sub := h.subscriptions[k]
 	switch {
-	case !known:
-		h.rooms.Retain(k)
+	case sub == nil:
+		sub = &subscription{}
+		h.subscriptions[k] = sub
+		h.rooms.Retain(k, &sub.cache)
 	case len(sub.edges) == 0:
 		h.vacant--
 	case slices.Contains(sub.edges, e):
-		return
+		return sub
 	}
-	h.subscriptions[k] = subscription{edges: append(sub.edges, e)}
+	sub.edges = append(sub.edges, e)
+	return sub
 }
 
 // A shard keeps up to maxVacant rooms for at least keepVacant after their last subscriber, who is often about to
@@ -93,13 +107,16 @@ const (
 )
 
 func (h *Host) unsubscribe(k core.Key, e core.Edge, now time.Time) {
-	edges := h.subscriptions[k].edges
-	switch i := slices.Index(edges, e); {
+	sub := h.subscriptions[k]
+	if sub == nil {
+		return
+	}
+	switch i := slices.Index(sub.edges, e); {
 	case i < 0:
-	case len(edges) > 1:
-		h.subscriptions[k] = subscription{edges: slices.Delete(edges, i, i+1)}
+	case len(sub.edges) > 1:
+		sub.edges = slices.Delete(sub.edges, i, i+1)
 	case h.vacant < maxVacant:
-		h.subscriptions[k] = subscription{edges: edges[:0], vacantAt: now.UnixMilli()}
+		sub.edges, sub.vacantAt = sub.edges[:0], now.UnixMilli()
 		h.vacant++
 	default:
 		h.release(k)
@@ -177,7 +194,7 @@ func collectPushes(step *roomhost.Step) {
 // publish sends the pushes of a committed step to the edge nodes with subscribers or occupants. It then expels the
 // occupants who have lost access.
 func (h *Host) publish(c *roomhost.Change) {
-	k, pushes, edges := c.Room, c.Pushes, h.subscriptions[c.Room].edges
+	k, pushes, edges := c.Room, c.Pushes, h.subscribers(c.Room)
 	if occupied := h.occupancy.Room(k); occupied != nil && len(pushes) > 0 {
 		for _, e := range occupied.Edges() {
 			if !slices.Contains(edges, e) {

@@ -60,7 +60,7 @@ type Host struct {
 
 	shard    *shard.Shard
 	features []Feature
-	retained map[core.Key]*Room // see Retain; nil while the room is active or has not been read
+	retained map[core.Key]*Retained
 }
 
 // New adds persistent rooms to a shard. hasEvents reports whether the events of a kind of room are stored.
@@ -71,7 +71,7 @@ func New(s *shard.Shard, hasEvents func(kind string) bool) *Host {
 		Events: func(id string) bool { return hasEvents(wire.KindOf(id)) }, Activated: h.dropCached,
 		Admit: h.admit, Prepare: h.prepare, Index: h.index, Propose: h.propose, Finish: h.finish,
 	})
-	s.On.Start.Add(func(shard.Start, time.Time) { h.retained = map[core.Key]*Room{} })
+	s.On.Start.Add(func(shard.Start, time.Time) { h.retained = map[core.Key]*Retained{} })
 	s.On.Stop.Add(func() { clear(h.retained) }) // a host that starts earlier may call Peek
 	return h
 }

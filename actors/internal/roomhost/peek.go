@@ -1,37 +1,53 @@
 package roomhost
 
-import "muster/actors/core"
+import (
+	"time"
+
+	"muster/actors/core"
+)
+
+// Retained caches a room for Peek. It holds the room only while that is inactive, so it is never stale.
+type Retained struct {
+	room *Room // nil while the room is active or has not been read
+}
 
 // Peek returns a room's current state without activating it. The caller must not step it.
 func (h *Host) Peek(k core.Key) *Room {
-	room := h.find(k)
+	room, active := h.Active(k).(*Room)
+	if !active {
+		room = h.readInactive(k, h.retained[k])
+	}
 	room.SetTime(h.shard.Now())
 	return room
 }
 
-func (h *Host) find(k core.Key) *Room {
-	if room, active := h.Active(k).(*Room); active {
-		return room
+// PeekRetained is Peek for a caller who has the cache of Retain. It saves the lookups for an inactive room.
+func (h *Host) PeekRetained(k core.Key, cache *Retained, now time.Time) *Room {
+	if cache.room == nil {
+		return h.Peek(k)
 	}
-	room, retained := h.retained[k]
-	if room == nil {
-		room = h.Restore(k).(*Room)
-		if retained {
-			h.retained[k] = room
-		}
-	}
-	return room
+	cache.room.SetTime(now)
+	return cache.room
 }
 
-// Retain makes Peek cache a room until Release, or until the shard restarts. A room is cached only while it is
-// inactive, so the cache is never stale.
-func (h *Host) Retain(k core.Key) { h.retained[k] = nil }
+func (h *Host) readInactive(k core.Key, cache *Retained) *Room {
+	if cache == nil {
+		return h.Restore(k).(*Room)
+	}
+	if cache.room == nil {
+		cache.room = h.Restore(k).(*Room)
+	}
+	return cache.room
+}
+
+// Retain makes Peek keep a room in an empty cache until Release, or until the shard restarts.
+func (h *Host) Retain(k core.Key, cache *Retained) { h.retained[k] = cache }
 
 // Release undoes Retain.
 func (h *Host) Release(k core.Key) { delete(h.retained, k) }
 
 func (h *Host) dropCached(k core.Key) {
-	if h.retained[k] != nil {
-		h.retained[k] = nil
+	if cache := h.retained[k]; cache != nil {
+		cache.room = nil
 	}
 }
