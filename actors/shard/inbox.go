@@ -20,7 +20,7 @@ const (
 // handles all of its messages in order.
 type inbox struct {
 	mailbox
-	wake   chan struct{} // the mailbox has messages
+	wake   chan bool     // true if the mailbox has messages, and false to stop; has room for one of each
 	urgent chan struct{} // one of them is not background work; can outlast that message
 	slots  chan *slot    // the node's free ones
 
@@ -28,8 +28,8 @@ type inbox struct {
 }
 
 func newInbox(slots chan *slot, isBackground func(msg any) bool) *inbox {
-	in := &inbox{wake: make(chan struct{}, 1), urgent: make(chan struct{}, 1), slots: slots, isBackground: isBackground}
-	in.begin = func() { in.wake <- struct{}{} }
+	in := &inbox{wake: make(chan bool, 2), urgent: make(chan struct{}, 1), slots: slots, isBackground: isBackground}
+	in.begin = func() { in.wake <- true }
 	return in
 }
 
@@ -55,13 +55,8 @@ func (in *inbox) hurry() {
 
 // serve is the shard's goroutine. It lives as long as the shard, because a new stack would have to grow for each
 // message.
-func (in *inbox) serve(quit <-chan struct{}) {
-	for {
-		select {
-		case <-in.wake:
-		case <-quit:
-			return
-		}
+func (in *inbox) serve() {
+	for <-in.wake {
 		if slot := in.awaitSlot(); slot != nil {
 			slot.use(in.run)
 			in.slots <- slot
@@ -70,6 +65,9 @@ func (in *inbox) serve(quit <-chan struct{}) {
 		}
 	}
 }
+
+// stop ends serve. Call it once.
+func (in *inbox) stop() { in.wake <- false }
 
 // awaitSlot waits until the shard may run. It returns nil if the shard runs without a slot.
 func (in *inbox) awaitSlot() *slot {

@@ -181,7 +181,7 @@ func (n *Node) Start() (err error) {
 	n.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return logger }))
 	shrinkRegistry(n.system)
 	for i, s := range n.shards {
-		n.loops.Go(func() { s.inbox.serve(s.quit) })
+		n.loops.Go(s.inbox.serve)
 		props := actor.PropsFromFunc(s.receive, actor.WithSupervisor(&s.faults),
 			actor.WithMailbox(func() actor.Mailbox { return s.inbox }))
 		if n.pids[i], err = n.system.Root.SpawnNamed(props, fmt.Sprintf("s%02d", i)); err != nil {
@@ -233,7 +233,7 @@ func (n *Node) Stop() {
 	n.Mute()
 	for i, pid := range n.pids {
 		_ = n.system.Root.StopFuture(pid).Wait()
-		close(n.shards[i].quit)
+		n.shards[i].inbox.stop()
 	}
 	n.loops.Wait()
 	n.system.Shutdown()

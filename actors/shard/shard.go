@@ -29,7 +29,6 @@ type Shard struct {
 	node     *Node
 	inbox    *inbox
 	waits    codel.Queue // of the requests in the mailbox
-	quit     chan struct{}
 	ctx      actor.Context
 	props    *actor.Props
 	spawning *Activation // the producers of props return its parts
@@ -78,7 +77,7 @@ type (
 )
 
 func newShard(n *Node, id uint32) *Shard {
-	s := &Shard{ID: id, Config: &n.cfg, Stats: &n.stats, node: n, quit: make(chan struct{})}
+	s := &Shard{ID: id, Config: &n.cfg, Stats: &n.stats, node: n}
 	s.inbox = newInbox(n.backgroundSlots, s.isBackground)
 	s.edges = edgeTable{shard: s, known: map[core.Edge]bool{}, lostAt: map[core.Edge]time.Time{}}
 	s.timers.shard, s.faults.shard, s.events.shard = s, s, s
