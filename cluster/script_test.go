@@ -26,7 +26,8 @@ type script struct {
 	sync  time.Duration        // how long a disk takes for a write
 	until map[uint64]slowWrite // node → what its disk is busy with
 
-	pulses func(from, to uint64) bool // which pulses arrive; nil: none
+	pulses  func(from, to uint64) bool // which pulses arrive; nil: none
+	onWrite func(node uint64, t *Turn) // may be nil
 }
 
 type slowWrite struct {
@@ -132,6 +133,9 @@ func (s *script) turn(id uint64, h *Host) {
 }
 
 func (s *script) wrote(id uint64, h *Host, turn *Turn) {
+	if s.onWrite != nil {
+		s.onWrite(id, turn)
+	}
 	s.write(id, turn.Updates)
 	h.Wrote(turn)
 	s.tell(id, turn.Events)
