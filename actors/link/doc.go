@@ -12,6 +12,8 @@
 // is a gap. Announcements have their own class so that they do not delay commands. To keep the order, the core node
 // holds a message until any earlier announcement for its shard has arrived.
 //
+// A [Shared] message is encoded once, however many edge nodes receive it.
+//
 // If a send queue overflows, the epoch ends. The next epoch announces and answers everything again, which is at least
 // as much data, so the queue's limit doubles. A message that cannot be encoded is logged and dropped, without ending
 // the epoch.

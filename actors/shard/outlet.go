@@ -41,10 +41,22 @@ func (o *outlet) sendEvenIfCut(to core.Edge, d *link.Down) {
 
 // send fills in the header of d and sends it, if the edge node has a link.
 func (o *outlet) send(to core.Edge, d *link.Down, trace *link.Trace) {
-	down := o.node.downlink(to)
-	if down == nil {
-		return
+	if down := o.node.downlink(to); down != nil {
+		o.sendOn(down, d, trace)
 	}
+}
+
+// sendToEach is send for several edge nodes. It uses only the body of d.
+func (o *outlet) sendToEach(edges []core.Edge, d *link.Down, trace *link.Trace) {
+	shared := link.Share(d)
+	for _, to := range edges {
+		if down := o.node.downlink(to); down != nil {
+			o.sendOn(down, shared.For(down), trace)
+		}
+	}
+}
+
+func (o *outlet) sendOn(down link.Downlink, d *link.Down, trace *link.Trace) {
 	d.Node, d.Shard, d.Term, d.Trace = o.node.cfg.Name, o.shard, o.term, trace
 	o.mu.RLock()
 	defer o.mu.RUnlock()

@@ -122,6 +122,9 @@ func (s *Shard) Holds(k core.Key, placement string) bool {
 // Send sends a message to an edge node. Without a link it is dropped, and the next announcement makes up for it.
 func (s *Shard) Send(to core.Edge, d *link.Down) { s.out.send(to, d, s.trace) }
 
+// SendToEach is Send for several edge nodes, which share one encoding of the message.
+func (s *Shard) SendToEach(edges []core.Edge, d *link.Down) { s.out.sendToEach(edges, d, s.trace) }
+
 // Route sends a message to another shard, wherever that is open. The message may get lost.
 func (s *Shard) Route(m *link.Up) { s.node.route(m) }
 

@@ -211,9 +211,7 @@ func (h *Host) publish(c *roomhost.Change) {
 		if m.User != "" && len(m.Push.GetStale()) > 0 { // the user need not be in the room, or able to enter it
 			to = h.shard.Edges()
 		}
-		for _, e := range to {
-			h.shard.Send(e, &link.Down{Body: &link.Down_Entries{Entries: m}})
-		}
+		h.shard.SendToEach(to, &link.Down{Body: &link.Down_Entries{Entries: m}})
 	}
 	h.occupancy.Expel(k, c.Effects.Revoked, c.Effects.RevokedAll)
 }
