@@ -23,7 +23,7 @@ func (g *group) apply(t *Turn, ms []*raftpb.Message) uint64 {
 	for _, m := range ms {
 		entries, a.responses = append(entries, m.GetEntries()...), append(a.responses, m.GetResponses()...)
 	}
-	var ops []persistence.Op
+	var ops [][]persistence.Op // by entry
 	for _, e := range entries {
 		s := &a.state
 		if e.GetIndex() != s.Applied+1 || e.GetTerm() < s.AppliedTerm {
@@ -36,7 +36,7 @@ func (g *group) apply(t *Turn, ms []*raftpb.Message) uint64 {
 			g.applyChange(s, e)
 			t.Sync = !g.host.cfg.bugs.noSync // a reported configuration must survive a power loss
 		case len(e.GetData()) > 0:
-			ops = joinOps(ops, g.applyCommand(&a, e))
+			ops = append(ops, g.applyCommand(&a, e))
 		case g.open != 0 && e.GetTerm() == g.open:
 			g.change = 0 // raft rejected the change and appended an empty entry instead
 		case g.leading && g.open == 0 && e.GetTerm() == g.term: // I4: this leader's initial empty entry
@@ -47,12 +47,33 @@ func (g *group) apply(t *Turn, ms []*raftpb.Message) uint64 {
 			g.checkpoints[0] = checkpoint{s.Applied, s.Hash}
 		}
 	}
-	u := persistence.Update{Group: g.id, Hard: g.hardStateCovering(a.state.Applied), Ops: ops,
+	u := persistence.Update{Group: g.id, Hard: g.hardStateCovering(a.state.Applied), Ops: mergeOps(ops),
 		Truncate: g.planTruncation(&a.state)}
 	u.State = &a.state
 	g.log.truncateTo(a.state.Truncated, a.state.TruncatedTerm)
 	t.applies, t.Updates = append(t.applies, &a), append(t.Updates, u)
 	return a.state.Applied
+}
+
+// mergeOps returns the ops of several entries in order, without those that a later one replaces. Each message rewrites
+// its room's head, so a follower's batch has many of them.
+func mergeOps(entries [][]persistence.Op) []persistence.Op {
+	if len(entries) == 1 {
+		return entries[0]
+	}
+	ops := slices.Concat(entries...)
+	replaced, first := make(map[string]bool, len(ops)), len(ops)
+	for _, op := range slices.Backward(ops) {
+		if op.End == nil {
+			if replaced[string(op.Key)] {
+				continue
+			}
+			replaced[string(op.Key)] = true
+		}
+		first--
+		ops[first] = op
+	}
+	return ops[first:]
 }
 
 // joinOps appends more to ops. It copies nothing if ops is empty, which is the usual case, and never modifies more.

@@ -27,6 +27,7 @@ type log struct {
 	dropped                       int    // entries before tail that its backing array still references
 	bytes                         uint64 // estimated size of the entries appended since startup and not yet truncated
 	lastTerm                      uint64 // term of the last entry appended since startup
+	lastTermFrom                  uint64 // the entries from this index on have lastTerm, which spares Term a cache miss
 	oneEntry                      bool   // Entries returns only the first entry; see group.step
 }
 
@@ -55,8 +56,11 @@ func (l *log) append(es []*raftpb.Entry) {
 		l.tail = l.tail[: n-1 : n-1] // raft may still reference the replaced entries
 	}
 	l.tail = append(l.tail, es...)
-	l.last, l.lastTerm = es[len(es)-1].GetIndex(), es[len(es)-1].GetTerm()
+	l.last = es[len(es)-1].GetIndex()
 	for _, e := range es {
+		if e.GetTerm() != l.lastTerm || e.GetIndex() < l.lastTermFrom {
+			l.lastTerm, l.lastTermFrom = e.GetTerm(), e.GetIndex()
+		}
 		l.tailBytes += entrySize(e)
 		l.bytes += entrySize(e)
 	}
@@ -140,6 +144,8 @@ func (l *log) Term(i uint64) (uint64, error) {
 		return l.truncatedTerm, nil
 	case i > l.last:
 		return 0, raft.ErrUnavailable
+	case l.lastTerm != 0 && i >= l.lastTermFrom:
+		return l.lastTerm, nil
 	case len(l.tail) > 0 && i >= l.tail[0].GetIndex():
 		return l.tail[i-l.tail[0].GetIndex()].GetTerm(), nil
 	}

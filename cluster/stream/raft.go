@@ -118,11 +118,12 @@ func encodeMessages(ms []cluster.Message) (b []byte, n int) {
 		size += more
 	}
 	b = make([]byte, 0, size)
+	sized := proto.MarshalOptions{UseCachedSize: true}
 	for _, m := range ms[:n] {
 		b = binary.AppendUvarint(b, uint64(m.Group))
-		b = binary.AppendUvarint(b, uint64(proto.Size(m.Raft)))
+		b = binary.AppendUvarint(b, uint64(sized.Size(m.Raft)))
 		var err error
-		if b, err = (proto.MarshalOptions{UseCachedSize: true}).MarshalAppend(b, m.Raft); err != nil {
+		if b, err = sized.MarshalAppend(b, m.Raft); err != nil {
 			panic(err) // raft's messages always encode
 		}
 	}
