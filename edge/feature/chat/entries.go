@@ -17,8 +17,9 @@ import (
 type batch struct {
 	entries []*wire.RoomMessage
 	trimmed []*wire.Trimmed // the latest
-	bytes   int
-	large   bool // the room is large; see largerooms.go
+	bytes   int             // of the pushes before last
+	last    *wire.Push      // measured only when another one follows, which most never do
+	large   bool            // the room is large; see largerooms.go
 	traced  []*hub.Fanout
 
 	restricted *link.RoomEntries // if set, the batch has only these entries, and some subscribers get them redacted
@@ -116,10 +117,17 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomEntries) 
 	}
 	sv.hub.Out.FlushSoon()
 	b, entries := sv.batches[key], m.Push.GetMessages()
+	if b.last != nil {
+		b.bytes += proto.Size(b.last)
+	}
+	if b.bytes > hub.FrameTarget {
+		sv.flushBatch(key)
+		b = batch{}
+	}
 	if m.Redacted != nil {
 		b.restricted = m
 	}
-	b.entries, b.bytes, b.large = append(b.entries, entries...), b.bytes+proto.Size(m.Push), m.Large
+	b.entries, b.last, b.large = append(b.entries, entries...), m.Push, m.Large
 	if trimmed := m.Push.GetTrimmed(); trimmed != nil {
 		b.trimmed = trimmed
 	}
@@ -127,7 +135,7 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomEntries) 
 		b.traced = append(b.traced, f)
 	}
 	sv.batches[key] = b
-	if b.bytes > hub.FrameTarget || b.restricted != nil {
+	if b.restricted != nil {
 		sv.flushBatch(key)
 	}
 	if f := sv.followed[shard][key]; f != nil {
