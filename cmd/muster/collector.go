@@ -13,7 +13,7 @@ import (
 // Unless gogc is set, it therefore lets garbage grow for garbageTime, up to maxGarbage.
 const (
 	garbageTime = 8 * time.Second
-	maxGarbage  = 96 << 20
+	maxGarbage  = 88 << 20
 )
 
 // calmSeconds is how long the extra memory is kept after a burst, so that the next one need not fault it in again.

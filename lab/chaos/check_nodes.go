@@ -102,7 +102,7 @@ const (
 	leakSamples    = 6 // minimum number of samples of a process
 	leakFactor     = 1.5
 	leakRSS        = 64 << 20
-	leakGarbage    = 96 << 20 // by default, a core node lets this much garbage accumulate between collections
+	leakGarbage    = 96 << 20 // by default, no release lets more garbage accumulate between collections
 	leakFiles      = 64
 	leakGoroutines = 300
 )
