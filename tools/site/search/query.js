@@ -1,11 +1,11 @@
 // Turns a query into concepts: its words without stop words, each with its synonyms, completions and corrections.
 import { synonyms } from "./synonyms.js";
-import { isStopWord, stem, terms, weakTerms, words } from "./terms.js";
+import { camelCase, isStopWord, splitName, stem, terms, weakTerms, words } from "./terms.js";
 
 /** @typedef {import("minisearch").default} Index */
 /** @typedef {{weight: number, terms: Map<string, number>}} Concept Any of its terms can match, with its own weight. */
 
-const weights = { synonym: 0.75, prefix: 0.6, typo: 0.8, weak: 0.45 };
+const weights = { synonym: 0.85, prefix: 0.6, typo: 0.8, weak: 0.45 };
 const maxWords = 32;
 const maxPhraseWords = 5;
 
@@ -33,7 +33,7 @@ export const wordsOf = (concept) => [...concept.terms.keys()].flatMap((term) => 
 
 /** @param {string} query @param {Index} index @returns {Concept[]} */
 export function conceptsOf(query, index) {
-  const typed = words(query).slice(0, maxWords);
+  const typed = words(splitUnknownNames(query, index)).slice(0, maxWords);
   const stems = typed.map(stem);
   const concepts = typed.map((word, i) => {
     const concept = { weight: weakTerms.has(stems[i]) ? weights.weak : 1, terms: new Map() };
@@ -58,6 +58,17 @@ export function conceptsOf(query, index) {
     }
   }
   return concepts.filter((concept) => concept.terms.size > 0);
+}
+
+/**
+ * Splits the names that the manual lacks into words, such as another SDK's "markRead". The start of a known name stays
+ * whole, because the reader may still be typing it.
+ * @param {string} query @param {Index} index
+ */
+function splitUnknownNames(query, index) {
+  return query.replace(camelCase, (name) =>
+    index.search(stem(name.toLowerCase()), { prefix: true }).length > 0 ? name : splitName(name),
+  );
 }
 
 /** @param {Concept} concept @param {string[]} more @param {number} weight */

@@ -41,7 +41,7 @@ const bm25 = { k: 2, b: 0.5, d: 0 };
 const weights = {
   section: 0.6, // a concept that only another passage of the section has
   page: 0.6, // a concept that the whole page is about
-  coverage: 0.6, // the exponent of the share of the query that a passage covers
+  coverage: 0.4, // the exponent of the share of the query that a passage covers
   opening: 0.15, // the first passage of a section
   sentence: 0.4, // a sentence that has the whole query
   wording: 0.5, // the query's own wording, with its stop words

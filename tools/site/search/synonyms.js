@@ -9,7 +9,7 @@ config, option, flag, env, env var, environment variable > configuration, settin
 image, photo, picture, video, media, gif, voice message, voice note, pdf > attachment, file, picture, upload
 avatar, profile picture, profile photo, display name, username, nickname > profile, avatar
 dm, private message, private chat, one to one, one on one, 1 1, 1 on 1 > direct message, direct room
-group chat, channel, chat room, chatroom > room, group
+group chat, chat room, chatroom > room, group
 inbox, chat list, channel list > conversation list
 online, online status, who is online, green dot > presence, online
 afk, inactive > idle, away
@@ -95,4 +95,25 @@ price, pricing, open source, commercial > license
 mac, macos, osx
 cursor, live cursor > cast, cursor
 migrate, switch from, move from > migrating, import
+publish, trigger, emit, broadcast > send, cast
+client event, custom event, match state, match data > cast
+subscribe, listen > enter, watch, subscribe
+unsubscribe > leave
+subscriber, participant > member, occupant
+presence channel > ephemeral room, occupant
+match > lobby, game
+label, metadata, property, custom data, extra data > metadata, document, attribute
+kill, terminate, destroy > end, delete
+hard delete > permanently, erase
+sender, author
+socket, websocket > connection, websocket
+listener, callback > handler, listener
+ack, acknowledge > ack, acknowledge, receipt
+payload > body, message
+number of, amount of > count, limit, maximum
+restrict, disallow, prevent, forbid > restrict, limit, prevent, forbid
+update, change, modify > update, change, set
+rename, room name > title, name
+internet, network, wifi > network, connection, offline
+message input, input box, text box > composer
 `;

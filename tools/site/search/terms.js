@@ -9,23 +9,28 @@ const stopWords = new Set(
   needs no not of on or our please possible re really s shall should so some someone something somebody t than
   that the their them then there these they thing things this those to too us use used uses using ve very via want
   wants was way we were what whats when where whether which while who whom whose why will with without won would
-  you your`.split(/\s+/),
+  you your always certain currently easily immediately manually properly simply specific specified`.split(/\s+/),
 );
 
 /** Words that are common in questions. They count for little unless a query has no others. */
 const weakWords = `add allow another app application automatic automatically available based behind build change chat
   default each enable every everyone example feature give good handle help implement integrate keep long many much new
-  now one option other out own put real right same see set show start still support take tell time try up usage work`;
+  now one option other out own put real right same see set show start still support take tell time try up usage work
+  ability functionality issue mechanism method problem question`;
 
 /** Stemming would merge each of these groups with other words: "typing" with "type", and "https" with "http". */
 const ownTerms = `typing, https, ios, cors, sizing, production, hosting hosted, setting settings, rating ratings,
   moderator moderators mod mods, customer customers, operator operators, status statuses, position positions`;
-/** Stemming would keep each word of these groups apart from the first. */
+/**
+ * Stemming would keep each word of these groups apart from the first. "Channel" is here because the manual rarely uses
+ * it: as a mere synonym of "room", it would rank the few pages that do above those about rooms.
+ */
 const sameTerms = `send sent, leave left, lose lost loss, keep kept, run ran, die died dies, hide hidden, show
   shown, user people person, behavior behaviour, license licence, notification notify notifies notified, erase
   erasure, expire expiry, deliver delivery, verify verification, recover recovery, fail failure, deploy
   deployment, store storage, tenant tenancy, owner ownership, member membership, large larger, old older, big
-  bigger, choose chosen, grow growth`;
+  bigger, choose chosen, grow growth, room channel channels, create creation, subscribe subscription subscriptions,
+  matchmaking matchmaker, acknowledge acknowledgment acknowledgement, find found, custom customizable`;
 
 /** Each word's term, once it is known. */
 const stems = /** @type {Map<string, string>} */ (new Map());
@@ -63,13 +68,15 @@ export const sentences = (text) => text.split(/(?<=\.) /);
 /** @param {string} word */
 export const isStopWord = (word) => stopWords.has(word);
 
+/** Matches a name such as useTyping. JavaScript is not one, because it is not about Java. */
+export const camelCase = /\b(?!JavaScript)[A-Za-z][a-z]+(?:[A-Z][a-z]+)+\b/g;
+
+/** Turns "useTyping" into "use Typing". @param {string} name */
+export const splitName = (name) => name.replace(/\B[A-Z]/g, " $&");
+
 /** Returns the terms of a text. A name such as useTyping also counts as its parts. @param {string} text */
 export function terms(text) {
-  const parts =
-    text
-      .match(/\b(?!JavaScript)[A-Za-z][a-z]+(?:[A-Z][a-z]+)+\b/g) // JavaScript is not about Java
-      ?.join(" ")
-      .replace(/\B[A-Z]/g, " $&") ?? "";
+  const parts = splitName(text.match(camelCase)?.join(" ") ?? "");
   return words(`${text} ${parts}`.trim())
     .filter((word) => !stopWords.has(word))
     .map(stem);

@@ -46,6 +46,7 @@ for (const [what, query, url] of [
   ["a word written as two", "web socket", "tls"],
   ["a name with a symbol", "c#", "csharp"],
   ["a part of an identifier", "typing", "csharp"],
+  ["the parts of an unknown identifier", "getBadgeCount", "mention"],
 ]) {
   test(`finds ${what}`, () => assert.equal(search(query)[0]?.url, url));
 }
@@ -77,6 +78,8 @@ test("finds a section by the question and the sentence that link to it", () => {
 for (const [what, query, worse, better] of [
   ["the query's wording", "without react", "Works with React.", "Works without React."],
   ["words in one sentence", "red blue", "Red cats chase. Dogs wear blue.", "Cats chase. Red dogs wear blue."],
+  ["a page about rooms to a mention of channels", "channel", "A room, or channel.", "A room. Rooms have room IDs."],
+  ["an unfinished identifier to its parts", "readWhi", "Read, and read white pages.", "Call readWhileVisible."],
   ["Java to JavaScript", "java sdk", "JavaScript SDK, JavaScript SDK.", "An SDK written for Java."],
 ]) {
   test(`prefers ${what}`, () => {
