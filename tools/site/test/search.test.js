@@ -5,22 +5,23 @@ import { parsePage, readManual } from "../manual.js";
 import { searchData } from "../search/extract.js";
 import { createSearch } from "../search/search.js";
 
-/** The share of questions that must be answered. It leaves room for editing a page without tuning the search. */
-const required = 0.9;
+/** The share of each file's questions that must be answered. It leaves room for editing a page without tuning. */
+const required = { "questions.txt": 0.9, "tracker-questions.txt": 0.7 };
 
-const pages = searchData(readManual());
+const searchManual = createSearch(searchData(readManual()));
 
-test("one of the first three results answers a question", (t) => {
-  const search = createSearch(pages);
-  const lines = readFileSync(new URL("questions.txt", import.meta.url), "utf8").match(/^[^#\n].*/gm) ?? [];
-  const missed = lines.filter((line) => {
-    const [question, answer] = line.split(" | ");
-    return !search(question, 3).some((result) => new RegExp(answer).test(result.url));
+for (const [file, share] of Object.entries(required)) {
+  test(`one of the first three results answers a question of ${file}`, (t) => {
+    const lines = readFileSync(new URL(file, import.meta.url), "utf8").match(/^[^#\n].*/gm) ?? [];
+    const missed = lines.filter((line) => {
+      const [question, answer] = line.split(" | ");
+      return !searchManual(question, 3).some((result) => new RegExp(answer).test(result.url));
+    });
+    const report = [`${lines.length - missed.length} of ${lines.length} answered`, ...missed].join("\n");
+    t.diagnostic(report);
+    assert.ok(lines.length > 0 && missed.length <= lines.length * (1 - share), report);
   });
-  const report = [`${lines.length - missed.length} of ${lines.length} answered`, ...missed].join("\n");
-  t.diagnostic(report);
-  assert.ok(lines.length > 0 && missed.length <= lines.length * (1 - required), report);
-});
+}
 
 /** @param {string} url @param {string} heading @param {string} text @param {number} weight */
 const page = (url, heading, text, weight = 1) => {
