@@ -111,7 +111,8 @@ listener, callback > handler, listener
 ack, acknowledge > ack, acknowledge, receipt
 payload > body, message
 number of, amount of > count, limit, maximum
-restrict, disallow, prevent, forbid > restrict, limit, prevent, forbid
+restrict, limit, disallow, prevent, forbid > restrict, limit, prevent, forbid
+preference > preference, setting
 update, change, modify > update, change, set
 rename, room name > title, name
 internet, network, wifi > network, connection, offline
