@@ -11,6 +11,7 @@
 //	types.go                      the loop's inputs, events and errors
 //	host.go, group.go             input handling; one replica
 //	turn.go, apply.go             what to send and write; applying committed entries
+//	ops.go                        combining the writes of proposals and of entries
 //	lazyapply.go                  when followers apply
 //	command.go, log.go            the encoding of entries; the log's tail in memory
 //	compress.go                   compressed entries
