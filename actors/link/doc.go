@@ -21,4 +21,15 @@
 // The underlying stream has its own epochs and ordering, but they cannot replace the link's. They cover all traffic
 // between two nodes, whereas a full queue must reset only one link. The link's numbers are also part of the format
 // between nodes.
+//
+// # Files
+//
+//	link.go                          shards, and the kinds of actors in them
+//	pipe.go                          a link's interfaces; the link within a process
+//	remote.go, ends.go, queue.go     the link between processes: its two ends, and its frames
+//	shared.go                        one message for several edge nodes
+//	work.go, veto.go                 what a command costs; commands that an edge node has rejected
+//	census.go, page.go, userhash.go  counting and listing users
+//	channel.go, lists.go, files.go   the IDs and shards of Pusher channels, lobby lists and files
+//	push.go, vapid.go                push notifications
 package link
