@@ -111,9 +111,9 @@ func TestBusyServersAndCoreNodesCollectSeldom(t *testing.T) {
 		rate       float64 // MiB allocated per second
 		percent    int
 	}{
-		{"core", "default", 0, 120}, {"core", "flag", 0, 24}, {"core", "GOGC", 0, 24},
+		{"core", "default", 0, 110}, {"core", "flag", 0, 24}, {"core", "GOGC", 0, 24},
 		{"both", "default", 1, 24}, {"both", "default", 5, 50},
-		{"edge", "default", 500, 120}, {"both", "flag", 500, 24},
+		{"edge", "default", 500, 110}, {"both", "flag", 500, 24},
 	} {
 		cfg := Config{GOGC: 60}
 		cfg.Role = c.role
