@@ -47,7 +47,7 @@ func TestCostOfAMessage(t *testing.T) {
 			bytes += len(w.Key) + len(w.Value)
 		}
 		if proposals != 1 || len(writes) != 4 || bytes > maxBytes {
-			t.Errorf("%d proposals with %d rows of %d bytes, want 1 with 4 (entry, head, sender, client ID) of at most %d",
+			t.Errorf("%d proposals, %d rows, %d bytes; want 1, 4 (entry, head, sender, client ID), at most %d",
 				proposals, len(writes), bytes, maxBytes)
 		}
 		if sent := c.node.stats.Down.Load() - sentBefore; sent != 4 {

@@ -56,8 +56,8 @@ func (r *runner) startJetStream(dir string) (*target, error) {
 	for i, p := range ports {
 		name := fmt.Sprintf("nats%d", i+1)
 		data, file := filepath.Join(dir, name), filepath.Join(dir, name+".conf")
-		config := fmt.Appendf(nil, jetStreamConfig, name, p.clients, p.sockets, p.routes, strings.Join(routes, ","), data)
-		if err := os.WriteFile(file, config, 0o600); err != nil {
+		config := fmt.Sprintf(jetStreamConfig, name, p.clients, p.sockets, p.routes, strings.Join(routes, ","), data)
+		if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
 			return nil, errors.Join(err, cluster.stop())
 		}
 		server, err := startProgram(r.place, program, "--config", file)

@@ -35,7 +35,8 @@ func (g *messengers) speakNATS(c *messenger) {
 // appendNATSMessage appends the publication of message n. The number ends the subject of its reply.
 func appendNATSMessage(b []byte, c *messenger, n int) []byte {
 	headers := "NATS/1.0\r\nNats-Msg-Id: " + clientID() + "\r\n\r\n"
-	b = fmt.Appendf(b, "HPUB room.%d reply.%d.%d %d %d\r\n%s", c.room, c.user, n, len(headers), len(headers)+sendBody, headers)
+	b = fmt.Appendf(b, "HPUB room.%d reply.%d.%d %d %d\r\n", c.room, c.user, n, len(headers), len(headers)+sendBody)
+	b = append(b, headers...)
 	return append(appendMessageBody(b, n), crlf...)
 }
 

@@ -32,7 +32,8 @@ func TestNATSClientFindsWhatIsWrong(t *testing.T) {
 		for _, frameSize := range []int{1, 7, len(c.stream)} {
 			g := newMessengers(&fleet{e: &engine{started: time.Now().Add(-time.Second)}}, 0, 2)
 			for user := range 2 { // u0 has sent two messages to u1
-				g.clients = append(g.clients, &messenger{member: &member{user: user, ready: true}, next: make([]int, 2)})
+				m := &member{user: user, ready: true}
+				g.clients = append(g.clients, &messenger{member: m, next: make([]int, 2)})
 				g.messages = append(g.messages, sentMessage{})
 				g.begin(1)
 			}

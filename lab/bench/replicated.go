@@ -71,17 +71,18 @@ func (r *runner) compareClusters(names [2]string, start ...func(dir string) (*ta
 	})
 }
 
-// compareClustersAt reports both sides at one rate, and the medians of the first side's figures divided by the second's.
-func (r *runner) compareClustersAt(p pair, run string, groups [2]*messengers, perSecond float64) ([2]latencySide, error) {
+// compareClustersAt reports both sides at one rate, and the median ratios of the first side to the second.
+func (r *runner) compareClustersAt(
+	p pair, run string, groups [2]*messengers, perSecond float64,
+) ([2]latencySide, error) {
 	res := newResult(p.scenario, run)
 	sides, err := r.alternateTurns(res, p.names, groups, perSecond)
 	if err != nil {
 		return sides, r.done(res, err)
 	}
 	putRatio := func(name string, value func(latencyTurn) float64) {
-		res.set(fmt.Sprintf("%s_of_%s_to_%s", name, p.names[0], p.names[1]), medianOver(r.rounds(), func(round int) float64 {
-			return value(sides[0].turns[round]) / value(sides[1].turns[round])
-		}))
+		ratio := func(round int) float64 { return value(sides[0].turns[round]) / value(sides[1].turns[round]) }
+		res.set(fmt.Sprintf("%s_of_%s_to_%s", name, p.names[0], p.names[1]), medianOver(r.rounds(), ratio))
 	}
 	putRatio("cpu", latencyTurn.microsEach)
 	putRatio("p50", func(t latencyTurn) float64 { return t.p50 })

@@ -52,7 +52,7 @@ await playRounds(10); // until the work that the set-up has caused is over
 const began = performance.now();
 const busy = await cpuDuring(() => playRounds(ROUNDS));
 const idle = await cpuDuring(() => sleep(performance.now() - began));
-const cells = runs.map((_, i) => `${((busy[i] - idle[i]) / ROUNDS / PHONES).toFixed(1)} ms`);
+const cells = runs.map((_, i) => `${((busy[i] - idle[i]) / ROUNDS / PHONES).toFixed(2)} ms`);
 console.log(`| The server's CPU for a return with nothing changed | ${cells.join(" | ")} |`);
 await Promise.all(runs.map(({ node }) => node.stop()));
 process.exit();
