@@ -37,11 +37,7 @@ const roomStream = `{"name":"rooms","subjects":["room.*"],"storage":"file","num_
 type jetStreamPorts struct{ clients, sockets, routes int }
 
 // startJetStream starts three servers with their data in dir, and creates the stream for all rooms.
-func (r *runner) startJetStream(dir string) (*target, error) {
-	program, err := findProgram(r.opt.NATS, "nats-server")
-	if err != nil {
-		return nil, fmt.Errorf("%w: run `make peer` to build NATS, or give its path with --nats", err)
-	}
+func (r *runner) startJetStream(program, dir string) (_ *target, err error) {
 	var ports [3]jetStreamPorts
 	var routes []string
 	for i := range ports {

@@ -12,10 +12,20 @@ import (
 // replicatedLoad is the rate at which clusters are compared, in percent of the second one's peak.
 const replicatedLoad = 40
 
-// compareJetStream compares three nodes with three servers of NATS JetStream.
+// compareJetStream compares three nodes with three servers of NATS JetStream. A run of all parts does not require NATS.
 func (r *runner) compareJetStream() error {
-	names := [2]string{"muster", "jetstream"}
-	return r.compareClusters(names, r.startThreeNodes, r.startJetStream)
+	program, err := findProgram(r.opt.NATS, "nats-server")
+	if err != nil {
+		const advice = "run `make peer` to build NATS, or give its path with --nats"
+		if r.opt.Part != "" || r.opt.NATS != "" {
+			return fmt.Errorf("%w: %s", err, advice)
+		}
+		fmt.Fprintf(r.opt.Progress, "Skipped the part jetstream: %s.\n", advice)
+		return nil
+	}
+	return r.compareClusters([2]string{"muster", "jetstream"}, r.startThreeNodes, func(dir string) (*target, error) {
+		return r.startJetStream(program, dir)
+	})
 }
 
 // compareReleaseCluster compares three nodes with three of an earlier release.
