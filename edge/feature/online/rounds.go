@@ -163,6 +163,8 @@ func (r *rounds) poll(all *feeds, apply func(*feed, *link.OnlineNews)) (more, la
 		case <-timeout.C:
 			timeout.Reset(0)
 			late = true
+		case <-r.done:
+			return false, false
 		}
 	}
 	return more, late
