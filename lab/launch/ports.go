@@ -9,6 +9,13 @@ import (
 	"syscall"
 )
 
+// The range of reserved ports. It starts above the ports to which browsers and Node's fetch refuse to connect:
+// https://fetch.spec.whatwg.org/#port-blocking
+const (
+	firstPort = 10081
+	lastPort  = 29999
+)
+
 // A port that ReservePort has returned stays reserved until the process exits, because its server may not be
 // listening yet or may be restarting. Within a process the reservation is an entry in reserved, and between processes
 // it is lockPort's.
@@ -23,7 +30,7 @@ func ReservePortWithoutFile() (int, error) { return reservePort(false) }
 
 func reservePort(createFile bool) (int, error) {
 	for range 1000 {
-		port := 10000 + rand.IntN(20000)
+		port := firstPort + rand.IntN(lastPort-firstPort+1)
 		if _, taken := reserved.LoadOrStore(port, true); taken {
 			continue
 		}

@@ -33,13 +33,17 @@ func (b *Browser) newTab(t *testing.T, parent context.Context, path string, opti
 	ctx, cancel := chromedp.NewContext(parent, options...)
 	tab := &Tab{T: t, Site: b, Ctx: ctx}
 	t.Cleanup(cancel)
+	noteFailedRequest := logOnFailure(t)
 	reportErrors := func(event any) {
 		switch e := event.(type) {
 		case *runtime.EventExceptionThrown:
 			t.Errorf("%s: exception: %s %v", path, e.ExceptionDetails.Text, e.ExceptionDetails.Exception)
 		case *chromelog.EventEntryAdded:
-			if e.Entry.Source == chromelog.EntrySourceSecurity {
+			switch e.Entry.Source {
+			case chromelog.EntrySourceSecurity:
 				t.Errorf("%s: %s", path, e.Entry.Text)
+			case chromelog.EntrySourceNetwork: // a script that fails to load throws no exception
+				noteFailedRequest(e.Entry.URL + ": " + e.Entry.Text)
 			}
 		}
 	}
@@ -50,6 +54,22 @@ func (b *Browser) newTab(t *testing.T, parent context.Context, path string, opti
 		tab.Do(chromedp.EmulateViewport(1120, 800), chromedp.Navigate(b.URL(path)))
 	}
 	return tab
+}
+
+// logOnFailure returns a function that collects lines for the log of a failed test. It may be called after the test.
+func logOnFailure(t *testing.T) func(line string) {
+	lines := make(chan string, 20)
+	t.Cleanup(func() {
+		for t.Failed() && len(lines) > 0 {
+			t.Log(<-lines)
+		}
+	})
+	return func(line string) {
+		select {
+		case lines <- line:
+		default:
+		}
+	}
 }
 
 // OpenSibling opens a path in another tab of the same profile.
