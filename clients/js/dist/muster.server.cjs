@@ -2854,8 +2854,7 @@ var Backend = class extends Caller {
 	}
 };
 // node_modules/jose/dist/webapi/lib/buffer_utils.js
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+const encoder = new TextEncoder(), decoder = new TextDecoder();
 new TextDecoder("utf-8", { fatal: !0 });
 function concat(...buffers) {
 	const size = buffers.reduce((acc, { length }) => acc + length, 0), buf = new Uint8Array(size);
@@ -3090,8 +3089,7 @@ function serializeJoseHeader(Err, header) {
 	return [parsed, serialized];
 }
 // node_modules/jose/dist/webapi/lib/key.js
-const tag = (key) => key[Symbol.toStringTag];
-const jwkMatchesOp = (entry, key, usage) => {
+const tag = (key) => key[Symbol.toStringTag], jwkMatchesOp = (entry, key, usage) => {
 	const { alg } = entry;
 	if (key.use !== void 0) {
 		const expected = usage === "sign" || usage === "verify" ? "sig" : "enc";
@@ -3154,9 +3152,7 @@ const isCryptoKey = (key) => {
 	} catch {
 		return !1;
 	}
-};
-const isKeyObject = (key) => key?.[Symbol.toStringTag] === "KeyObject";
-const isKeyLike = (key) => isCryptoKey(key) || isKeyObject(key);
+}, isKeyObject = (key) => key?.[Symbol.toStringTag] === "KeyObject", isKeyLike = (key) => isCryptoKey(key) || isKeyObject(key);
 function message(msg, actual, ...types) {
 	if (types.length > 2) {
 		const last = types.pop();
@@ -3265,16 +3261,14 @@ async function createCompactSignature(payload, protectedHeader, crit, key, rejec
 	return `${jws.protected}.${jws.payload}.${jws.signature}`;
 }
 // node_modules/jose/dist/webapi/lib/jwt_claims_set.js
-const epoch = (date) => Math.floor(date.getTime() / 1e3);
-const multipliers = {
+const epoch = (date) => Math.floor(date.getTime() / 1e3), multipliers = {
 	s: 1,
 	m: 60,
 	h: 3600,
 	d: 86400,
 	w: 604800,
 	y: 31557600
-};
-const REGEX = /^(\+|\-)? ?(\d+|\d+\.\d+) ?(seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?|w|years?|yrs?|y)(?: (ago|from now))?$/i;
+}, REGEX = /^(\+|\-)? ?(\d+|\d+\.\d+) ?(seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?|w|years?|yrs?|y)(?: (ago|from now))?$/i;
 function invalidDuration() {
 	throw new TypeError("Invalid time period format");
 }
@@ -3356,9 +3350,7 @@ var SignJWT = class extends SignJWT_base {
 	}
 };
 // node_modules/jose/dist/webapi/lib/jwe_algorithms.js
-const wrap = [["encrypt", "wrapKey"], ["decrypt", "unwrapKey"]];
-const derive = [[], ["deriveBits"]];
-const none = [[], []];
+const wrap = [["encrypt", "wrapKey"], ["decrypt", "unwrapKey"]], derive = [[], ["deriveBits"]], none = [[], []];
 function rsaes(bits) {
 	return {
 		kty: ["RSA"],
@@ -3368,7 +3360,7 @@ function rsaes(bits) {
 			hash: `SHA-${bits}`
 		},
 		usages: wrap,
-		ops: ["wrapKey", "unwrapKey"]
+		ops: ["encrypt", "decrypt"]
 	};
 }
 function ecdh(mode) {
@@ -3438,8 +3430,7 @@ const JWE = table({
 	"PBES2-HS256+A128KW": pbes2(),
 	"PBES2-HS384+A192KW": pbes2(),
 	"PBES2-HS512+A256KW": pbes2()
-});
-const contentOps = ["encrypt", "decrypt"];
+}), contentOps = ["encrypt", "decrypt"];
 function contentEncryption(bits, cbc = !1) {
 	return {
 		kty: ["oct"],
@@ -3476,17 +3467,14 @@ const bytesEqual = (a, b) => {
 	if (a.byteLength !== b.length) return !1;
 	for (let i = 0; i < a.byteLength; i++) if (a[i] !== b[i]) return !1;
 	return !0;
-};
-const createASN1State = (data) => ({
+}, createASN1State = (data) => ({
 	data,
 	pos: 0
-});
-const readByte = (state) => {
+}), readByte = (state) => {
 	const byte = state.data[state.pos++];
 	if (byte === void 0) throw new Error("Unexpected end of ASN.1 input");
 	return byte;
-};
-const parseLength = (state) => {
+}, parseLength = (state) => {
 	const first = readByte(state);
 	if (first & 128) {
 		const lengthOfLen = first & 127;
@@ -3495,16 +3483,13 @@ const parseLength = (state) => {
 		return length;
 	}
 	return first;
-};
-const expectTag = (state, expectedTag, errorMessage) => {
+}, expectTag = (state, expectedTag, errorMessage) => {
 	if (readByte(state) !== expectedTag) throw new Error(errorMessage);
-};
-const getSubarray = (state, length) => {
+}, getSubarray = (state, length) => {
 	if (length < 0 || state.pos + length > state.data.length) throw new Error("Unexpected end of ASN.1 input");
 	const result = state.data.subarray(state.pos, state.pos + length);
 	return state.pos += length, result;
-};
-const parseAlgorithmOID = (state) => {
+}, parseAlgorithmOID = (state) => {
 	expectTag(state, 6, "Expected algorithm OID");
 	const oidLen = parseLength(state);
 	return getSubarray(state, oidLen);
@@ -3560,8 +3545,7 @@ const parseECAlgorithmIdentifier = (state) => {
 		35
 	])) return "P-521";
 	throw new Error("Unsupported named curve");
-};
-const genericImport = async (keyFormat, keyData, alg, options) => {
+}, genericImport = async (keyFormat, keyData, alg, options) => {
 	const extractable = validateExtractableOption(options?.extractable), entry = keyAlgorithm(alg, algArgument);
 	entry.secret && unsupportedAlg("\"alg\" (Algorithm)");
 	const isPublic = keyFormat === "spki";
@@ -3574,9 +3558,7 @@ const genericImport = async (keyFormat, keyData, alg, options) => {
 	}
 	else algorithm = entry.subtle;
 	return crypto.subtle.importKey(keyFormat, keyData, algorithm, extractable ?? isPublic, entry.usages[isPublic ? 0 : 1]);
-};
-const processPEMData = (pem, pattern) => decodeBase64(pem.replace(pattern, ""));
-const fromPKCS8 = (pem, alg, options) => {
+}, processPEMData = (pem, pattern) => decodeBase64(pem.replace(pattern, "")), fromPKCS8 = (pem, alg, options) => {
 	const keyData = processPEMData(pem, /(?:-----(?:BEGIN|END) PRIVATE KEY-----|\s)/g);
 	return genericImport("pkcs8", keyData, alg, options);
 };

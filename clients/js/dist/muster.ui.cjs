@@ -901,7 +901,7 @@ const MARKS = "\\`*_~#>+-=.)]@";
 const FIRST_MASK = 64976;
 const unmask = (text) => text.replace(/[\ufdd0-\ufdde]/g, (masked) => MARKS.charAt(masked.charCodeAt(0) - FIRST_MASK));
 // node_modules/marked/lib/marked.esm.js
-function fe() {
+function we() {
 	return {
 		async: !1,
 		breaks: !1,
@@ -915,41 +915,38 @@ function fe() {
 		walkTokens: null
 	};
 }
-var j = fe();
-function Ue(a) {
-	j = a;
+var W = we();
+function ht(i) {
+	W = i;
 }
-var ge = { exec: () => null };
-function le(a) {
+var Pe = { exec: () => null };
+function me(i) {
 	let e = [];
 	return (n) => {
-		let t = Math.max(0, Math.min(3, n - 1)), s = e[t];
-		return s || (s = a(t), e[t] = s), s;
+		let t = Math.max(0, Math.min(3, n - 1)), r = e[t];
+		return r || (r = i(t), e[t] = r), r;
 	};
 }
-var Ot = /(^|[^\[])\^/g;
-function g(a, e = "") {
-	let n = typeof a == "string" ? a : a.source, t = {
-		replace: (s, r) => {
-			let i = typeof r == "string" ? r : r.source;
-			return i = i.replace(Ot, "$1"), n = n.replace(s, i), t;
+var Kt = /(^|[^\[])\^/g;
+function x(i, e = "") {
+	let n = typeof i == "string" ? i : i.source, t = {
+		replace: (r, s) => {
+			let o = typeof s == "string" ? s : s.source;
+			return o = o.replace(Kt, "$1"), n = n.replace(r, o), t;
 		},
 		getRegex: () => new RegExp(n, e)
 	};
 	return t;
 }
-var Ke = ((a = "") => {
+var gt = ((i = "") => {
 	try {
-		return !!new RegExp("(?<=1)(?<!1)" + a);
+		return !!new RegExp("(?<=1)(?<!1)" + i);
 	} catch {
 		return !1;
 	}
-})();
-var Tt = /(?!-[ \t])(?:\|[ \t]*)?:?-+:?[ \t]*(?:\|[ \t]*:?-+:?[ \t]*)*(?:\|[ \t]*)?/;
-var wt = g(/^ *([^\n ].*)\n {0,3}(delimiter)/).replace("delimiter", Tt).getRegex();
-var Qe = /\[[\t\fxX\p{Z}]\]/u;
-var Pt = {
+})(), Xt = /(?!-[ \t])(?:\|[ \t]*)?:?-+:?[ \t]*(?:\|[ \t]*:?-+:?[ \t]*)*(?:\|[ \t]*)?/, Vt = x(/^ *([^\n ][^\n]*)\n {0,3}(delimiter)/).replace("delimiter", Xt).getRegex(), ft = /\[[\t\fxX\p{Z}]\]/u, Yt = {
 	codeRemoveIndent: /^(?: {0,3}\t| {1,4})/gm,
+	codeTrailingBlankLine: /\n[ \t]+$/,
 	listInterruptsParagraph: /^ {0,3}(?:[*+-]|0{0,8}1[.)])[ \t]+[^ \t\n]/,
 	indentCodeCompensation: /^( {1,3})(?:`{3}|~{3})/,
 	beginningSpace: /^[ \t]{1,3}/,
@@ -975,17 +972,18 @@ var Pt = {
 	blockquoteFenceClose: /^ {0,3}(`{3,}|~{3,})[ \t]*$/,
 	blockquoteListItemStart: /^ {0,3}(?:[*+-]|\d{1,9}[.)])(?:[ \t]|$)/,
 	nestedBlockMarker: /^ {0,3}(?:(?:[*+-]|\d{1,9}[.)])(?: |$)|> ?)/,
+	onlyMarkers: /^[-*+>\d.) \t]*[-*+>.)][ \t]*$/,
 	listSetextUnderline: /^ {0,3}(?:=+|-+)[ \t]*$/,
 	setextContinuationIndent: /\n[ \t]+/g,
 	listReplaceNesting: /^ {1,4}(?=( {4})*[^ ])/g,
-	listIsTask: g(/^marker[ \t]+\S/, "u").replace("marker", Qe).getRegex(),
-	listReplaceTask: g(/^marker[ \t]+/, "u").replace("marker", Qe).getRegex(),
-	listTaskCheckbox: Qe,
+	listIsTask: x(/^marker[ \t]+\S/, "u").replace("marker", ft).getRegex(),
+	listReplaceTask: x(/^marker[ \t]+/, "u").replace("marker", ft).getRegex(),
+	listTaskCheckbox: ft,
 	anyLine: /\n.*\n/,
-	hrefBrackets: /^<(.*)>$/,
-	tableHeader: g(/^header(?:\n|$)/).replace("header", wt).getRegex(),
+	hrefBrackets: /^<([^\n]*)>$/,
+	tableHeader: x(/^header(?:\n|$)/).replace("header", Vt).getRegex(),
 	tableDelimiter: /[:|]/,
-	tableDelimiterRow: g(/^(?=[- \t]*[:|])[ \t]*delimiter$/).replace("delimiter", Tt).getRegex(),
+	tableDelimiterRow: x(/^(?=[- \t]*[:|])[ \t]*delimiter$/).replace("delimiter", Xt).getRegex(),
 	tableContent: /[^ \t\r\n]/,
 	tableRowBlankLine: /\n[ \t]*$/,
 	tableAlignChars: /^\||\|[ \t]*$/g,
@@ -1000,14 +998,16 @@ var Pt = {
 	endAngleBracket: />$/,
 	pedanticHrefTitle: /^([^'"]*[^\s])\s+(['"])(.*)\2/,
 	unicodeAlphaNumeric: /[\p{L}\p{N}\p{M}\p{Cf}]/u,
+	backtickRunOrEscape: /`+|\\([\p{P}\p{S}])/gu,
 	numericCharacterReference: /&#(?:(\d{1,7})|[Xx]([A-Fa-f0-9]{1,6}));/,
 	numericCharacterReferenceOrAmpersand: /&#(?:(\d{1,7})|[Xx]([A-Fa-f0-9]{1,6}));|&(?!(#\d{1,7}|#[Xx][a-fA-F0-9]{1,6}|\w+);)/g,
 	escapeTest: /[&<>"']/,
 	escapeReplace: /[&<>"']/g,
 	escapeTestNoEncode: /[<>"']|&(?!(#\d{1,7}|#[Xx][a-fA-F0-9]{1,6}|\w+);)/,
 	escapeReplaceNoEncode: /[<>"']|&(?!(#\d{1,7}|#[Xx][a-fA-F0-9]{1,6}|\w+);)/g,
-	caret: Ot,
+	caret: Kt,
 	percentDecode: /%25/g,
+	unchangedUrl: /^[\w\-.!~*'();/?:@&=+$,#%]*$/,
 	findPipe: /\|/g,
 	splitPipe: / \|/,
 	slashPipe: /\\\|/g,
@@ -1015,617 +1015,611 @@ var Pt = {
 	spaceLine: /^ +$/gm,
 	notSpaceStart: /^\S*/,
 	endingNewline: /\n$/,
-	listItemRegex: (a) => new RegExp(`^( {0,3}${a})((?:[	 ][^\\n]*)?(?:\\n|$))`),
-	nextBulletRegex: le((a) => new RegExp(`^ {0,${a}}(?:[*+-]|\\d{1,9}[.)])((?:[ 	][^\\n]*)?(?:\\n|$))`)),
-	hrRegex: le((a) => new RegExp(`^ {0,${a}}((?:-[ 	]*){3,}|(?:_[ 	]*){3,}|(?:\\*[ 	]*){3,})(?:\\n+|$)`)),
-	fencesBeginRegex: le((a) => new RegExp(`^ {0,${a}}(?:\`{3,}(?=[^\`\\n]*(?:\\n|$))|~~~)`)),
-	headingBeginRegex: le((a) => new RegExp(`^ {0,${a}}#{1,6}(?:[ \\t\\n]|$)`)),
-	pedanticHeadingBeginRegex: le((a) => new RegExp(`^ {0,${a}}#`)),
-	htmlBeginRegex: le((a) => new RegExp(`^ {0,${a}}(?:</?(?:${Ve})(?:[ \\t]+|\\n|$|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)`, "i")),
-	blockquoteBeginRegex: le((a) => new RegExp(`^ {0,${a}}>`)),
+	listItemRegex: (i) => new RegExp(`^( {0,3}${i})((?:[	 ][^\\n]*)?(?:\\n|$))`),
+	nextBulletRegex: me((i) => new RegExp(`^ {0,${i}}(?:[*+-]|\\d{1,9}[.)])((?:[ 	][^\\n]*)?(?:\\n|$))`)),
+	hrRegex: me((i) => new RegExp(`^ {0,${i}}((?:-[ 	]*){3,}|(?:_[ 	]*){3,}|(?:\\*[ 	]*){3,})(?:\\n+|$)`)),
+	fencesBeginRegex: me((i) => new RegExp(`^ {0,${i}}(?:\`{3,}(?=[^\`\\n]*(?:\\n|$))|~~~)`)),
+	headingBeginRegex: me((i) => new RegExp(`^ {0,${i}}#{1,6}(?:[ \\t\\n]|$)`)),
+	pedanticHeadingBeginRegex: me((i) => new RegExp(`^ {0,${i}}#`)),
+	htmlBeginRegex: me((i) => new RegExp(`^ {0,${i}}(?:</?(?:${mt})(?:[ \\t]+|\\n|$|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)`, "i")),
+	blockquoteBeginRegex: me((i) => new RegExp(`^ {0,${i}}>`)),
 	nestedContainerMarkers: /^(?: {0,3}(?:(?:[*+-]|\d{1,9}[.)])[ \t]+|>[ \t]?))+/,
-	listTextInterrupt: /^(?:[><]|#{1,6}(?:[ \t]|$)|```|~~~|(?:[*+-]|\d{1,9}[.)])(?:[ \t]|$)|(?:=+|-+)[ \t]*$|(?:[-*_][ \t]*){3,}$)|\|/
-};
-var on = /^(?:[ \t]*(?:\n|$))+/;
-var an = /^((?: {4}| {0,3}\t)[^\n]+(?:\n(?:[ \t]*(?:\n|$))*)?)+/;
-var ln = /^ {0,3}(`{3,}(?=[^`\n]*(?:\n|$))|~{3,})([^\n]*)(?:\n|$)(?:|([\s\S]*?)(?:\n|$))(?: {0,3}(?:(?=`)\1`*|(?=~)\1~*)[ \t]*(?=\n|$)|$)/;
-var Le = /^ {0,3}((?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/;
-var un = /^ {0,3}(#{1,6})(?=[ \t\n]|$)(.*)(?:\n+|$)/;
-var ue = / {0,3}#{1,6}(?:[ \t\n]|$)/;
-var yt = / {0,3}(?:[*+-]|\d{1,9}[.)])/;
-var Ve = "address|article|aside|base|basefont|blockquote|body|caption|center|col|colgroup|dd|details|dialog|dir|div|dl|dt|fieldset|figcaption|figure|footer|form|frame|frameset|h[1-6]|head|header|hr|html|iframe|legend|li|link|main|menu|menuitem|meta|nav|noframes|ol|optgroup|option|p|param|search|section|summary|table|tbody|td|tfoot|th|thead|title|tr|track|ul";
-var Je = g(" {0,3}(?:</?(?:tag)(?:[ \\t]+|\\n|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)").replace("tag", Ve).getRegex();
-var St = /^(?!bull |blockCode|fences|blockquote|heading|html)((?:.|\n(?![ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html))+?)\n {0,3}(=+|-+)[ \t]*(?:\n+|$)/;
-var Re = (a, e, n = Pt.listInterruptsParagraph) => g(a).replace("listInterrupt", n).replace(/bull/g, yt).replace(/blockCode/g, /(?: {4}| {0,3}\t)/).replace(/fences/g, / {0,3}(?:`{3,}(?=[^`\n]*(?:\n|$))|~{3,})/).replace(/blockquote/g, / {0,3}>/).replace(/heading/g, e).replace(/hr/g, / {0,3}(?:(?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/).replace(/html/g, Je).getRegex();
-var xt = Re(St, ue);
-var cn = /^(?:bull |blockCode)/;
-var pn = /^(?:[ \t]*(?:\n|$)|listInterrupt|fences|blockquote|heading|hr|html)/;
-var hn = /\n(?:[ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html)/;
-var O = {
-	...Pt,
-	lheadingStartBlocker: Re(cn, ue),
-	lheadingLineInterrupt: Re(pn, ue),
-	lheadingContInterrupt: Re(hn, ue)
-};
-var Ct = /^([^\n]+(?:\n(?!hr|heading|lheading|blockquote|fences|list|html|table|[ \t]+\n)[^\n]+)*)/;
-var dn = /^[^\n]+/;
-var Ye = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\\n]|\n(?![ \t]*\n))+/;
-var fn = g(/^ {0,3}\[(label)\]: *(?:\n[ \t]*)?([^<\s][^\s]*|<(?:\\.|[^\n<>\\])*>)(?:(?: +(?:\n[ \t]*)?| *\n[ \t]*)(title))? *(?:\n+|$)/).replace("label", Ye).replace("title", /(?:"(?:\\[^\n]|\\(?=\n)|[^"\\\n]|\n(?![ \t]*\n))*"|'(?:\\[^\n]|\\(?=\n)|[^'\\\n]|\n(?![ \t]*\n))*'|\((?:\\[^\n]|\\(?=\n)|[^()\\\n]|\n(?![ \t]*\n))*\))/).getRegex();
-var gn = g(/^(bull)([ \t][^\n]*?)?(?:\n|$)/).replace(/bull/g, yt).getRegex();
-var et = /<!--(?:-?>|[\s\S]*?(?:-->|$))/;
-var kn = g("^ {0,3}(?:<(script|pre|style|textarea)(?:[\\s>]|$)[\\s\\S]*?(?:</(?:script|pre|style|textarea)>[^\\n]*\\n*|$)|comment[^\\n]*(\\n+|$)|<(?=\\?)[\\s\\S]*?(?:\\?>[^\\n]*\\n*|$)|<![A-Z][\\s\\S]*?(?:>[^\\n]*\\n*|$)|<!\\[CDATA\\[[\\s\\S]*?(?:\\]\\]>[^\\n]*\\n*|$)|</?(tag)(?:[ \\t]+|\\n|/?>|$)[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|<(?!(?:script|pre|style|textarea)(?![a-z0-9-]))([a-z][a-z0-9-]*)(?:attribute)*?[ \\t]*/?>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|</[a-z][a-z0-9-]*[ \\t]*>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$))", "i").replace("comment", et).replace("tag", Ve).replace("attribute", /[ \t]+[a-zA-Z:_][\w.:-]*(?:[ \t]*=[ \t]*"[^"\n]*"|[ \t]*=[ \t]*'[^'\n]*'|[ \t]*=[ \t]*[^\s"'=<>`]+)?/).getRegex();
-var Ee = (a, e = ue, n = !1) => g(Ct).replace("hr", Le).replace("heading", e).replace("|lheading", "").replace(n ? "table" : "|table", n ? O.tableHeader : "").replace("blockquote", " {0,3}>").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", a).replace("html", Je).getRegex();
-var It = Ee(O.listInterruptsParagraph);
-var _t = Ee(O.listInterruptsParagraph, ue, !0);
-function Lt(a) {
-	return a === _t ? It : a;
+	nestedListMarkerSpace: /^([*+-]|\d{1,9}[.)])[ \t]+/,
+	listTextInterrupt: /^(?:[><]|#{1,6}(?:[ \t]|$)|```|~~~|(?:[*+-]|\d{1,9}[.)])(?:[ \t]|$)|(?:=+|-+)[ \t]*$|(?:[-*_][ \t]*){3,}$)|\|/,
+	orderedListText: /^ {0,3}\d{1,9}[.)][ \t]+[^ \t\n]/
+}, Kn = /^(?:[ \t]*(?:\n|$))+/, Xn = /^((?: {4}| {0,3}\t)[^\n]+(?:\n(?:[ \t]*(?:\n|$))*)?)+/, Vn = /^ {0,3}(`{3,}(?=[^`\n]*(?:\n|$))|~{3,})([^\n]*)(?:\n|$)(?:|([\s\S]*?)(?:\n|$))(?: {0,3}(?:(?=`)\1`*|(?=~)\1~*)[ \t]*(?=\n|$)|$)/, Ze = /^ {0,3}((?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/, Yn = /^ {0,3}(#{1,6})(?=[ \t\n]|$)([^\n]*)(?:\n+|$)/, pe = / {0,3}#{1,6}(?:[ \t\n]|$)/, Jt = / {0,3}(?:[*+-]|\d{1,9}[.)])/, mt = "address|article|aside|base|basefont|blockquote|body|caption|center|col|colgroup|dd|details|dialog|dir|div|dl|dt|fieldset|figcaption|figure|footer|form|frame|frameset|h[1-6]|head|header|hr|html|iframe|legend|li|link|main|menu|menuitem|meta|nav|noframes|ol|optgroup|option|p|param|search|section|summary|table|tbody|td|tfoot|th|thead|title|tr|track|ul", xt = x(" {0,3}(?:</?(?:tag)(?:[ \\t]+|\\n|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)").replace("tag", mt).getRegex(), en = /^(?!bull |blockCode|fences|blockquote|heading|html)((?:lineChar|\n(?![ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html))+?)\n {0,3}(=+|-+)[ \t]*(?:\n+|$)/, Se = (i, e, n = Yt.listInterruptsParagraph) => x(i).replace(/listInterrupt/g, n).replace(/bull/g, Jt).replace(/blockCode/g, /(?: {4}| {0,3}\t)/).replace(/fences/g, / {0,3}(?:`{3,}(?=[^`\n]*(?:\n|$))|~{3,})/).replace(/blockquote/g, / {0,3}>/).replace(/heading/g, e).replace(/hr/g, / {0,3}(?:(?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/).replace(/html/g, xt).getRegex(), Jn = Se(x(en).replace("lineChar", /[^\n]/).getRegex(), pe), er = /^(?!listInterrupt|fences|blockquote|heading|html)((?:[^\n]|\n(?![ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html))+?)\n {0,3}(=+|-+)[ \t]*(?:\n+|$)/, tr = /^(?:bull |blockCode)/, nr = /^(?:[ \t]*(?:\n|$)|listInterrupt|fences|blockquote|heading|hr|html)/, rr = /\n(?:[ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html)/, w = {
+	...Yt,
+	lheadingStartBlocker: Se(tr, pe),
+	lheadingLineInterrupt: Se(nr, pe),
+	lheadingContInterrupt: Se(rr, pe)
+}, tn = /^([^\n]+(?:\n(?!hr|heading|lheading|blockquote|fences|list|html|table|[ \t]+\n)[^\n]+)*)/, sr = /^[^\n]+/, bt = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\\n]|\n(?![ \t]*\n))+/, ir = x(/^ {0,3}\[(label)\]:[ \t]*(?:\n[ \t]*)?([^<\x00-\x20\x7f][^\x00-\x20\x7f]*|<(?:\\.|[^\n<>\\])*>)(?:(?:[ \t]+(?:\n[ \t]*)?|[ \t]*\n[ \t]*)(title))?[ \t]*(?:\n+|$)/).replace("label", bt).replace("title", /(?:"(?:\\[^\n]|\\(?=\n)|[^"\\\n]|\n(?![ \t]*\n))*"|'(?:\\[^\n]|\\(?=\n)|[^'\\\n]|\n(?![ \t]*\n))*'|\((?:\\[^\n]|\\(?=\n)|[^()\\\n]|\n(?![ \t]*\n))*\))/).getRegex(), or = x(/^(bull)([ \t][^\n]*?)?(?:\n|$)/).replace(/bull/g, Jt).getRegex(), Rt = /<!--(?:-?>|[\s\S]*?(?:-->|$))/, nn = /[ \t]+[a-zA-Z:_][\w.:-]*(?:[ \t]*=[ \t]*"[^"\n]*"|[ \t]*=[ \t]*'[^'\n]*'|[ \t]*=[ \t]*[^\s"'=<>`]+)?/, ar = x("^ {0,3}(?:<(script|pre|style|textarea)(?:[\\s>]|$)[\\s\\S]*?(?:</(?:script|pre|style|textarea)>[^\\n]*\\n*|$)|comment[^\\n]*(\\n+|$)|<(?=\\?)[\\s\\S]*?(?:\\?>[^\\n]*\\n*|$)|<![A-Z][\\s\\S]*?(?:>[^\\n]*\\n*|$)|<!\\[CDATA\\[[\\s\\S]*?(?:\\]\\]>[^\\n]*\\n*|$)|</?(tag)(?:[ \\t]+|\\n|/?>|$)[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|<(?!(?:script|pre|style|textarea)(?![a-z0-9-]))([a-z][a-z0-9-]*)(?:attribute)*?[ \\t]*/?>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|</[a-z][a-z0-9-]*[ \\t]*>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$))", "i").replace("comment", Rt).replace("tag", mt).replace("attribute", nn).getRegex(), Ue = (i, e = pe, n = !1) => x(tn).replace("hr", Ze).replace("heading", e).replace("|lheading", "").replace(n ? "table" : "|table", n ? w.tableHeader : "").replace("blockquote", " {0,3}>").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", i).replace("html", xt).getRegex(), rn = Ue(w.listInterruptsParagraph), sn = Ue(w.listInterruptsParagraph, pe, !0);
+function on(i) {
+	return i === sn ? rn : i;
 }
-var tt = / {0,3}(?:[*+-]|\d{1,9}[.)])(?:[ \t]|\n|$)/;
-var mn = Ee(tt);
-var bt = / {0,3}> ?(?:(?!blank)(paragraph)|[^\n]*)(?:\n|$)/;
-var Et = (a) => g(/^(first)(?:next)*/).replace("first", g(bt).replace("blank", /[ \t]*(?:\n|$)| {4}/).getRegex()).replace("next", g(bt).replace("blank", /[ \t]*(?:\n|$)/).getRegex()).replace(/paragraph/g, a).getRegex();
-var nt = {
-	blockquote: Et(mn),
-	code: an,
-	def: fn,
-	fences: ln,
-	heading: un,
-	hr: Le,
-	html: kn,
-	lheading: xt,
-	lheadingAfterDef: g(xt).replace("(?: {4}| {0,3}\\t)|", "").getRegex(),
-	list: gn,
-	newline: on,
-	paragraph: It,
-	table: ge,
-	text: dn
-};
-var bn = g(/^header(?:\n((?:(?! *\n|hr|heading|blockquote|code|fences|list|html).*(?:\n|$))*)\n*|$)/).replace("header", wt).replace("hr", Le).replace("heading", ue).replace("blockquote", " {0,3}>").replace("code", "(?: {4}| {0,3}	)[^\\n]").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", tt).replace("html", Je).getRegex();
-var Rn = {
-	...nt,
-	table: bn,
-	paragraph: _t
-};
-var At = / {0,3}#{1,6}(?:\s|$)/;
-var On = Re(St, At, /bull /);
-var Tn = {
-	...nt,
-	blockquote: Et(Ee(tt, At)),
-	html: g(`^ *(?:comment(?: *\\n|\\s*$)|<(tag)[\\s\\S]+?</\\1>(?: *\\n{2,}|\\s*$)|<tag(?:"[^"]*"|'[^']*'|\\s[^'"/>\\s]*)*?/?>(?: *\\n{2,}|\\s*$))`).replace("comment", et).replace(/tag/g, "(?!(?:a|em|strong|small|s|cite|q|dfn|abbr|data|time|code|var|samp|kbd|sub|sup|i|b|u|mark|ruby|rt|rp|bdi|bdo|span|br|wbr|ins|del|img)\\b)\\w+(?!:|[^\\w\\s@]*@)\\b").getRegex(),
+var Ot = / {0,3}(?:[*+-]|\d{1,9}[.)])(?:[ \t]|\n|$)/, lr = Ue(Ot), Ut = / {0,3}> ?(?:(?!blank)(paragraph)|[^\n]*)(?:\n|$)/, an = (i) => x(/^(first)(?:next)*/).replace("first", x(Ut).replace("blank", /[ \t]*(?:\n|$)| {4}/).getRegex()).replace("next", x(Ut).replace("blank", /[ \t]*(?:\n|$)/).getRegex()).replace(/paragraph/g, i).getRegex(), Tt = {
+	blockquote: an(lr),
+	code: Xn,
+	def: ir,
+	fences: Vn,
+	heading: Yn,
+	hr: Ze,
+	html: ar,
+	lheading: Jn,
+	lheadingAfterDef: Se(er, pe),
+	list: or,
+	newline: Kn,
+	paragraph: rn,
+	table: Pe,
+	text: sr
+}, cr = x(/ {0,3}<(?:(?!(?:script|pre|style|textarea)(?![a-z0-9-]))[a-z][a-z0-9-]*(?:attribute)*?[ \t]*\/?|\/[a-z][a-z0-9-]*[ \t]*)>[ \t]*(?:\n|$)/, "i").replace("attribute", nn).getRegex(), pr = x(/^header(?:\n((?:(?![ \t]*\n|hr|heading|blockquote|code|fences|list|html|tagLine)[^\n]*(?:\n|$))*)\n*|$)/, "i").replace("header", Vt).replace("hr", Ze).replace("heading", pe).replace("blockquote", " {0,3}>").replace("code", "(?: {4}| {0,3}	)[^\\n]").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", Ot).replace("html", xt).replace("tagLine", cr).getRegex(), dr = {
+	...Tt,
+	table: pr,
+	paragraph: sn
+}, ln = / {0,3}#{1,6}(?:\s|$)/, hr = Se(x(en).replace("lineChar", /./).getRegex(), ln, /bull /), fr = {
+	...Tt,
+	blockquote: an(Ue(Ot, ln)),
+	html: x(`^ *(?:comment(?: *\\n|\\s*$)|<(tag)[\\s\\S]+?</\\1>(?: *\\n{2,}|\\s*$)|<tag(?:"[^"]*"|'[^']*'|\\s[^'"/>\\s]*)*?/?>(?: *\\n{2,}|\\s*$))`).replace("comment", Rt).replace(/tag/g, "(?!(?:a|em|strong|small|s|cite|q|dfn|abbr|data|time|code|var|samp|kbd|sub|sup|i|b|u|mark|ruby|rt|rp|bdi|bdo|span|br|wbr|ins|del|img)\\b)\\w+(?!:|[^\\w\\s@]*@)\\b").getRegex(),
 	def: /^ *\[([^\]]+)\]: *<?([^\s>]+)>?(?: +(["(][^\n]+[")]))? *(?:\n+|$)/,
 	heading: /^(#{1,6})(.*)(?:\n+|$)/,
-	fences: ge,
+	fences: Pe,
 	lheading: /^(.+?)\n {0,3}(=+|-+) *(?:\n+|$)/,
-	paragraph: g(Ct).replace("hr", Le).replace("heading", ` *#{1,6} *[^
-]`).replace("|table", "").replace("blockquote", " {0,3}>").replace("|fences", "").replace("|list", "").replace("|html", "").replace("lheading", On).getRegex()
-};
-var wn = /^\\([!"#$%&'()*+,\-./:;<=>?@\[\]\\^_`{|}~])/;
-var Pn = /^(`+)([^`]|[^`][\s\S]*?[^`])\1(?!`)/;
-var $t = /^( {2,}|\\)\n(?!\s*$)[ \t]*/;
-var yn = /^(`+|[^`])(?:(?= {2,}\n)|[\s\S]*?(?:(?=[\\<!\[`*_]|\b_|$)|[^ ](?= {2,}\n)))/;
-var V = /[\p{P}\p{S}]/u;
-var ke = /[\s\p{P}\p{S}]/u;
-var me = /[^\s\p{P}\p{S}]/u;
-var Sn = g(/^((?![*_])punctSpace)/, "u").replace(/punctSpace/g, ke).getRegex();
-var Cn = /[\p{Pi}\p{Ps}"']/u;
-var zt = /(?!~)[\p{P}\p{S}]/u;
-var In = /(?!~)[\s\p{P}\p{S}]/u;
-var _n = /(?:[^\s\p{P}\p{S}]|~)/u;
-var Ln = g(/link|precode-code|html/, "g").replace("link", /\[(?:[^\[\]`]|(?<a>`+)[^`]+\k<a>(?!`))*?\]\((?:\\[\s\S]|[^\\\(\)]|\((?:\\[\s\S]|[^\\\(\)])*\))*\)/).replace("precode-", Ke ? "(?<!`)()" : "(^^|[^`])").replace("code", /(?<b>`+)[^`]+\k<b>(?!`)/).replace("html", /<(?! )(?:[^<>]*?>|(?=[^<>]*<))/).getRegex();
-var Mt = /^(?:\*+(?:((?!\*)punct)|([^\s*]))?)|^_+(?:((?!_)punct)|([^\s_]))?/;
-var En = g(Mt, "u").replace(/punct/g, V).getRegex();
-var An = g(Mt, "u").replace(/punct/g, zt).getRegex();
-var zn = g(/^(?:\*+(?:((?!\*)(?!openQuote)punct)|([^\s*]))?)|^_+(?:((?!_)(?!openQuote)punct)|([^\s_]))?/, "u").replace(/openQuote/g, Cn).replace(/punct/g, V).getRegex();
-var Bt = "^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)punctSpace(\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|notPunctSpace(\\*+)(?=notPunctSpace)";
-var Mn = g(Bt, "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
-var Bn = g(Bt, "gu").replace(/\(\?=\[\\s\]\|\$\)/g, "(?=~*(?:[\\s]|$))").replace(/\(\?=punctSpace\|\$\)/g, "(?=~*(?:punctSpace|$))").replace(/\(\?=notPunctSpace\)/g, `(?=~*${me.source})`).replace(/\(\?=punct\)/g, "(?=~*punct)").replace(/notPunctSpace/g, _n).replace(/punctSpace/g, In).replace(/punct/g, zt).getRegex();
-var qn = g("^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)[\\s](\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|(?:(?!\\*)punct|notPunctSpace)(\\*+)(?!\\*)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
-var Hn = g("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)punctSpace(_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
-var Fn = g("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)[\\s](_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)|(?:(?!_)punct|notPunctSpace)(_+)(?!_)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
-var Nn = g(/^~~?(?:((?!~)punct)|[^\s~])/, "u").replace(/punct/g, V).getRegex();
-var Zn = g("^[^~]+(?=[^~])|(?!~)punct(~~?)(?=[\\s]|$)|notPunctSpace(~~?)(?!~)(?=punctSpace|$)|(?!~)punctSpace(~~?)(?=notPunctSpace)|[\\s](~~?)(?!~)(?=punct)|(?!~)punct(~~?)(?!~)(?=punct)|notPunctSpace(~~?)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
-var Gn = /\\([!"#$%&'()*+,\-./:;<=>?@\[\]\\^_`{|}~])/g;
-var Wn = g(/(`+)(?:[^`]|[^`][\s\S]*?[^`])\1(?!`)|`+|\\(punct)/, "gu").replace(/punct/g, V).getRegex();
-var Un = g(/^<(scheme:[^ \x00-\x1f<>]*|email)>/).replace("scheme", /[a-zA-Z][a-zA-Z0-9+.-]{1,31}/).replace("email", /[a-zA-Z0-9.!#$%&'*+/=?^_`{|}~-]+(@)[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)+(?![-_])/).getRegex();
-var Qn = g(et).replace("(?:-->|$)", "-->").getRegex();
-var Kn = g("^comment|^</[a-zA-Z][a-zA-Z0-9-]*\\s*>|^<[a-zA-Z][a-zA-Z0-9-]*(?:attribute)*?\\s*/?>|^<\\?[\\s\\S]*?\\?>|^<![a-zA-Z]+\\s[\\s\\S]*?>|^<!\\[CDATA\\[[\\s\\S]*?\\]\\]>").replace("comment", Qn).replace("attribute", /\s+[a-zA-Z:_][\w.:-]*(?:\s*=\s*"[^"]*"|\s*=\s*'[^']*'|\s*=\s*[^\s"'=<>`]+)?/).getRegex();
-var Dt = /\[(?:\\[\s\S]|[^\[\]\\])*\]/;
-var _e = g(/(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\])|[^\[\]\\`])*?/).replace("brackets", Dt).getRegex();
-var Ae = /\\[^ \t\n\x00-\x1f]|\\(?=[ \t\n])|[^ \t\n\x00-\x1f\\()]/;
-var Xn = g(/\((?:char)*\)/).replace("char", Ae).getRegex();
-var Vn = g(/\((?:char|p1)*\)/).replace("char", Ae).replace("p1", Xn).getRegex();
-var Jn = g(/\((?:char|p2)*\)/).replace("char", Ae).replace("p2", Vn).getRegex();
-var Yn = g(/(?!<)(?:char|p3)+/).replace("char", Ae).replace("p3", Jn).getRegex();
-var er = g(/^!?\[(label)\]\([ \t\n]*(href)(?:(?:[ \t]+(?:\n[ \t]*)?|\n[ \t]*)(title))?[ \t\n]*\)/).replace("label", _e).replace("href", g(/<(?:\\.|[^\n<>\\])*>|bareHref|(?=\))/).replace("bareHref", Yn).getRegex()).replace("title", /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'|\((?:\\[\s\S]|[^()\\])*\)/).getRegex();
-var tr = g(/^!?\[(label)\]\[(ref)\]/).replace("label", _e).replace("ref", Ye).getRegex();
-var nr = g(/^!?\[(ref)\](?:\[\])?/).replace("ref", Ye).getRegex();
-var Rt = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\]){1,999}/;
-var rr = g(/(?:[^\[\]\\`]*(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\]))){0,999}?[^\[\]\\`]*?/).replace("brackets", Dt).getRegex();
-var sr = g("reflink|nolink(?!\\()", "g").replace("reflink", g(/^!?\[(label)\]\[(ref)\]/).replace("label", rr).replace("ref", Rt).getRegex()).replace("nolink", g(/^!?\[(ref)\](?:\[\])?/).replace("ref", Rt).getRegex()).getRegex();
-var rt = /[hH][tT][tT][pP][sS]?|[fF][tT][pP]/;
-var qt = /[a-zA-Z0-9-_]+(?:\.[a-zA-Z0-9-_]*[a-zA-Z0-9])+(?![\w-])/;
-var Ht = g(/[A-Za-z0-9._+-]+@domain/).replace("domain", qt).getRegex();
-var ir = g(/(?:mailto:email|xmpp:email(?:\/[A-Za-z0-9@.]+)?)/).replace(/email/g, Ht).getRegex();
-var st = {
-	anyPunctuation: Gn,
-	anyPunctuationOutsideCode: Wn,
-	autolink: Un,
-	blockSkip: Ln,
-	br: $t,
-	code: Pn,
-	del: ge,
-	delLDelim: ge,
-	delRDelim: ge,
-	emStrongLDelim: En,
-	emStrongRDelimAst: Mn,
-	emStrongRDelimUnd: Hn,
-	escape: wn,
-	link: er,
-	nolink: nr,
-	punctuation: Sn,
-	reflink: tr,
-	reflinkSearch: sr,
-	tag: Kn,
-	text: yn,
-	url: ge
-};
-var or = {
-	...st,
-	emStrongLDelim: zn,
-	emStrongRDelimAst: qn,
-	emStrongRDelimUnd: Fn,
-	link: g(/^!?\[(label)\]\((.*?)\)/).replace("label", _e).getRegex(),
-	reflink: g(/^!?\[(label)\]\s*\[([^\]]*)\]/).replace("label", _e).getRegex()
-};
-function jt(a) {
-	return g(/^(?:emailHead[^a-zA-Z0-9](?=emailProtocol)|(`+|~+|[^`~])(?:(?=[`~])|(?= {2,}\n)|emailAhead[\s\S]*?(?:(?=[\\<!\[`*~_]|\b_|protocolStart(?:protocol):\/\/|wwwStart|$)|[^ ](?= {2,}\n)|[^a-zA-Z0-9](?=emailProtocol)emailTail)))/).replace("emailHead", a ? /[A-Za-z0-9.+-]+(?=@)|/ : "").replace("emailAhead", a ? /(?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)|/ : "").replace("emailTail", a ? /|[^a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-](?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)/ : "").replace("protocolStart", Ke ? "(?<![a-zA-Z])" : "").replace("protocol", rt).replace(/emailProtocol/g, /(?:mailto|xmpp):/).replace("wwwStart", Ke ? "(?<![^\\s*_~(])www\\." : "www\\.").getRegex();
+	paragraph: x(tn).replace("hr", Ze).replace("heading", ` *#{1,6} *[^
+]`).replace("|table", "").replace("blockquote", " {0,3}>").replace("|fences", "").replace("|list", "").replace("|html", "").replace("lheading", hr).getRegex()
+}, gr = /^\\([!"#$%&'()*+,\-./:;<=>?@\[\]\\^_`{|}~])/, kr = /^(`+)([^`]|[^`][\s\S]*?[^`])\1(?!`)/, un = /^( {2,}|\\)\n(?![ \t\n]*$)[ \t]*/, mr = /^(`+|[^`])(?:(?= {2,}\n)|[\s\S]*?(?:(?=[\\<!\[`*_]|\b_|$)|[^ ](?= {2,}\n)))/, le = /[\p{P}\p{S}]/u, ye = /[\s\p{P}\p{S}]/u, Ce = /[^\s\p{P}\p{S}]/u, xr = x(/^((?![*_])punctSpace)/, "u").replace(/punctSpace/g, ye).getRegex(), br = /[\p{Pi}\p{Ps}"']/u, cn = /(?!~)[\p{P}\p{S}]/u, Rr = /(?!~)[\s\p{P}\p{S}]/u, Or = /(?:[^\s\p{P}\p{S}]|~)/u, Tr = x(/link|precode-code|html/, "g").replace("link", /\[(?:[^\[\]`]|(?<a>`+)[^`]+\k<a>(?!`))*?\]\((?:\\[\s\S]|[^\\\(\)]|\((?:\\[\s\S]|[^\\\(\)])*\))*\)/).replace("precode-", gt ? "(?<!`)()" : "(^^|[^`])").replace("code", /(?<b>`+)[^`]+\k<b>(?!`)/).replace("html", /<(?! )(?:[^<>]*?>|(?=[^<>]*<))/).getRegex(), pn = /^(?:\*+(?:((?!\*)punct)|([^\s*]))?)|^_+(?:((?!_)punct)|([^\s_]))?/, wr = x(pn, "u").replace(/punct/g, le).getRegex(), Pr = x(pn, "u").replace(/punct/g, cn).getRegex(), yr = x(/^(?:\*+(?:((?!\*)(?!openQuote)punct)|([^\s*]))?)|^_+(?:((?!_)(?!openQuote)punct)|([^\s_]))?/, "u").replace(/openQuote/g, br).replace(/punct/g, le).getRegex(), dn = "^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)punctSpace(\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|notPunctSpace(\\*+)(?=notPunctSpace)", Cr = x(dn, "gu").replace(/notPunctSpace/g, Ce).replace(/punctSpace/g, ye).replace(/punct/g, le).getRegex(), Ir = x(dn, "gu").replace(/\(\?=\[\\s\]\|\$\)/g, "(?=~*(?:[\\s]|$))").replace(/\(\?=punctSpace\|\$\)/g, "(?=~*(?:punctSpace|$))").replace(/\(\?=notPunctSpace\)/g, `(?=~*${Ce.source})`).replace(/\(\?=punct\)/g, "(?=~*punct)").replace(/notPunctSpace/g, Or).replace(/punctSpace/g, Rr).replace(/punct/g, cn).getRegex(), _r = x("^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)[\\s](\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|(?:(?!\\*)punct|notPunctSpace)(\\*+)(?!\\*)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, Ce).replace(/punctSpace/g, ye).replace(/punct/g, le).getRegex(), Ar = x("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)punctSpace(_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)", "gu").replace(/notPunctSpace/g, Ce).replace(/punctSpace/g, ye).replace(/punct/g, le).getRegex(), $r = x("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)[\\s](_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)|(?:(?!_)punct|notPunctSpace)(_+)(?!_)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, Ce).replace(/punctSpace/g, ye).replace(/punct/g, le).getRegex(), Mr = x(/^~~?(?:((?!~)punct)|[^\s~])/, "u").replace(/punct/g, le).getRegex(), Hr = x("^[^~]+(?=[^~])|(?!~)punct(~~?)(?=[\\s]|$)|notPunctSpace(~~?)(?!~)(?=punctSpace|$)|(?!~)punctSpace(~~?)(?=notPunctSpace)|[\\s](~~?)(?!~)(?=punct)|(?!~)punct(~~?)(?!~)(?=punct)|notPunctSpace(~~?)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, Ce).replace(/punctSpace/g, ye).replace(/punct/g, le).getRegex(), Dr = /\\([!"#$%&'()*+,\-./:;<=>?@\[\]\\^_`{|}~])/g, zr = x(/(`+)(?:[^`]|[^`][\s\S]*?[^`])\1(?!`)|`+|\\(punct)/, "gu").replace(/punct/g, le).getRegex(), qr = x(/^<(scheme:[^ \x00-\x1f<>]*|email)>/).replace("scheme", /[a-zA-Z][a-zA-Z0-9+.-]{1,31}/).replace("email", /[a-zA-Z0-9.!#$%&'*+/=?^_`{|}~-]+(@)[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)+(?![-_])/).getRegex(), Fr = x(Rt).replace("(?:-->|$)", "-->").getRegex(), jr = x("^comment|^</[a-zA-Z][a-zA-Z0-9-]*\\s*>|^<[a-zA-Z][a-zA-Z0-9-]*(?:attribute)*?\\s*/?>|^<\\?[\\s\\S]*?\\?>|^<![a-zA-Z][\\s\\S]*?>|^<!\\[CDATA\\[[\\s\\S]*?\\]\\]>").replace("comment", Fr).replace("attribute", /\s+[a-zA-Z:_][\w.:-]*(?:\s*=\s*"[^"]*"|\s*=\s*'[^']*'|\s*=\s*[^\s"'=<>`]+)?/).getRegex(), hn = /\[(?:\\[\s\S]|[^\[\]\\])*\]/, Ge = x(/(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\])|[^\[\]\\`])*?/).replace("brackets", hn).getRegex(), Qe = /\\[^ \t\n\x00-\x1f]|\\(?=[ \t\n])|[^ \t\n\x00-\x1f\\()]/, Nr = x(/\((?:char)*\)/).replace("char", Qe).getRegex(), vr = x(/\((?:char|p1)*\)/).replace("char", Qe).replace("p1", Nr).getRegex(), Wr = x(/\((?:char|p2)*\)/).replace("char", Qe).replace("p2", vr).getRegex(), Gr = x(/(?!<)(?:char|p3)+/).replace("char", Qe).replace("p3", Wr).getRegex(), Zr = x(/^!?\[(label)\]\([ \t\n]*(href)(?:(?:[ \t]+(?:\n[ \t]*)?|\n[ \t]*)(title))?[ \t\n]*\)/).replace("label", Ge).replace("href", x(/<(?:\\.|[^\n<>\\])*>|bareHref|(?=\))/).replace("bareHref", Gr).getRegex()).replace("title", /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'|\((?:\\[\s\S]|[^()\\])*\)/).getRegex(), Ur = x(/^!?\[(label)\]\[(ref)\]/).replace("label", Ge).replace("ref", bt).getRegex(), Qr = x(/^!?\[(ref)\](?:\[\])?/).replace("ref", bt).getRegex(), Qt = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\]){1,999}/, Kr = x(/(?:[^\[\]\\`]*(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\]))){0,999}?[^\[\]\\`]*?/).replace("brackets", hn).getRegex(), Xr = x("reflink|nolink(?!\\()", "g").replace("reflink", x(/^!?\[(label)\]\[(ref)\]/).replace("label", Kr).replace("ref", Qt).getRegex()).replace("nolink", x(/^!?\[(ref)\](?:\[\])?/).replace("ref", Qt).getRegex()).getRegex(), wt = /[hH][tT][tT][pP][sS]?|[fF][tT][pP]/, Pt = x(/(?:char+dot)+char*[a-zA-Z0-9](?!char|dot)/).replace(/char/g, /(?:[\w-]|\\[-_])/).replace(/dot/g, /\\?\.(?=[a-zA-Z0-9])/).getRegex(), Jr = x(/(?:[A-Za-z0-9._+-]|\\[._+-])+(@)domain/).replace("domain", Pt).getRegex(), es = x(/(?:mailto:email|xmpp:email(?:\/[A-Za-z0-9@.]+)?)/).replace(/email/g, /(?:[A-Za-z0-9._+-]|\\[._+-])+@domain/).replace(/domain/g, Pt).getRegex(), St = {
+	anyPunctuation: Dr,
+	anyPunctuationOutsideCode: zr,
+	autolink: qr,
+	blockSkip: Tr,
+	br: un,
+	code: kr,
+	del: Pe,
+	delLDelim: Pe,
+	delRDelim: Pe,
+	emStrongLDelim: wr,
+	emStrongRDelimAst: Cr,
+	emStrongRDelimUnd: Ar,
+	escape: gr,
+	link: Zr,
+	nolink: Qr,
+	punctuation: xr,
+	reflink: Ur,
+	reflinkSearch: Xr,
+	tag: jr,
+	text: mr,
+	url: Pe
+}, ts = {
+	...St,
+	emStrongLDelim: yr,
+	emStrongRDelimAst: _r,
+	emStrongRDelimUnd: $r,
+	link: x(/^!?\[(label)\]\((.*?)\)/).replace("label", Ge).getRegex(),
+	reflink: x(/^!?\[(label)\]\s*\[([^\]]*)\]/).replace("label", Ge).getRegex()
+}, ns = /(?:[\w-]+\.){0,10}?[a-zA-Z0-9-]*_(?:[\w-]*\.[\w-]+|[\w-]+|(?=[^\s<]))(?!\.?[\w-])/;
+function fn(i) {
+	return x(/^(?:emailHead[^a-zA-Z0-9](?=emailProtocol)|(`+|~+|[^`~])(?:(?=[`~])|(?= {2,}\n)|emailAhead[\s\S]*?(?:(?=[\\<!\[`*~_]|\b_|protocolStart(?:protocol):\/\/|wwwStart|$)|[^ ](?= {2,}\n)|[^a-zA-Z0-9](?=emailProtocol)emailTail)))/).replace("emailHead", i ? /[A-Za-z0-9.+-]+(?=@)|/ : "").replace("emailAhead", i ? /(?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)|/ : "").replace("emailTail", i ? /|[^a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-](?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)/ : "").replace("protocolStart", gt ? "(?<![a-zA-Z])" : "").replace("protocol", wt).replace(/emailProtocol/g, /(?:mailto|xmpp):/).replace("wwwStart", gt ? "(?<![^\\s*_~(])www\\." : "www\\.").getRegex();
 }
-function Ft(a) {
-	return g(a).replace("\\b_", "\\b_| {2,}\\n").replace(/\{2,\}/g, "*").getRegex();
+function gn(i) {
+	return x(i).replace(/\{2,\}/g, "*").getRegex();
 }
-var Oe = {
-	...st,
-	emStrongRDelimAst: Bn,
-	emStrongLDelim: An,
-	delLDelim: Nn,
-	delRDelim: Zn,
-	url: g(/^emailProtocol|^((?:protocol):\/\/|www\.)(?:[a-zA-Z0-9\-]+\.?)+[^\s<]*|^email/).replace("emailProtocol", ir).replace("protocol", rt).replace("email", g(Ht).replace("@", "(@)").getRegex()).getRegex(),
+var Ae = {
+	...St,
+	emStrongRDelimAst: Ir,
+	emStrongLDelim: Pr,
+	delLDelim: Mr,
+	delRDelim: Hr,
+	url: x(/^emailProtocol|^((?:protocol):\/\/|www\.)(?!invalidDomain)(?:[a-zA-Z0-9\-]+\.?)+[^\s<]*|^email/).replace("invalidDomain", ns).replace("emailProtocol", es).replace("protocol", wt).replace("email", Jr).getRegex(),
 	del: /^(~~?)(?=[^\s~])((?:\\[\s\S]|[^\\])*?(?:\\[\s\S]|[^\s~\\]))\1(?=[^~]|$)/,
-	text: jt(!0)
+	text: fn(!0)
+}, kn = {
+	...Ae,
+	br: x(un).replace("{2,}", "*").getRegex(),
+	text: gn(Ae.text)
+}, kt = {
+	bare: x(/(^|[^A-Za-z0-9._+\\-]|\\(?![._+-]))(?:[A-Za-z0-9._+-]|\\[._+-])+(?=@domain)/, "g").replace("domain", Pt).getRegex(),
+	urlStart: x(/^(?:(?:protocol):\/\/|www\.[a-zA-Z0-9-]|(?:mailto|xmpp):)/).replace("protocol", wt).getRegex(),
+	text: fn(!1)
+}, rs = {
+	...kt,
+	text: gn(kt.text)
 };
-var Nt = {
-	...Oe,
-	br: g($t).replace("{2,}", "*").getRegex(),
-	text: Ft(Oe.text)
-};
-var Xe = {
-	bare: g(/(^|[^A-Za-z0-9._+-])[A-Za-z0-9._+-]+(?=@domain)/, "g").replace("domain", qt).getRegex(),
-	urlStart: g(/^(?:(?:protocol):\/\/|www\.[a-zA-Z0-9-]|(?:mailto|xmpp):)/).replace("protocol", rt).getRegex(),
-	text: jt(!1)
-};
-var ar = {
-	...Xe,
-	text: Ft(Xe.text)
-};
-function vt(a) {
-	if (a.url === Oe.url) {
-		if (a.text === Oe.text) return Xe;
-		if (a.text === Nt.text) return ar;
+function mn(i) {
+	if (i.url === Ae.url) {
+		if (i.text === Ae.text) return kt;
+		if (i.text === kn.text) return rs;
 	}
 }
-var Te = {
-	normal: nt,
-	gfm: Rn,
-	pedantic: Tn
+var de = {
+	normal: Tt,
+	gfm: dr,
+	pedantic: fr
+}, G = {
+	normal: St,
+	gfm: Ae,
+	breaks: kn,
+	pedantic: ts
 };
-var J = {
-	normal: st,
-	gfm: Oe,
-	breaks: Nt,
-	pedantic: or
-};
-var lr = {
+var ss = {
 	"&": "&amp;",
 	"<": "&lt;",
 	">": "&gt;",
 	"\"": "&quot;",
 	"'": "&#39;"
-};
-var Zt = (a) => lr[a];
-function D(a, e) {
+}, xn = (i) => ss[i];
+function N(i, e) {
 	if (e) {
-		if (O.escapeTest.test(a)) return a.replace(O.escapeReplace, Zt);
-	} else if (O.escapeTestNoEncode.test(a)) return a.replace(O.escapeReplaceNoEncode, Zt);
-	return a;
+		if (w.escapeTest.test(i)) return i.replace(w.escapeReplace, xn);
+	} else if (w.escapeTestNoEncode.test(i)) return i.replace(w.escapeReplaceNoEncode, xn);
+	return i;
 }
-function Wt(a) {
-	return O.numericCharacterReference.test(a) ? a.replace(O.numericCharacterReferenceOrAmpersand, (e, n, t) => {
+function On(i) {
+	return w.numericCharacterReference.test(i) ? i.replace(w.numericCharacterReferenceOrAmpersand, (e, n, t) => {
 		if (n === void 0 && t === void 0) return "&amp;";
-		let s = n === void 0 ? Number.parseInt(t, 16) : Number.parseInt(n, 10);
-		return s === 0 || s > 1114111 || s >= 55296 && s <= 57343 ? "�" : s === 38 ? "&amp;" : String.fromCodePoint(s);
-	}) : a;
+		let r = n === void 0 ? Number.parseInt(t, 16) : Number.parseInt(n, 10);
+		return r === 0 || r > 1114111 || r >= 55296 && r <= 57343 ? "�" : r === 38 ? "&amp;" : String.fromCodePoint(r);
+	}) : i;
 }
-function it(a) {
+function yt(i) {
+	if (w.unchangedUrl.test(i)) return i;
 	try {
-		a = encodeURI(a).replace(O.percentDecode, "%");
+		i = encodeURI(i).replace(w.percentDecode, "%");
 	} catch {
 		return null;
 	}
-	return a;
+	return i;
 }
-function $e(a, e) {
-	let t = a.replace(O.findPipe, (s, r, i) => {
-		let o = r;
-		for (; i[o - 1] === "\\";) o--;
-		return (r - o) % 2 ? "|" : " |";
-	}).split(O.splitPipe);
-	if (O.tableContent.test(t[0]) || t.shift(), t.length > 0 && !O.tableContent.test(t[t.length - 1]) && t.pop(), e) for (t.length > e && (t.length = e); t.length < e;) t.push("");
-	for (let s = 0; s < t.length; s++) {
-		let r = t[s], i = r.search(O.tableContent);
-		if (i === -1) {
-			t[s] = "";
+function is(i) {
+	let e = [], n = 0;
+	for (let t = i.indexOf("|"); t !== -1; t = i.indexOf("|", t + 1)) {
+		let r = t;
+		for (; r > n && i[r - 1] === "\\";) r--;
+		(t - r) % 2 || (e.push(i.slice(n, t)), n = t + 1);
+	}
+	return e.push(i.slice(n)), e;
+}
+function Ke(i, e) {
+	let n = i.includes("\\|"), t = n ? is(i) : i.split("|");
+	if (w.tableContent.test(t[0]) || t.shift(), t.length > 0 && !w.tableContent.test(t[t.length - 1]) && t.pop(), e) for (t.length > e && (t.length = e); t.length < e;) t.push("");
+	for (let r = 0; r < t.length; r++) {
+		let s = t[r], o = s.search(w.tableContent);
+		if (o === -1) {
+			t[r] = "";
 			continue;
 		}
-		let o = r.length;
-		for (; !O.tableContent.test(r[o - 1]);) o--;
-		t[s] = r.slice(i, o).replace(O.slashPipe, "|");
+		let a = s.length;
+		for (; !w.tableContent.test(s[a - 1]);) a--;
+		let l = s.slice(o, a);
+		t[r] = n ? l.replace(w.slashPipe, "|") : l;
 	}
 	return t;
 }
-function Q(a, e) {
-	let n = a.length;
-	for (; n > 0 && a[n - 1] === e;) n--;
-	return a.slice(0, n);
+function Y(i, e) {
+	let n = i.length;
+	for (; n > 0 && i[n - 1] === e;) n--;
+	return i.slice(0, n);
 }
-function ze(a) {
-	let e = a.length;
+function xe(i) {
+	let e = i.length;
 	for (; e > 0;) {
-		let n = a.charCodeAt(e - 1);
+		let n = i.charCodeAt(e - 1);
 		if (n !== 32 && n !== 9 && n !== 10) break;
 		e--;
 	}
-	return a.slice(0, e);
+	return i.slice(0, e);
 }
-function ot(a) {
-	let e = a.split(`
-`), n = e.length - 1;
-	for (; n >= 0 && O.blankLine.test(e[n]);) n--;
-	return e.length - n <= 2 ? a : e.slice(0, n + 1).join(`
-`);
+function Ct(i) {
+	let e = i.length;
+	for (; e > 0;) {
+		let t = i.charCodeAt(e - 1);
+		if (t !== 32 && t !== 9 && t !== 10) break;
+		e--;
+	}
+	let n = i.indexOf(`
+`, e);
+	return n === -1 ? i : e === 0 ? "" : i.indexOf(`
+`, n + 1) === -1 ? i : i.slice(0, n);
 }
-function xe(a, e = !1) {
-	let n = e ? O.multipleSpaceGlobal : O.multipleSpaceTabGlobal, t = a.trim().replace(n, " ").toLowerCase();
-	return t.includes("ı") ? t.split("ı").map((s) => s.toUpperCase().toLowerCase()).join("ı") : t.toUpperCase().toLowerCase();
+function Ie(i, e = !1) {
+	let n = e ? w.multipleSpaceGlobal : w.multipleSpaceTabGlobal, t = i.trim().replace(n, " ").toLowerCase();
+	return t.includes("ı") ? t.split("ı").map((r) => r.toUpperCase().toLowerCase()).join("ı") : t.toUpperCase().toLowerCase();
 }
-function at(a, e) {
-	if (a.indexOf(e[0]) === -1 && a.indexOf(e[1]) === -1) return -1;
+function It(i, e) {
+	if (i.indexOf(e[0]) === -1 && i.indexOf(e[1]) === -1) return -1;
 	let n = 0;
-	for (let t = 0; t < a.length; t++) if (a[t] === "\\") t++;
-	else if (a[t] === e[0]) n++;
-	else if (a[t] === e[1] && (n--, n < 0)) return t;
+	for (let t = 0; t < i.length; t++) if (i[t] === "\\") t++;
+	else if (i[t] === e[0]) n++;
+	else if (i[t] === e[1] && (n--, n < 0)) return t;
 	return n > 0 ? -2 : -1;
 }
-var ur = `?!.,:*_'"~`;
-function cr(a) {
-	return a >= 48 && a <= 57 || a >= 65 && a <= 90 || a >= 97 && a <= 122;
+var os = `?!.,:*_'"~`;
+function as(i) {
+	return i >= 48 && i <= 57 || i >= 65 && i <= 90 || i >= 97 && i <= 122;
 }
-function Ut(a) {
-	let e = a.length, n;
+function bn(i, e, n, t) {
+	let r = 0;
+	for (let s = 0; s < e; s++) i[s] === n ? r-- : i[s] === t && r++;
+	return r;
+}
+function Tn(i) {
+	let e = i.length, n, t;
 	for (; e > 0;) {
-		let t = a[e - 1];
-		if (t === ")") {
-			if (n === void 0) {
-				n = 0;
-				for (let s = 0; s < e; s++) a[s] === "(" ? n-- : a[s] === ")" && n++;
-			}
-			if (n <= 0) break;
+		let r = i[e - 1];
+		if (r === ")") {
+			if (n ??= bn(i, e, "(", ")"), n <= 0) break;
 			n--, e--;
-		} else if (t === ";") {
+		} else if (r === "]") {
+			if (t ??= bn(i, e, "[", "]"), t <= 0) break;
+			t--, e--;
+		} else if (r === ";") {
 			let s = e - 2;
-			for (; s >= 0 && cr(a.charCodeAt(s));) s--;
-			e = s >= 0 && s < e - 2 && a[s] === "&" ? s : e - 1;
-		} else if (ur.includes(t)) e--;
+			for (; s >= 0 && as(i.charCodeAt(s));) s--;
+			e = s >= 0 && s < e - 2 && i[s] === "&" ? s : e - 1;
+		} else if (os.includes(r)) e--;
 		else break;
 	}
 	return e;
 }
-var te = /* @__PURE__ */ new WeakMap();
-function lt(a) {
+var ue = /* @__PURE__ */ new WeakMap(), Lt = 0;
+function _t(i) {
 	let e = {
 		"*": -1,
 		_: -1
-	}, n = -1, t = a.length;
-	for (let s = 0; s < t; s++) {
-		let r = a[s];
-		if (r !== "*" && r !== "_" && r !== "~") continue;
-		let i = s === 0 ? `
-` : a[s - 1], o = s + 1;
-		for (; o < t && a[o] === r;) o++;
-		i !== " " && i !== "	" && i !== `
-` && i !== "\r" && i !== "\f" && (r === "~" ? n = s : e[r] = s), s = o - 1;
+	}, n = -1, t = i.length;
+	for (let r = 0; r < t; r++) {
+		let s = i[r];
+		if (s !== "*" && s !== "_" && s !== "~") continue;
+		let o = r === 0 ? `
+` : i[r - 1], a = r + 1;
+		for (; a < t && i[a] === s;) a++;
+		o !== " " && o !== "	" && o !== `
+` && o !== "\r" && o !== "\f" && (s === "~" ? n = r : e[s] = r), r = a - 1;
 	}
 	return {
-		maskedSrc: a,
+		maskedSrc: i,
 		lastPossibleEmStrongCloserIndex: e,
 		lastPossibleDelCloserIndex: n
 	};
 }
-function Gt(a) {
+function Rn(i) {
 	let e = {
 		"*": [],
 		_: []
 	}, n = {
 		"*": [],
 		_: []
-	}, t = a.length;
-	for (let r = 0; r < t; r++) {
-		let i = a[r];
-		if (i !== "*" && i !== "_") continue;
-		let o = r === 0 ? `
-` : a[r - 1], u = r + 1;
-		for (; u < t && a[u] === i;) u++;
-		o !== " " && o !== "	" && o !== `
-` && o !== "\r" && o !== "\f" && (e[i].push(r), n[i].push(u - r)), r = u - 1;
+	}, t = i.length;
+	for (let s = 0; s < t; s++) {
+		let o = i[s];
+		if (o !== "*" && o !== "_") continue;
+		let a = s === 0 ? `
+` : i[s - 1], l = s + 1;
+		for (; l < t && i[l] === o;) l++;
+		a !== " " && a !== "	" && a !== `
+` && a !== "\r" && a !== "\f" && (e[o].push(s), n[o].push(l - s)), s = l - 1;
 	}
-	let s = {
+	let r = {
 		"*": [],
 		_: []
 	};
-	for (let r of ["*", "_"]) {
-		let i = n[r], o = new Array(i.length), u = 0;
-		for (let c = i.length - 1; c >= 0; c--) u += i[c], o[c] = u;
-		s[r] = o;
+	for (let s of ["*", "_"]) {
+		let o = n[s], a = new Array(o.length), l = 0;
+		for (let c = o.length - 1; c >= 0; c--) l += o[c], a[c] = l;
+		r[s] = a;
 	}
 	return {
 		closerRunStarts: e,
-		closerCharSuffix: s
+		closerCharSuffix: r
 	};
 }
-function Qt(a, e, n) {
-	let t = e === void 0 ? {} : lt(e);
-	n && (t.tag = n);
-	let s = te.get(a);
-	s ? s.push(t) : te.set(a, [t]);
+function wn(i, e, n, t) {
+	let r = e === void 0 ? {} : _t(e);
+	n && (r.tag = n), t && (r.code = t, Lt++);
+	let s = ue.get(i);
+	s ? s.push(r) : ue.set(i, [r]);
 }
-function Kt(a) {
-	let e = te.get(a);
-	e && (e.pop(), e.length === 0 && te.delete(a));
+function Pn(i) {
+	let e = ue.get(i);
+	e && (e.pop()?.code && Lt--, e.length === 0 && ue.delete(i));
 }
-function Me(a, e, n) {
-	let t = te.get(a)?.at(-1);
-	return t?.maskedSrc === e ? t.lastPossibleEmStrongCloserIndex[n] : lt(e).lastPossibleEmStrongCloserIndex[n];
+function Xe(i, e, n) {
+	let t = ue.get(i)?.at(-1);
+	return t?.maskedSrc === e ? t.lastPossibleEmStrongCloserIndex[n] : _t(e).lastPossibleEmStrongCloserIndex[n];
 }
-function Xt(a, e, n, t) {
-	let s = te.get(a)?.at(-1), r;
-	s && s.maskedSrc === e ? (s.closerRunIndex || (s.closerRunIndex = Gt(e)), r = s.closerRunIndex) : r = Gt(e);
-	let i = r.closerRunStarts[n], o = 0, u = i.length;
-	for (; o < u;) {
-		let c = o + u >>> 1;
-		i[c] < t ? o = c + 1 : u = c;
+function Sn(i, e, n, t) {
+	let r = ue.get(i)?.at(-1), s;
+	r && r.maskedSrc === e ? (r.closerRunIndex || (r.closerRunIndex = Rn(e)), s = r.closerRunIndex) : s = Rn(e);
+	let o = s.closerRunStarts[n], a = 0, l = o.length;
+	for (; a < l;) {
+		let c = a + l >>> 1;
+		o[c] < t ? a = c + 1 : l = c;
 	}
-	return o < i.length ? r.closerCharSuffix[n][o] : 0;
+	return a < o.length ? s.closerCharSuffix[n][a] : 0;
 }
-function Be(a, e) {
-	let n = te.get(a)?.at(-1);
-	return n?.maskedSrc === e ? n.lastPossibleDelCloserIndex : lt(e).lastPossibleDelCloserIndex;
+function Ve(i, e) {
+	let n = ue.get(i)?.at(-1);
+	return n?.maskedSrc === e ? n.lastPossibleDelCloserIndex : _t(e).lastPossibleDelCloserIndex;
 }
-function ut(a, e) {
-	let n = te.get(a)?.at(-1)?.tag;
+function At(i, e) {
+	let n = ue.get(i)?.at(-1)?.tag;
 	return n && n.currentSrc === e ? n : void 0;
 }
-function we(a, e) {
-	let n = a.lastGt ??= a.src.lastIndexOf(">");
+function Ee(i, e) {
+	let n = i.lastGt ??= i.src.lastIndexOf(">");
 	if (n <= e) return !1;
-	let t = a.src, s = t.charCodeAt(e + 1);
-	return s === 63 ? (a.lastPiEnd ??= t.lastIndexOf("?>")) >= e + 2 : s === 33 ? t.charCodeAt(e + 2) === 45 && t.charCodeAt(e + 3) === 45 ? (a.lastCommentEnd ??= t.lastIndexOf("-->")) >= e + 2 : t.startsWith("<![CDATA[", e) ? (a.lastCdataEnd ??= t.lastIndexOf("]]>")) >= e + 9 : n >= e + 3 : !0;
+	let t = i.src, r = t.charCodeAt(e + 1);
+	return r === 63 ? (i.lastPiEnd ??= t.lastIndexOf("?>")) >= e + 2 : r === 33 ? t.charCodeAt(e + 2) === 45 && t.charCodeAt(e + 3) === 45 ? (i.lastCommentEnd ??= t.lastIndexOf("-->")) >= e + 2 : t.startsWith("<![CDATA[", e) ? (i.lastCdataEnd ??= t.lastIndexOf("]]>")) >= e + 9 : n >= e + 3 : !0;
 }
-function De(a, e = 0) {
+function yn(i, e) {
+	if (Lt === 0) return;
+	let n = ue.get(i)?.at(-1)?.code;
+	return n && n.currentSrc === e ? n : void 0;
+}
+function Ye(i, e) {
+	let n = e;
+	for (; i.charCodeAt(n) === 96;) n++;
+	return n - e;
+}
+function Je(i, e, n) {
+	for (; (e = i.indexOf("`", e)) !== -1;) {
+		let t = Ye(i, e);
+		if (t === n) return e;
+		e += t;
+	}
+	return -1;
+}
+function $e(i, e = 0) {
 	let n = e, t = "";
-	for (let s of a) if (s === "	") {
-		let r = 4 - n % 4;
-		t += " ".repeat(r), n += r;
-	} else t += s, n++;
+	for (let r of i) if (r === "	") {
+		let s = 4 - n % 4;
+		t += " ".repeat(s), n += s;
+	} else t += r, n++;
 	return t;
 }
-function ct(a, e, n) {
-	let t = n.blockquoteFenceClose.exec(a)?.[1];
+function Et(i, e, n) {
+	let t = n.blockquoteFenceClose.exec(i)?.[1];
 	return t && t[0] === e[0] && t.length >= e.length;
 }
-function Vt(a, e) {
+function Cn(i, e) {
 	let n = 0, t = 0;
-	for (; a[t] === " " || a[t] === "	";) {
-		let s = a[t] === "	" ? 4 - n % 4 : 1;
-		if (n + s > e) return n < e ? " ".repeat(n + s - e) + a.slice(t + 1) : a.slice(t);
-		n += s, t++;
+	for (; i[t] === " " || i[t] === "	";) {
+		let r = i[t] === "	" ? 4 - n % 4 : 1;
+		if (n + r > e) return n < e ? " ".repeat(n + r - e) + i.slice(t + 1) : i.slice(t);
+		n += r, t++;
 	}
-	return a.slice(t);
+	return i.slice(t);
 }
-function Jt(a) {
+function In(i) {
 	let e = "", n = 0;
-	for (let t = 0; t < a.length; t++) {
-		let s = a[t], r = "", i = 0, o = 0, u = 0, c = 0, l = 0;
-		for (; l < s.length && u < c + 4; l++) if (s[l] === " " || s[l] === "	") u += s[l] === " " ? 1 : 4 - u % 4;
-		else if (s[l] === ">" && (!e || i < n)) r += " ".repeat(u - r.length) + ">", u++, i++, o = l + 1, c = u + +(s[o] === " " || s[o] === "	");
+	for (let t = 0; t < i.length; t++) {
+		let r = i[t], s = "", o = 0, a = 0, l = 0, c = 0, d = 0;
+		for (; d < r.length && l < c + 4; d++) if (r[d] === " " || r[d] === "	") l += r[d] === " " ? 1 : 4 - l % 4;
+		else if (r[d] === ">" && (!e || o < n)) s += " ".repeat(l - s.length) + ">", l++, o++, a = d + 1, c = l + +(r[a] === " " || r[a] === "	");
 		else break;
-		i !== n && (e = "");
-		let h = i ? r + " ".repeat(u - r.length) + s.slice(l) : s, p = h.slice(c);
+		o !== n && (e = "");
+		let p = o ? s + " ".repeat(l - s.length) + r.slice(d) : r, f = p.slice(c);
 		if (e) {
-			if (!ct(p, e, O)) {
-				s[o] === "	" && r.length % 4 !== 3 && (r += " ".repeat(4 - r.length % 4), o++), a[t] = r + s.slice(o);
+			if (!Et(f, e, w)) {
+				r[a] === "	" && s.length % 4 !== 3 && (s += " ".repeat(4 - s.length % 4), a++), i[t] = s + r.slice(a);
 				continue;
 			}
 			e = "";
 		} else {
-			if (O.blockquoteListItemStart.test(p)) break;
-			e = O.blockquoteFenceOpen.exec(p)?.[1] ?? "", n = i;
+			if (w.blockquoteListItemStart.test(f)) break;
+			e = w.blockquoteFenceOpen.exec(f)?.[1] ?? "", n = o;
 		}
-		a[t] = h;
+		i[t] = p;
 	}
 }
-var Ne = J.normal.tag;
-var ht = J.normal.autolink;
-function pr(a, e) {
-	let n = "";
-	for (let t = 0; t < a.length; t++) {
-		if (a[t] === "`") {
-			let s = e.inline.code.exec(a.slice(t));
-			if (s) {
-				n += s[0], t += s[0].length - 1;
-				continue;
-			}
+var at = G.normal.tag, $t = G.normal.autolink, Dn = G.normal.code, Mt = G.normal.anyPunctuationOutsideCode;
+function zn(i, e, n, t) {
+	if (n === Dn) {
+		let s = Ye(i, e);
+		if (!t.has(s)) {
+			let o = Je(i, e + s, s);
+			if (o !== -1) return o + s - 1;
+			t.add(s);
 		}
-		if (a[t] === "\\" && (a[t + 1] === "[" || a[t + 1] === "]")) {
-			n += a[t + 1], t++;
+		return e + s - 1;
+	}
+	let r = n.exec(i.slice(e));
+	return r ? e + r[0].length - 1 : e;
+}
+function ls(i, e) {
+	if (!i.includes("\\") || !i.includes("\\[") && !i.includes("\\]")) return i;
+	let n = "", t = 0, r;
+	for (let s = 0; s < i.length; s++) {
+		if (i[s] === "\\" && i[s + 1] !== void 0) {
+			(i[s + 1] === "[" || i[s + 1] === "]") && (n += i.slice(t, s) + i[s + 1], t = s + 2), s++;
 			continue;
 		}
-		n += a[t];
+		i[s] === "`" && (s = zn(i, s, e.inline.code, r ??= /* @__PURE__ */ new Set()));
 	}
-	return n;
+	return t === 0 ? i : n + i.slice(t);
 }
-function Yt(a, e, n, t, s) {
-	let r = e.href, i = e.title || null, o = pr(a[1], s), u = a[0].charAt(0) === "!", c = t.state.inLink, l = t.state.linkEmitted, h = t.state.inRawBlock;
+function Ln(i, e, n, t, r) {
+	let s = e.href, o = e.title || null, a = ls(i[1], r), l = i[0].charAt(0) === "!", c = t.state.inLink, d = t.state.linkEmitted, p = t.state.inRawBlock;
 	t.state.inLink = !0, t.state.linkEmitted = !1;
-	let p = t.inlineTokens(a[1]), f = t.state.linkEmitted;
-	if (t.state.linkEmitted = l, t.state.inLink = c, !u) {
-		if (f) {
-			t.state.inRawBlock = h;
+	let f, b = !1, h = !1;
+	try {
+		f = t.inlineTokens(i[1]), b = t.state.linkEmitted, h = !0;
+	} finally {
+		t.state.linkEmitted = d, t.state.inLink = c, (l || !h) && (t.state.inRawBlock = p);
+	}
+	if (!l) {
+		if (b) {
+			t.state.inRawBlock = p;
 			return;
 		}
 		t.state.linkEmitted = !0;
 	}
 	return {
-		type: u ? "image" : "link",
+		type: l ? "image" : "link",
 		raw: n,
-		href: r,
-		title: i,
-		text: o,
-		tokens: p
+		href: s,
+		title: o,
+		text: a,
+		tokens: f
 	};
 }
-function hr(a, e, n, t) {
-	let s = n.other.indentCodeCompensation.exec(a);
-	if (s === null) return e;
-	let r = s[1].length;
+function us(i, e, n, t) {
+	let r = n.other.indentCodeCompensation.exec(i);
+	if (r === null) return e;
+	let s = r[1].length;
 	return e.split(`
-`).map((i) => {
-		let o = n.other.beginningSpace.exec(i);
-		if (o === null) return i;
-		let [u] = o, c = u.indexOf("	");
-		if (c !== -1 && c < r) {
-			if (t) return " ".repeat(4 - r) + i.slice(c + 1);
-			if (a[r] === "~") return i;
+`).map((o) => {
+		let a = n.other.beginningSpace.exec(o);
+		if (a === null) return o;
+		let [l] = a, c = l.indexOf("	");
+		if (c !== -1 && c < s) {
+			if (t) return " ".repeat(4 - s) + o.slice(c + 1);
+			if (i[s] === "~") return o;
 		}
-		return i.slice(Math.min(u.length, r));
+		return o.slice(Math.min(l.length, s));
 	}).join(`
 `);
 }
-function qe(a, e, n) {
-	return a.includes("	") ? a.replace(n.leadingSpaceTab, (t) => De(t, e)) : a;
+function et(i, e, n) {
+	return i.includes("	") ? i.replace(n.leadingSpaceTab, (t) => $e(t, e)) : i;
 }
-function He(a) {
-	let e = a.indexOf(`
+function tt(i) {
+	let e = i.indexOf(`
 `);
-	return e < 0 ? a : a.slice(0, e);
+	return e < 0 ? i : i.slice(0, e);
 }
-function en(a, e, n) {
-	let t = e.listTextInterrupt.exec(a);
+function nt(i, e, n) {
+	let t = e.listTextInterrupt.exec(i);
 	return !t || n && t[0] === "|";
 }
-function tn(a, e, { other: n }) {
-	if (a === "?") return a;
-	if (a) return ct(e, a, n) ? "" : a;
+function _n(i, e, { other: n }) {
+	if (i === "?") return i;
+	if (i) return Et(e, i, n) ? "" : i;
 	let t = 0;
 	for (; t < 3 && e[t] === " ";) t++;
 	return e[t] === "<" || e[t] === ">" || n.blockquoteListItemStart.test(e) ? "?" : e[t] !== "`" && e[t] !== "~" ? "" : n.blockquoteFenceOpen.exec(e)?.[1] ?? "";
 }
-function dr(a, e, n, t, s) {
-	let r = n.split(`
-`), i = 0, o = 0;
-	for (let u of a) {
-		if (!e.startsWith(u.raw, i)) return;
-		let c = o, l = u.raw.split(`
+function cs(i, e, n, t, r) {
+	let s = n.split(`
+`), o = 0, a = 0;
+	for (let l of i) {
+		if (!e.startsWith(l.raw, o)) return;
+		let c = a, d = l.raw.split(`
 `);
-		if (i += u.raw.length, o += l.length - 1, u.type !== "code" || u.codeBlockStyle === "indented") continue;
-		let h = l.at(-1) ? l : l.slice(0, -1), p = s.blockquoteFenceOpen.exec(h[0])?.[1], f = s.blockquoteFenceClose.exec(h.at(-1))?.[1];
-		if (!p) continue;
-		let d = s.indentCodeCompensation.exec(u.raw)?.[1].length ?? 0, P = r.slice(c + 1, c + h.length - (f?.[0] === p[0] && f.length >= p.length ? 1 : 0));
-		if (!P.some((L) => L.includes("	"))) continue;
-		let x = P.map((L) => Vt(L, t + d)).join(`
+		if (o += l.raw.length, a += d.length - 1, l.type !== "code" || l.codeBlockStyle === "indented") continue;
+		let p = d.at(-1) ? d : d.slice(0, -1), f = r.blockquoteFenceOpen.exec(p[0])?.[1], b = r.blockquoteFenceClose.exec(p.at(-1))?.[1];
+		if (!f) continue;
+		let h = r.indentCodeCompensation.exec(l.raw)?.[1].length ?? 0, P = s.slice(c + 1, c + p.length - (b?.[0] === f[0] && b.length >= f.length ? 1 : 0));
+		if (!P.some((u) => u.includes("	"))) continue;
+		let m = P.map((u) => Cn(u, t + h)).join(`
 `);
-		u.text = !x || x.endsWith(`
-`) ? x + `
-` : x;
+		l.text = !m || m.endsWith(`
+`) ? m + `
+` : m;
 	}
 }
-function nn(a, e, n) {
-	let t = a, s;
-	for (; !e.test(t) && (s = n.other.nestedBlockMarker.exec(t));) t = t.slice(s[0].length);
-	return t;
+function An(i, e, n) {
+	let t = i, r = 0, s = i.startsWith(" >") ? 1 : 0, o = !0, a;
+	for (; !e.test(t) && (a = n.other.nestedBlockMarker.exec(t));) {
+		let c = i.length - t.length + a[0].search(n.other.nonSpaceChar);
+		o && (r += c - s, s = c), o = i[c] !== ">", t = t.slice(a[0].length), o || (s = i.length - t.length);
+	}
+	let l = i.search(n.other.nonSpaceChar);
+	return l > 1 && i[l] === ">" ? [t, -1] : [t, o ? r + i.length - t.length + t.search(n.other.nonSpaceChar) - s : r];
 }
-function rn(a, e, n, t, s) {
+function En(i, e) {
+	return e.orderedListText.test(i) && !e.listInterruptsParagraph.test(i);
+}
+function ps(i, e, n) {
+	let t = "", r;
+	for (; r = n.other.nestedListMarkerSpace.exec(i);) {
+		let s = $e(r[0], e);
+		if (t += s, e += s.length, i = i.slice(r[0].length), s.length - r[1].length > 4) break;
+	}
+	return t + i;
+}
+function $n(i, e, n, t, r) {
 	if (!e.includes("<")) return !1;
-	let r = t.inline.tag === Ne, i = t.inline.autolink === ht, o = r || i ? ut(s, a) ?? {
-		src: a,
-		currentSrc: a
-	} : void 0, u = o ? o.src.length - a.length : 0, c = o ? o.lastGt ??= o.src.lastIndexOf(">") : 0;
-	if (r && i && c <= u + n) return !1;
-	for (let l = 0; l < e.length; l++) {
-		if (e[l] === "\\") {
-			l++;
+	let s = t.inline.tag === at, o = t.inline.autolink === $t, a = s || o ? At(r, i) ?? {
+		src: i,
+		currentSrc: i
+	} : void 0, l = a ? a.src.length - i.length : 0, c = a ? a.lastGt ??= a.src.lastIndexOf(">") : 0;
+	if (s && o && c <= l + n) return !1;
+	let d;
+	for (let p = 0; p < e.length; p++) {
+		if (e[p] === "\\") {
+			p++;
 			continue;
 		}
-		if (e[l] === "`") {
-			let d = t.inline.code.exec(e.slice(l));
-			if (d) {
-				l += d[0].length - 1;
-				continue;
-			}
+		if (e[p] === "`") {
+			p = zn(e, p, t.inline.code, d ??= /* @__PURE__ */ new Set());
+			continue;
 		}
-		if (e[l] !== "<") continue;
-		let h = u + n + l;
-		if (r && i && c <= h) return !1;
-		let p = a.slice(n + l), f = (!r || we(o, h) ? t.inline.tag.exec(p) : null) || (!i || c > h ? t.inline.autolink.exec(p) : null);
-		if (f) {
-			if (f[0].length > e.length - l) return !0;
-			l += f[0].length - 1;
+		if (e[p] !== "<") continue;
+		let f = l + n + p;
+		if (s && o && c <= f) return !1;
+		let b = i.slice(n + p), h = (!s || Ee(a, f) ? t.inline.tag.exec(b) : null) || (!o || c > f ? t.inline.autolink.exec(b) : null);
+		if (h) {
+			if (h[0].length > e.length - p) return !0;
+			p += h[0].length - 1;
 		}
 	}
 	return !1;
 }
-function pt(a) {
-	if (!a) return !1;
-	let e = a.length - 1;
-	for (; e >= 0 && a[e].type === "space";) {
-		if (a[e].raw.includes(`
+function it(i) {
+	if (!i) return !1;
+	let e = i.length - 1;
+	for (; e >= 0 && i[e].type === "space";) {
+		if (i[e].raw.includes(`
 `)) return !1;
 		e--;
 	}
-	let n = a[e];
+	let n = i[e];
 	return !n || n.raw.endsWith(`
-`) ? !1 : n.type === "paragraph" || n.type === "text" || n.type === "def" ? !0 : n.type === "list" ? pt(n.items.at(-1)?.tokens) : n.type === "blockquote" ? pt(n.tokens) : !1;
+`) ? !1 : n.type === "paragraph" || n.type === "text" || n.type === "def" ? !0 : n.type === "list" ? it(n.items.at(-1)?.tokens) : n.type === "blockquote" ? it(n.tokens) : !1;
 }
-function je(a, e) {
-	return e?.lineColumn?.(a.length - a.indexOf(`
+var Mn = /* @__PURE__ */ new WeakMap();
+function Bn(i, e) {
+	if (i.ahead && (i.ahead.left -= e) < 0) throw new Error();
+}
+function ds(i, e, n, t) {
+	let { state: r, inlineQueue: s, tokens: o } = i, { links: a } = o;
+	n.left -= e.length, n.depth++, i.state = {
+		...r,
+		top: !1,
+		lineColumn: t,
+		ahead: n
+	}, i.inlineQueue = [], o.links = Object.create(null);
+	try {
+		return it(i.blockTokens(e, []));
+	} catch {
+		return !0;
+	} finally {
+		i.state = r, i.inlineQueue = s, o.links = a, n.depth--;
+	}
+}
+function Hn(i, e) {
+	return i.includes("	") && i.split(`
+`).some((n) => e.tableDelimiterRow.test(n.trimStart().replace(e.nestedContainerMarkers, "")));
+}
+function rt(i, e) {
+	return e?.lineColumn?.(i.length - i.indexOf(`
 `) - 1) === -1;
 }
-function Fe(a, e) {
-	if (!a || !e.other.tableDelimiter.test(a[2])) return;
-	let n = $e(a[1]), t = $e(a[2]);
+function st(i, e) {
+	if (!i || !e.other.tableDelimiter.test(i[2])) return;
+	let n = Ke(i[1]), t = Ke(i[2]);
 	if (n.length === t.length) return [n, t];
 }
-var fr = /* @__PURE__ */ new Set([
+var hs = /* @__PURE__ */ new Set([
 	"code",
 	"heading",
 	"hr",
 	"html",
 	"table"
-]);
-var w = class a {
+]), z = class i {
 	options;
 	rules;
 	lexer;
 	constructor(e) {
-		this.options = e || j;
+		this.options = e || W;
 	}
 	space(e) {
 		let n = this.rules.block.newline.exec(e);
@@ -1639,48 +1633,52 @@ var w = class a {
 		if (!this.options.pedantic && (n === "def" || this.options.gfm && (n === "paragraph" || n === "text"))) return;
 		let t = this.rules.block.code.exec(e);
 		if (t) {
-			let s = this.options.pedantic ? t[0] : ot(t[0]);
+			let r = this.options.pedantic ? t[0] : Ct(t[0]).replace(this.rules.other.codeTrailingBlankLine, "");
 			return {
 				type: "code",
-				raw: s,
+				raw: r,
 				codeBlockStyle: "indented",
-				text: s.replace(this.rules.other.codeRemoveIndent, "")
+				text: r.replace(this.rules.other.codeRemoveIndent, "")
 			};
 		}
 	}
 	fences(e) {
 		let n = this.rules.block.fences.exec(e);
 		if (n) {
-			let t = n[0], s = hr(t, n[3] || "", this.rules, this.lexer.state.top && !this.lexer.state.inBlockquote);
-			n[3] !== void 0 && (s === "" || s.endsWith(`
-`)) && (s += `
+			let t = n[0], r = us(t, n[3] || "", this.rules, this.lexer.state.top && !this.lexer.state.inBlockquote);
+			n[3] !== void 0 && (r === "" || r.endsWith(`
+`)) && (r += `
 `);
-			let r = n[2];
-			if (r) {
-				let i = 0, o = r.length;
-				for (; i < o && (r[i] === " " || r[i] === "	");) i++;
-				for (; o > i && (r[o - 1] === " " || r[o - 1] === "	");) o--;
-				r = r.slice(i, o).replace(this.rules.inline.anyPunctuation, "$1");
+			let s = n[2];
+			if (s) {
+				let o = 0, a = s.length;
+				for (; o < a && (s[o] === " " || s[o] === "	");) o++;
+				for (; a > o && (s[a - 1] === " " || s[a - 1] === "	");) a--;
+				s = s.slice(o, a).replace(this.rules.inline.anyPunctuation, "$1");
 			}
 			return {
 				type: "code",
 				raw: t,
-				lang: r,
-				text: s
+				lang: s,
+				text: r
 			};
 		}
 	}
 	heading(e) {
 		let n = this.rules.block.heading.exec(e);
 		if (n) {
-			let t = n[2].trim();
-			if (this.rules.other.endingHash.test(t)) {
-				let s = Q(t, "#");
-				(this.options.pedantic || !s || this.rules.other.endingSpaceTabChar.test(s)) && (t = s.trim());
+			let t;
+			if (this.options.pedantic) t = n[2].trim(), this.rules.other.endingHash.test(t) && (t = Y(t, "#").trim());
+			else {
+				if (t = xe(n[2]), this.rules.other.endingHash.test(t)) {
+					let r = Y(t, "#");
+					(!r || this.rules.other.endingSpaceTabChar.test(r)) && (t = xe(r));
+				}
+				t = t.replace(this.rules.other.leadingSpaceTab, "");
 			}
 			return {
 				type: "heading",
-				raw: Q(n[0], `
+				raw: Y(n[0], `
 `),
 				depth: n[1].length,
 				text: t,
@@ -1692,253 +1690,276 @@ var w = class a {
 		let n = this.rules.block.hr.exec(e);
 		if (n) return {
 			type: "hr",
-			raw: Q(n[0], `
+			raw: Y(n[0], `
 `)
 		};
 	}
 	blockquote(e) {
 		let n = this.rules.block.blockquote.exec(e);
 		if (n) {
-			let t = Q(n[0], `
+			let t = Y(n[0], `
 `).split(`
-`), s = t.length, r = [], i = [], { pedantic: o, gfm: u } = this.options, c = u && !o, { state: l } = this.lexer, { other: h } = this.rules, { top: p, lineColumn: f, inBlockquote: d, lastToken: P } = l, x = n[0].includes("	"), L = f && x ? /* @__PURE__ */ new Map() : void 0, $ = 0, k = 0, E = 0, m, z = "";
-			l.inBlockquote = !0, l.lineColumn = L && ((b) => L.get($ - 1 - b) ?? 0);
+`), r = t.length, s = [], o = [], { pedantic: a, gfm: l } = this.options, c = l && !a, { state: d } = this.lexer, { other: p } = this.rules, { top: f, lineColumn: b, inBlockquote: h, lastToken: P } = d, m = n[0].includes("	"), u = b && m ? /* @__PURE__ */ new Map() : void 0, k = 0, S = 0, y = 0, L, O = "";
+			Bn(d, n[0].length), d.inBlockquote = !0, d.lineColumn = u && ((g) => u.get(k - 1 - g) ?? 0);
 			try {
-				for (; k < s;) {
-					let b = m ? s : k;
-					for (; b < s && !h.blockquoteStart.test(t[b]) && !(b > k && c && h.tableDelimiterRow.test(t[b]));) b++;
-					for (; b < s && h.blockquoteStart.test(t[b]);) b++;
-					let R = t.slice(k, b);
-					x && !m && p && !d && Jt(R);
-					let S = E;
-					for (let I = 0; I < R.length; I++) {
-						let y = R[I];
-						if (y[0] === ">" || h.blockquoteStart.test(y)) {
-							let T = y.indexOf(">") + 1;
-							y = y.slice(T);
-							let F = y[0] === " " || y[0] === "	";
-							if (x) {
-								let A = (f?.(e.length - S) ?? 0) + T;
-								y[0] === "	" && m?.type !== "blockquote" && (y = qe(y, A, h)), L?.set($, A + Number(F));
+				for (; S < r;) {
+					let g = L ? r : S;
+					for (; g < r && !p.blockquoteStart.test(t[g]) && !(g > S && c && p.tableDelimiterRow.test(t[g]));) g++;
+					for (; g < r && p.blockquoteStart.test(t[g]);) g++;
+					let _ = t.slice(S, g);
+					m && !L && f && !h && In(_);
+					let T = y;
+					for (let I = 0; I < _.length; I++) {
+						let E = _[I];
+						if (E[0] === ">" || p.blockquoteStart.test(E)) {
+							let Z = E.indexOf(">") + 1;
+							E = E.slice(Z);
+							let ee = E[0] === " " || E[0] === "	";
+							if (m) {
+								let A = (b?.(e.length - T) ?? 0) + Z;
+								E[0] === "	" && L?.type !== "blockquote" && (E = et(E, A, p)), u?.set(k, A + Number(ee));
 							}
-							F && (y = y.slice(1));
-						} else !m && I && h.listSetextUnderline.test(y) ? y = "    " + y.trimStart() : m?.type === "list" && c && h.tableDelimiterRow.test(y) && (y = y.trimStart());
-						S += t[k + I].length + 1, $ += y.length + 1, R[I] = y;
+							ee && (E = E.slice(1));
+						} else !L && I && p.listSetextUnderline.test(E) ? E = "    " + E.trimStart() : L?.type === "list" && c && p.tableDelimiterRow.test(E) && (E = E.trimStart());
+						T += t[S + I].length + 1, k += E.length + 1, _[I] = E;
 					}
-					let M = R.join(`
+					let R = _.join(`
 `);
-					if (m) {
-						let I = m.raw + z, y = I + `
-` + M;
-						l.lastToken = i.at(-1), l.top = p;
-						let T = this[m.type](y);
-						i.push(T);
-						let F = T.raw.slice(I.length).split(`
+					if (L) {
+						let I = L.raw + O, E = I + `
+` + R;
+						d.lastToken = o.at(-1), d.top = f;
+						let Z = this[L.type](E);
+						o.push(Z);
+						let ee = Z.raw.slice(I.length).split(`
 `).length - 1;
-						if (m.type === "blockquote") {
-							y.slice(T.raw.length) === `
-` && (F = R.length);
-							let A = r.pop();
-							r.push(A.slice(0, Math.max(0, A.length - z.length - m.text.length)) + T.text);
+						if (L.type === "blockquote") {
+							E.slice(Z.raw.length) === `
+` && (ee = _.length);
+							let A = s.pop();
+							s.push(A.slice(0, Math.max(0, A.length - O.length - L.text.length)) + Z.text);
 						}
-						for (let A = 0; A < F; A++) {
-							let pe = t[k++];
-							E += pe.length + 1, m.type === "list" && r.push(h.blockquoteStart.test(pe) ? R[A] : pe);
+						for (let A = 0; A < ee; A++) {
+							let ie = t[S++];
+							y += ie.length + 1, L.type === "list" && s.push(p.blockquoteStart.test(ie) ? _[A] : ie);
 						}
-						if (m = void 0, k === s || !h.blockquoteStart.test(t[k])) break;
+						if (L = void 0, S === r || !p.blockquoteStart.test(t[S])) break;
 						continue;
 					}
-					if (k = b, E = S, r.push(M), l.top = !0, l.lastToken = P, this.lexer.blockTokens(M, i, !0), b === s) break;
-					let C = i.length - 1;
-					if (z = "", !o) for (; i[C]?.type === "space";) z = i[C--].raw + z;
-					let G = i[C]?.type;
-					if (fr.has(G) || G === "list" && !o && !pt(i[C].items.at(-1)?.tokens)) break;
-					(G === "blockquote" || G === "list") && (m = i[C], i.length = C);
+					if (S = g, y = T, s.push(R), d.top = !0, d.lastToken = P, this.lexer.blockTokens(R, o, !0), g === r) break;
+					let C = o.length - 1;
+					if (O = "", !a) for (; o[C]?.type === "space";) O = o[C--].raw + O;
+					let H = o[C]?.type;
+					if (hs.has(H) || H === "list" && !a && !it(o[C].items.at(-1)?.tokens)) break;
+					(H === "blockquote" || H === "list") && (L = o[C], o.length = C);
 				}
 			} finally {
-				l.lineColumn = f, l.top = p, l.inBlockquote = d, l.lastToken = P;
+				d.lineColumn = b, d.top = f, d.inBlockquote = h, d.lastToken = P;
 			}
 			return {
 				type: "blockquote",
-				raw: e.slice(0, E - 1),
-				tokens: i,
-				text: r.join(`
+				raw: e.slice(0, y - 1),
+				tokens: o,
+				text: s.join(`
 `)
 			};
 		}
 	}
 	list(e) {
-		let { block: n, other: t } = this.rules, s = n.list.exec(e);
-		if (s) {
-			let { state: r, inlineQueue: i } = this.lexer, { pedantic: o, gfm: u } = this.options, c = u && !o;
-			if (!o && r.lastToken?.type === "text" && !t.listInterruptsParagraph.test(e)) return;
-			let l = e, h = s[1].trim(), p = h.length > 1, f = {
+		let { block: n, other: t } = this.rules, r = n.list.exec(e);
+		if (r) {
+			let { state: s, inlineQueue: o } = this.lexer, { pedantic: a, gfm: l } = this.options, c = l && !a, d = s.lastToken?.type;
+			if (!a && (d === "text" || d === "def") && !t.listInterruptsParagraph.test(e)) return;
+			let p = e, f = r[1].trim(), b = f.length > 1, h = {
 				type: "list",
 				raw: "",
-				ordered: p,
-				start: p ? +h.slice(0, -1) : "",
+				ordered: b,
+				start: b ? +f.slice(0, -1) : "",
 				loose: !1,
 				items: []
-			}, d = t.listItemRegex(p ? "\\d{1,9}\\" + h.slice(-1) : o ? "[*+-]" : "\\" + h), { lineColumn: P, top: x } = r, L = [], $ = !1, k = !this.options.pedantic && this.fences === a.prototype.fences && !this.options.extensions?.block?.length, E = [];
-			for (; e && (s = d.exec(e)) && !n.hr.test(e);) {
-				let b = "", R, S = P?.(e.length) ?? 0, M = e;
-				e = e.slice(s[0].length);
-				let C = He(s[2]), G = s[1].length, I = o ? De(C, G) : qe(C, S + G, t), y = t.blankLine.test(I), T = y ? He(e) : "", F = y ? 1 : I.search(t.nonSpaceChar);
-				F > 4 && (F = 1);
-				let A = o ? 2 : G + F;
-				if (o ? b = I.replace(t.leadingSpaceTab, "") : y || (I = I.slice(F), b = I), y && t.blankLine.test(T)) do
-					e = e.slice(T.length + 1), T = He(e);
-				while (e && t.blankLine.test(T));
+			}, P = t.listItemRegex(b ? "\\d{1,9}\\" + f.slice(-1) : a ? "[*+-]" : "\\" + f), { lineColumn: m, top: u, ahead: k } = s, S = [], y = !1, L = !this.options.pedantic && this.fences === i.prototype.fences && !this.options.extensions?.block?.length, O = [];
+			for (; e && (r = P.exec(e)) && !n.hr.test(e);) {
+				let T = "", R, C = 0, H = !1, I = m?.(e.length) ?? 0, E = e;
+				e = e.slice(r[0].length);
+				let Z = tt(r[2]), ee = r[1].length, A = a ? $e(Z, ee) : et(Z, I + ee, t), ie = t.blankLine.test(A), D = ie ? tt(e) : "", ze = ie ? 1 : A.search(t.nonSpaceChar);
+				ze > 4 && (ze = 1);
+				let U = a ? 2 : ee + ze;
+				if (a ? T = A.replace(t.leadingSpaceTab, "") : ie || (A = A.slice(ze), s.top && !s.inBlockquote && A.includes("	") && (A = ps(A, U, this.rules)), T = A), ie && t.blankLine.test(D)) do
+					e = e.slice(D.length + 1), D = tt(e);
+				while (e && t.blankLine.test(D));
 				else if (e) {
-					let he = t.nextBulletRegex(A), de = t.hrRegex(A), gt = t.fencesBeginRegex(A), kt = (o ? t.pedanticHeadingBeginRegex : t.headingBeginRegex)(A), mt = t.htmlBeginRegex(A), sn = t.blockquoteBeginRegex(A), re = !1, B = o ? -2 : -1, be = 0, ye = 0, Se = "";
+					let qe = t.nextBulletRegex(U), Re = t.hrRegex(U), jt = t.fencesBeginRegex(U), Nt = (a ? t.pedanticHeadingBeginRegex : t.headingBeginRegex)(U), vt = t.htmlBeginRegex(U), Un = t.blockquoteBeginRegex(U), fe = !1, B = a ? -2 : -1, Oe = 0, X = 0, Wt = !1, Gt = !0, Fe = 0, je = "";
 					for (; e;) {
-						let ve = He(e);
-						if (T = o ? ve.replace(t.listReplaceNesting, "  ") : ve, he.test(T) || sn.test(T) || gt.test(T) || kt.test(T) || mt.test(T) || de.test(T)) break;
-						let se = o ? T : qe(T, 0, t);
-						if (se.search(t.nonSpaceChar) >= A || t.blankLine.test(T)) b += `
-` + se.slice(A), re = !1;
+						let pt = tt(e);
+						if (D = a ? pt.replace(t.listReplaceNesting, "  ") : pt, qe.test(D) || Un.test(D) || jt.test(D) || Nt.test(D) || vt.test(D) || Re.test(D)) break;
+						let ge = a ? D : et(D, 0, t), Te = ge.search(t.nonSpaceChar);
+						if (Te >= U || t.blankLine.test(D)) T += `
+` + ge.slice(U), fe = !1;
 						else {
-							if (y) break;
-							let ee = c && t.tableDelimiterRow.test(T);
-							if (!o && !re) {
-								let N = !1, W = "";
-								for (let v of b.slice(ye).split(`
+							if (ie) break;
+							let te = c && t.tableDelimiterRow.test(D);
+							if (!a && !fe) {
+								let V = !1, re = "";
+								for (let v of T.slice(Fe).split(`
 `)) {
-									if (Se = tn(Se, v, this.rules), B === -2) continue;
-									let oe = v.search(t.nonSpaceChar);
-									if (ye += v.length + 1, W && (oe < 0 || oe >= B)) {
-										W = tn(W, v.slice(B), this.rules);
+									if (je = _n(je, v, this.rules), B === -2) continue;
+									let F = v.search(t.nonSpaceChar), Le = (B === -1 || X < 0) && !Gt;
+									if (Gt = F < 0, Fe += v.length + 1, re && (F < 0 || F >= B)) {
+										re = _n(re, v.slice(B), this.rules);
 										continue;
 									}
-									if (W = "", ee && oe < 0 && B > 0 && !be) {
-										N = !0;
+									if (re = "", te && F < 0 && B > 0 && !Oe) {
+										V = !0;
 										continue;
 									}
-									if (N && oe >= B + 4) continue;
-									if (N = !1, B >= 0 && oe >= 0) {
-										let U = v.slice(oe);
-										if (oe >= B + 4 || en(U, t, ee) || ee && t.blockquoteListItemStart.test(U) && !t.listInterruptsParagraph.test(U)) continue;
+									if (V && F >= B + 4) continue;
+									if (V = !1, F < 0) {
+										B = -1;
+										continue;
+									}
+									let Q = v.slice(F);
+									if (te && (X = -1), B >= 0) {
+										let se = X >= 0 ? X : B;
+										if (F >= se + 4 || nt(Q, t, te) || te && t.blockquoteListItemStart.test(Q) && !t.listInterruptsParagraph.test(Q) || F >= B && X === B && En(Q, t) || Wt && F >= se && Q[0] === ">" && En(Q.replace(t.blockquoteSetextReplace2, ""), t)) continue;
 									}
 									B = -1;
-									let X = ee ? De(v, S + A) : v, ae = X.includes("	") ? X : nn(X, de, this.rules), Ce = ae.search(t.nonSpaceChar);
-									if (Ce < 0) continue;
-									let Ie = ae.slice(Ce);
-									if (Ce < 4 && en(Ie, t, ee)) {
-										B = X.length - Ie.length;
-										let U = X.indexOf(">");
-										ee && U >= 0 && U < B && (B = U), be = ae === X ? B + 4 : 0;
-									} else if (ee && ae !== X && !t.blockquoteStart.test(X)) {
-										if (Ie[0] === "<") {
-											let U = ae + b.slice(ye - 1);
-											n.html.exec(U)?.[0] === U && (W = "?");
-										} else W = t.blockquoteFenceOpen.exec(ae)?.[1] ?? "";
-										B = X.length - ae.length, be = 0, N = !0;
-									} else Ce < 4 && "`~<".includes(Ie[0]) && (B = -2);
+									let K = te ? $e(v, I + U) : v, [ae, Zt] = K.includes("	") ? [K, F] : An(K, Re, this.rules), We = ae.search(t.nonSpaceChar);
+									if (We < 0) continue;
+									let _e = ae.slice(We);
+									if (We < 4 && nt(_e, t, te)) {
+										B = K.length - _e.length;
+										let se = K.indexOf(">");
+										te && se >= 0 && se < B && (B = se), Oe = ae === K ? B + 4 : 0, X = Zt, Wt = se === Zt && K.lastIndexOf(">", B) === se, (Le && Q[0] !== ">" && !t.listInterruptsParagraph.test(Q) || n.def.test(_e) || te && (K.includes("|") || K.includes(">"))) && (X = -1);
+									} else if (te && ae !== K && !t.blockquoteStart.test(K)) {
+										if (_e[0] === "<") {
+											let se = ae + T.slice(Fe - 1);
+											n.html.exec(se)?.[0] === se && (re = "?");
+										} else re = t.blockquoteFenceOpen.exec(ae)?.[1] ?? "";
+										B = K.length - ae.length, Oe = 0, V = !0;
+									} else We < 4 && "`~<".includes(_e[0]) && (B = -2);
 								}
-								if (W || Se && Se !== "?") break;
-								N && (B = -1);
+								if (re || je && je !== "?") break;
+								if (t.onlyMarkers.test(A) && (k ? k.depth < 2 : fs(this))) {
+									let v = xe(T), F = 2 * T.length + 100, Le = k ? 0 : Mn.get(o) ?? 2e4, Q = k ?? {
+										left: F + Le - C,
+										depth: 0
+									};
+									if (v.length <= Q.left) {
+										let K = ds(this.lexer, v, Q, R || te || c && Hn(v, t) ? (ae) => R?.has(v.length - ae) ? -1 : I + U : void 0);
+										if (k || (C = F - Math.max(Q.left - Le, 0), Q.left < Le && Mn.set(o, Math.max(Q.left, 0))), !K) {
+											H = !!te && v.includes("	");
+											break;
+										}
+									}
+								}
+								V && (B = -1);
 							}
-							let ie = I;
-							if (!o && !b.includes(`
-`) && !I.includes("	") && (ie = nn(I, de, this.rules), t.blankLine.test(ie))) break;
-							let Ze = !re && ie.replace(t.tabCharGlobal, "    ").search(t.nonSpaceChar) >= 4;
-							if (!re) {
-								if (Ze && B < 0 || gt.test(ie) || kt.test(ie) || mt.test(ie) || de.test(ie)) break;
-								if (!o) {
-									let N = I.replace(t.nestedContainerMarkers, "");
-									if (n.fences.test(N) || n.heading.test(N) || n.hr.test(N)) break;
+							let ke = A;
+							if (!a && !T.includes(`
+`) && !A.includes("	") && ([ke] = An(A, Re, this.rules), t.blankLine.test(ke))) break;
+							let dt = !fe && ke.replace(t.tabCharGlobal, "    ").search(t.nonSpaceChar) >= 4;
+							if (!fe) {
+								if (dt && B < 0 || jt.test(ke) || Nt.test(ke) || vt.test(ke) || Re.test(ke)) break;
+								if (!a) {
+									let V = A.replace(t.nestedContainerMarkers, "");
+									if (n.fences.test(V) || n.heading.test(V) || n.hr.test(V)) break;
 								}
 							}
-							let Ge = !o && t.listSetextUnderline.test(T) && (Ze || re || !T.includes("	") && n.lheading.test(`${I}
-${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
-							ee && ((R ??= /* @__PURE__ */ new Set()).add(b.length + 1), Ge = T.trimStart());
-							let We = !o && !re && se.startsWith("    ") ? n.list.exec(I) : null;
-							if (We?.[2]) {
-								let N = We[1].length, W = qe(We[2], N, t), v = W.search(t.nonSpaceChar);
-								v > 0 && v <= 4 && !t.nestedBlockMarker.test(W.slice(v)) && se.search(t.nonSpaceChar) >= N + v && t.listInterruptsParagraph.test(se.slice(N + v)) && (Ge = `    ${se}`);
+							let Qn = !a && t.listSetextUnderline.test(D) && (dt || fe || !D.includes("	") && n.lheading.test(`${A}
+${D}`)), Ne = ge.slice(Te), ve = Qn ? " ".repeat(dt ? Oe : B >= 0 && !Oe ? 0 : 4) + D.trimStart() : D;
+							if (te) (R ??= /* @__PURE__ */ new Set()).add(T.length + 1), ve = D.trimStart();
+							else if (B >= 0 && !Oe && X >= 0 && Te >= 4 && X + 4 <= Te + U) ve = !l && B > X && nt(Ne, t) ? Ne : " ".repeat(Math.max(X + 4, B > X ? Te : 0)) + Ne;
+							else {
+								let V = !a && !fe && ge.startsWith("    ") ? n.list.exec(A) : null;
+								if (V?.[2]) {
+									let re = V[1].length, v = et(V[2], re, t), F = v.search(t.nonSpaceChar);
+									F > 0 && F <= 4 && !t.nestedBlockMarker.test(v.slice(F)) && Te >= re + F && t.listInterruptsParagraph.test(ge.slice(re + F)) && (ve = `    ${ge}`);
+								}
+								nt(Ne, t) || (X = -1);
 							}
-							b += `
-` + Ge, ye = b.length + 1, re = !0;
+							T += `
+` + ve, Fe = T.length + 1, fe = !0;
 						}
-						y = t.blankLine.test(T), e = e.slice(ve.length + 1), I = se.slice(A);
+						ie = t.blankLine.test(D), e = e.slice(pt.length + 1), A = ge.slice(U);
 					}
 				}
-				let pe = M.slice(0, M.length - e.length);
-				if (f.loose || (f.loose = $, $ = t.doubleBlankLine.test(pe)), R || c && b.includes("	") && b.split(`
-`).some((he) => t.tableDelimiterRow.test(he.trimStart().replace(t.nestedContainerMarkers, "")))) {
-					let he = f.items.length;
-					L[he] = (de) => R?.has(f.items[he].text.length - de) ? -1 : S + A;
+				let Ft = E.slice(0, E.length - e.length);
+				if (h.loose || (h.loose = y, y = t.doubleBlankLine.test(Ft)), R || H || c && Hn(T, t)) {
+					let qe = h.items.length;
+					S[qe] = (Re) => R?.has(h.items[qe].text.length - Re) ? -1 : I + U;
 				}
-				f.items.push({
+				h.items.push({
 					type: "list_item",
-					raw: pe,
-					task: !!u && t.listIsTask.test(b),
+					raw: Ft,
+					task: !!l && t.listIsTask.test(T),
 					loose: !1,
-					text: b,
+					text: T,
 					tokens: []
-				}), k && E.push(A);
+				}), L && O.push(U);
 			}
-			let m = f.items.at(-1);
-			if (m) m.raw = ze(m.raw), m.text = ze(m.text);
+			let g = h.items.at(-1);
+			if (g) g.raw = xe(g.raw), g.text = xe(g.text);
 			else return;
-			f.raw = ze(l.slice(0, l.length - e.length));
-			let z = [];
-			for (let b = 0; b < f.items.length; b++) {
-				let R = f.items[b];
-				r.top = !1, z.push(i.length), r.lineColumn = L[b];
+			if (h.raw = xe(p.slice(0, p.length - e.length)), k && e) return h;
+			let _ = [];
+			for (let T = k ? h.items.length - 1 : 0; T < h.items.length; T++) {
+				let R = h.items[T];
+				s.top = !1, _.push(o.length), s.lineColumn = S[T];
 				try {
-					R.tokens = this.lexer.blockTokens(R.text, []);
+					Bn(s, R.text.length), R.tokens = this.lexer.blockTokens(R.text, []);
 				} finally {
-					r.lineColumn = P, r.top = x;
+					s.lineColumn = m, s.top = u;
 				}
-				if (k && R.raw.includes("	") && R.tokens.some((S) => S.type === "code") && dr(R.tokens, R.text, R.raw, E[b], t), !f.loose) {
-					for (let S of R.tokens) if (S.type === "space" && t.anyLine.test(S.raw)) {
-						f.loose = !0;
+				if (k) return h;
+				if (L && R.raw.includes("	") && R.tokens.some((C) => C.type === "code") && cs(R.tokens, R.text, R.raw, O[T], t), !h.loose) {
+					for (let C of R.tokens) if (C.type === "space" && t.anyLine.test(C.raw)) {
+						h.loose = !0;
 						break;
 					}
 				}
 			}
-			for (let b = 0; b < f.items.length; b++) {
-				let R = f.items[b], S = R.tokens[0];
-				if (R.task && (S?.type === "text" || S?.type === "paragraph")) {
-					R.text = R.text.replace(t.listReplaceTask, ""), S.raw = S.raw.replace(t.listReplaceTask, ""), S.text = S.text.replace(t.listReplaceTask, "");
-					for (let C = z[b]; C < i.length; C++) if (i[C].tokens === S.tokens) {
-						i[C].src = i[C].src.replace(t.listReplaceTask, "");
+			for (let T = 0; T < h.items.length; T++) {
+				let R = h.items[T], C = R.tokens[0];
+				if (R.task && (C?.type === "text" || C?.type === "paragraph")) {
+					R.text = R.text.replace(t.listReplaceTask, ""), C.raw = C.raw.replace(t.listReplaceTask, ""), C.text = C.text.replace(t.listReplaceTask, "");
+					for (let I = _[T]; I < o.length; I++) if (o[I].tokens === C.tokens) {
+						o[I].src = o[I].src.replace(t.listReplaceTask, "");
 						break;
 					}
-					let M = t.listTaskCheckbox.exec(R.raw);
-					if (M) {
-						let C = {
+					let H = t.listTaskCheckbox.exec(R.raw);
+					if (H) {
+						let I = {
 							type: "checkbox",
-							raw: M[0] + " ",
-							checked: M[0][1] === "x" || M[0][1] === "X"
+							raw: H[0] + " ",
+							checked: H[0][1] === "x" || H[0][1] === "X"
 						};
-						R.checked = C.checked, f.loose ? S.tokens ? (S.raw = C.raw + S.raw, S.text = C.raw + S.text, S.tokens.unshift(C)) : R.tokens.unshift({
+						R.checked = I.checked, h.loose ? C.tokens ? (C.raw = I.raw + C.raw, C.text = I.raw + C.text, C.tokens.unshift(I)) : R.tokens.unshift({
 							type: "paragraph",
-							raw: C.raw,
-							text: C.raw,
-							tokens: [C]
-						}) : R.tokens.unshift(C);
+							raw: I.raw,
+							text: I.raw,
+							tokens: [I]
+						}) : R.tokens.unshift(I);
 					}
 				} else R.task && (R.task = !1);
-				if (f.loose) {
+				if (h.loose) {
 					R.loose = !0;
-					for (let M of R.tokens) M.type === "text" && (M.type = "paragraph");
+					for (let H of R.tokens) H.type === "text" && (H.type = "paragraph");
 				}
 			}
-			return f;
+			return h;
 		}
 	}
 	html(e) {
 		let n = this.rules.block.html.exec(e);
 		if (n) {
 			let t = this.lexer.state.lastToken?.type;
-			if (!this.options.pedantic && (t === "paragraph" || t === "text") && !this.rules.other.htmlBeginRegex(4).test(e)) return;
-			let s = ot(n[0]);
+			if (!this.options.pedantic && (t === "paragraph" || t === "text" || t === "def") && !this.rules.other.htmlBeginRegex(4).test(e)) return;
+			let r = Ct(n[0]), s = r === n[0] ? r : r + `
+`;
 			return {
 				type: "html",
 				block: !0,
-				raw: s,
+				raw: r,
 				pre: n[1] === "pre" || n[1] === "script" || n[1] === "style",
 				text: s
 			};
@@ -1947,101 +1968,101 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 	def(e) {
 		let n = this.rules.block.def.exec(e);
 		if (n) {
-			if (!this.rules.other.startAngleBracket.test(n[2]) && at(n[2], "()") !== -1) return;
-			let t = xe(n[1], this.options.pedantic), s = n[2] ? n[2].replace(this.rules.other.hrefBrackets, "$1").replace(this.rules.inline.anyPunctuation, "$1") : "", r = n[3] ? n[3].substring(1, n[3].length - 1).replace(this.rules.inline.anyPunctuation, "$1") : n[3];
+			if (!this.rules.other.startAngleBracket.test(n[2]) && It(n[2], "()") !== -1) return;
+			let t = Ie(n[1], this.options.pedantic), r = n[2] ? n[2].replace(this.rules.other.hrefBrackets, "$1").replace(this.rules.inline.anyPunctuation, "$1") : "", s = n[3] ? n[3].substring(1, n[3].length - 1).replace(this.rules.inline.anyPunctuation, "$1") : n[3];
 			return {
 				type: "def",
 				tag: t,
-				raw: Q(n[0], `
+				raw: Y(n[0], `
 `),
-				href: s,
-				title: r
+				href: r,
+				title: s
 			};
 		}
 	}
 	table(e) {
-		let { block: n, other: t } = this.rules, s;
+		let { block: n, other: t } = this.rules, r;
 		if (this.options.gfm && !this.options.pedantic) {
-			let h = e.includes(`
+			let p = e.includes(`
 `) && t.tableHeader.exec(e);
-			if (!h) return;
-			if (s = Fe(h, this.rules), !s || je(e, this.lexer?.state)) {
-				this.lexer && (this.lexer.state.rejectedTable = h[0]);
+			if (!p) return;
+			if (r = st(p, this.rules), !r || rt(e, this.lexer?.state)) {
+				this.lexer && (this.lexer.state.rejectedTable = p[0]);
 				return;
 			}
 		}
-		let r = n.table.exec(e);
-		if (!r || (s ??= Fe(r, this.rules), !s)) return;
-		let [i, o] = s, u = r[3] && t.tableContent.test(r[3]) ? r[3].replace(t.tableRowBlankLine, "").split(`
-`) : [], c = o.map((h) => t.tableAlignRight.test(h) ? "right" : t.tableAlignCenter.test(h) ? "center" : t.tableAlignLeft.test(h) ? "left" : null), l = (h, p) => h.map((f, d) => ({
-			text: f,
-			tokens: this.lexer.inline(f),
-			header: p,
-			align: c[d]
+		let s = n.table.exec(e);
+		if (!s || (r ??= st(s, this.rules), !r)) return;
+		let [o, a] = r, l = s[3] && t.tableContent.test(s[3]) ? s[3].replace(t.tableRowBlankLine, "").split(`
+`) : [], c = a.map((p) => t.tableAlignRight.test(p) ? "right" : t.tableAlignCenter.test(p) ? "center" : t.tableAlignLeft.test(p) ? "left" : null), d = (p, f) => p.map((b, h) => ({
+			text: b,
+			tokens: this.lexer.inline(b),
+			header: f,
+			align: c[h]
 		}));
 		return {
 			type: "table",
-			raw: Q(r[0], `
+			raw: Y(s[0], `
 `),
-			header: l(i, !0),
+			header: d(o, !0),
 			align: c,
-			rows: u.map((h) => l($e(h, i.length), !1))
+			rows: l.map((p) => d(Ke(p, o.length), !1))
 		};
 	}
 	lheading(e) {
-		let { block: n, other: t } = this.rules, r = (!this.options.pedantic && this.lexer?.state.lastToken?.type === "def" ? n.lheadingAfterDef : n.lheading).exec(e);
-		if (r) {
-			if (this.options.gfm && !this.options.pedantic && t.tableDelimiter.test(r[1])) for (let o = 0, u; (u = r[1].indexOf(`
-`, o)) >= 0; o = u + 1) {
-				let c = t.tableHeader.exec(r[1].slice(o));
-				if (c && !je(e.slice(o), this.lexer?.state)) {
-					if (Fe(c, this.rules)) {
-						this.lexer && (this.lexer.state.lheadingTableStop = e.length - o);
+		let { block: n, other: t } = this.rules, s = (!this.options.pedantic && this.lexer?.state.lastToken?.type === "def" ? n.lheadingAfterDef : n.lheading).exec(e);
+		if (s) {
+			if (this.options.gfm && !this.options.pedantic && t.tableDelimiter.test(s[1])) for (let a = 0, l; (l = s[1].indexOf(`
+`, a)) >= 0; a = l + 1) {
+				let c = t.tableHeader.exec(s[1].slice(a));
+				if (c && !rt(e.slice(a), this.lexer?.state)) {
+					if (st(c, this.rules)) {
+						this.lexer && (this.lexer.state.lheadingTableStop = e.length - a);
 						return;
 					}
 					break;
 				}
 			}
-			let i = r[1].trim();
-			return !this.options.pedantic && i.includes(`
-`) && (i = i.replace(t.setextContinuationIndent, `
+			let o = s[1].trim();
+			return !this.options.pedantic && o.includes(`
+`) && (o = o.replace(t.setextContinuationIndent, `
 `)), {
 				type: "heading",
-				raw: Q(r[0], `
+				raw: Y(s[0], `
 `),
-				depth: r[2].charAt(0) === "=" ? 1 : 2,
-				text: i,
-				tokens: this.lexer.inline(i)
+				depth: s[2].charAt(0) === "=" ? 1 : 2,
+				text: o,
+				tokens: this.lexer.inline(o)
 			};
 		}
 	}
 	paragraph(e) {
-		let { block: n, other: t } = this.rules, s = this.lexer.state.rejectedTable, i = (s && e.startsWith(s) ? Lt(n.paragraph) : n.paragraph).exec(e);
-		if (i) {
-			let o = i[1].endsWith(`
-`) ? i[1].slice(0, -1) : i[1], u = o.indexOf(`
-`) === -1 && o.charCodeAt(0) > 32 ? o : o.replace(t.leadingSpaceTabGlobal, "");
+		let { block: n, other: t } = this.rules, r = this.lexer.state.rejectedTable, o = (r && e.startsWith(r) ? on(n.paragraph) : n.paragraph).exec(e);
+		if (o) {
+			let a = o[1].endsWith(`
+`) ? o[1].slice(0, -1) : o[1], l = a.indexOf(`
+`) === -1 && a.charCodeAt(0) > 32 ? a : a.replace(t.leadingSpaceTabGlobal, "");
 			return {
 				type: "paragraph",
-				raw: i[0],
-				text: u,
-				tokens: this.lexer.inline(u)
+				raw: o[0],
+				text: l,
+				tokens: this.lexer.inline(l)
 			};
 		}
 	}
 	text(e) {
-		let { block: n, other: t } = this.rules, s = n.text.exec(e);
-		if (s) {
-			let r = this.lexer?.state, i = this.options.gfm && !this.options.pedantic, o = t.textIndentedContinuation.exec(e.slice(s[0].length))?.[0] ?? "", u = s[0] + o;
-			if (o && i) {
-				let l = u.lastIndexOf(`
-`), h = e.slice(l + 1);
-				Fe(t.tableHeader.exec(h), this.rules) && !je(h, r) && (u = u.slice(0, l));
+		let { block: n, other: t } = this.rules, r = n.text.exec(e);
+		if (r) {
+			let s = this.lexer?.state, o = this.options.gfm && !this.options.pedantic, a = t.textIndentedContinuation.exec(e.slice(r[0].length))?.[0] ?? "", l = r[0] + a;
+			if (a && o) {
+				let d = l.lastIndexOf(`
+`), p = e.slice(d + 1);
+				st(t.tableHeader.exec(p), this.rules) && !rt(p, s) && (l = l.slice(0, d));
 			}
-			let c = u;
-			return i && (o || je(e, r) || r?.inBlockquote && r.lastToken?.type === "text") ? c = u.replace(t.leadingSpaceTabGlobal, "") : o && (c = s[0] + o.replace(t.codeRemoveIndent, "")), {
+			let c = l;
+			return o && (a || rt(e, s) || s?.lastToken?.type === "text" && (s.inBlockquote || n.code.test(l))) ? c = l.replace(t.leadingSpaceTabGlobal, "") : a && (c = r[0] + a.replace(t.codeRemoveIndent, "")), {
 				type: "text",
-				raw: u,
+				raw: l,
 				text: c,
 				tokens: this.lexer.inline(c)
 			};
@@ -2058,9 +2079,9 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 	}
 	tag(e) {
 		if (e.charCodeAt(0) !== 60) return;
-		if (this.rules.inline.tag === Ne) {
-			let t = ut(this, e);
-			if (t && !we(t, t.src.length - e.length)) return;
+		if (this.rules.inline.tag === at) {
+			let t = At(this, e);
+			if (t && !Ee(t, t.src.length - e.length)) return;
 		}
 		let n = this.rules.inline.tag.exec(e);
 		if (n) return !this.lexer.state.inLink && this.rules.other.startATag.test(n[0]) ? this.lexer.state.inLink = !0 : this.lexer.state.inLink && this.rules.other.endATag.test(n[0]) && (this.lexer.state.inLink = !1), !this.lexer.state.inRawBlock && this.rules.other.startPreScriptTag.test(n[0]) ? this.lexer.state.inRawBlock = !0 : this.lexer.state.inRawBlock && this.rules.other.endPreScriptTag.test(n[0]) && (this.lexer.state.inRawBlock = !1), {
@@ -2078,126 +2099,135 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 		if (n !== 91 && n !== 33) return;
 		let t = this.rules.inline.link.exec(e);
 		if (t) {
-			let s = t[0].charAt(0) === "!" ? 2 : 1;
-			if (!this.options.pedantic && rn(e, t[1], s, this.rules, this)) return;
-			let r = t[2].trim();
-			if (!this.options.pedantic && this.rules.other.startAngleBracket.test(r)) {
-				if (!this.rules.other.endAngleBracket.test(r)) return;
-				let c = Q(r.slice(0, -1), "\\");
-				if ((r.length - c.length) % 2 === 0) return;
+			let r = t[0].charAt(0) === "!" ? 2 : 1;
+			if (!this.options.pedantic && $n(e, t[1], r, this.rules, this)) return;
+			let s = t[2];
+			if (!this.options.pedantic && this.rules.other.startAngleBracket.test(s)) {
+				if (!this.rules.other.endAngleBracket.test(s)) return;
+				let c = Y(s.slice(0, -1), "\\");
+				if ((s.length - c.length) % 2 === 0) return;
 			} else {
-				let c = at(t[2], "()");
+				let c = It(t[2], "()");
 				if (c === -2) return;
 				if (c > -1) {
-					let h = (t[0].charAt(0) === "!" ? 5 : 4) + t[1].length + c;
-					t[2] = t[2].substring(0, c), t[0] = t[0].substring(0, h).trim(), t[3] = "";
+					let p = (t[0].charAt(0) === "!" ? 5 : 4) + t[1].length + c;
+					t[2] = t[2].substring(0, c), t[0] = t[0].substring(0, p).trim(), t[3] = "";
 				}
 			}
-			let i = Q(t[0].slice(0, -1), "\\");
-			if ((t[0].length - i.length) % 2 === 0) return;
-			let o = t[2], u = "";
+			let o = Y(t[0].slice(0, -1), "\\");
+			if ((t[0].length - o.length) % 2 === 0) return;
+			let a = t[2], l = "";
 			if (this.options.pedantic) {
-				let c = this.rules.other.pedanticHrefTitle.exec(o);
-				c && (o = c[1], u = c[3]);
-			} else u = t[3] ? t[3].slice(1, -1) : "";
-			return this.options.pedantic && (o = o.trim()), this.rules.other.startAngleBracket.test(o) && (this.options.pedantic && !this.rules.other.endAngleBracket.test(r) ? o = o.slice(1) : o = o.slice(1, -1)), Yt(t, {
-				href: o && o.replace(this.rules.inline.anyPunctuation, "$1"),
-				title: u && u.replace(this.rules.inline.anyPunctuation, "$1")
+				let c = this.rules.other.pedanticHrefTitle.exec(a);
+				c && (a = c[1], l = c[3]);
+			} else l = t[3] ? t[3].slice(1, -1) : "";
+			return this.options.pedantic && (a = a.trim()), this.rules.other.startAngleBracket.test(a) && (this.options.pedantic && !this.rules.other.endAngleBracket.test(s.trim()) ? a = a.slice(1) : a = a.slice(1, -1)), Ln(t, {
+				href: a && a.replace(this.rules.inline.anyPunctuation, "$1"),
+				title: l && l.replace(this.rules.inline.anyPunctuation, "$1")
 			}, t[0], this.lexer, this.rules);
 		}
 	}
 	reflink(e, n) {
 		let t = e.charCodeAt(0);
 		if (t !== 91 && t !== 33) return;
-		let s;
-		if ((s = this.rules.inline.reflink.exec(e)) || (s = this.rules.inline.nolink.exec(e))) {
-			let r = s[0].charAt(0) === "!" ? 2 : 1;
-			if (!this.options.pedantic && rn(e, s[1], r, this.rules, this)) return;
-			let i = n[xe(s[2] || s[1], this.options.pedantic)];
-			if (!i) {
-				let o = s[0].charAt(0);
-				return {
+		let r;
+		if ((r = this.rules.inline.reflink.exec(e)) || (r = this.rules.inline.nolink.exec(e))) {
+			let s = r[0].charAt(0) === "!" ? 2 : 1;
+			if (!this.options.pedantic && $n(e, r[1], s, this.rules, this)) return;
+			let o = n[Ie(r[2] || r[1], this.options.pedantic)];
+			if (!o) {
+				let a = r[0].charAt(0);
+				return this.lexer.state.inRawBlock ? {
 					type: "text",
-					raw: o,
-					text: o
+					raw: a,
+					text: a,
+					escaped: !0
+				} : {
+					type: "text",
+					raw: a,
+					text: a
 				};
 			}
-			return Yt(s, i, s[0], this.lexer, this.rules);
+			return Ln(r, o, r[0], this.lexer, this.rules);
 		}
 	}
 	emStrong(e, n, t = "") {
-		let s = e[0];
-		if (s !== "*" && s !== "_") return;
-		let r = n.length - e.length, i = Me(this, n, s);
-		if (i <= r) return;
-		let o = this.rules.inline.emStrongLDelim.exec(e);
-		if (!o || !o[1] && !o[2] && !o[3] && !o[4]) return;
-		let u = t === s, c = r;
-		for (; !this.options.pedantic && c > 0 && n[c - 1] === s;) c--;
-		let l = [...n.slice(Math.max(0, c - 2), c)].at(-1) ?? "", h = l === "*" || l === "_" || this.rules.inline.punctuation.test(l);
-		c < r && (t = l);
-		let p = c < r ? h : t === "*" || t === "_" || this.rules.inline.punctuation.test(t);
-		if (o[4] && this.rules.other.unicodeAlphaNumeric.test(t)) return;
-		let f = o[1] || o[3] || "";
-		if (!f || !t || p) {
-			let d = [...o[0]].length - 1, P, x, L = d, $ = 0, k = 0, E = 0, m = 0, z = s === "*" ? "_" : "*", b = r - c + d, R = !this.options.pedantic && !!l.trim() && (!!f || s === "*" && !h), S = s === "*" ? this.rules.inline.emStrongRDelimAst : this.rules.inline.emStrongRDelimUnd, M = r + d;
-			if (i < M) return;
-			n = n.slice(-1 * e.length + d);
-			let C = i - M;
-			for (S.lastIndex = 0; (o = S.exec(n)) !== null && !(o.index > C);) {
-				if (P = o[1] || o[2] || o[3] || o[4] || o[5] || o[6], !P) continue;
-				x = [...P].length;
-				let G = x > L - d, I = x <= k && !!((E + x) % 3 || !(E % 3 || x % 3));
+		let r = e[0];
+		if (r !== "*" && r !== "_") return;
+		let s = n.length - e.length, o = Xe(this, n, r);
+		if (o <= s) return;
+		let a = this.rules.inline.emStrongLDelim.exec(e);
+		if (!a || !a[1] && !a[2] && !a[3] && !a[4]) return;
+		let l = t === r, c = s;
+		for (; !this.options.pedantic && c > 0 && n[c - 1] === r;) c--;
+		let d = [...n.slice(Math.max(0, c - 2), c)].at(-1) ?? "", p = d === "*" || d === "_" || this.rules.inline.punctuation.test(d);
+		c < s && (t = d);
+		let f = c < s ? p : t === "*" || t === "_" || this.rules.inline.punctuation.test(t);
+		if (a[4] && this.rules.other.unicodeAlphaNumeric.test(t)) return;
+		let b = a[1] || a[3] || "";
+		if (!b || !t || f) {
+			let h = [...a[0]].length - 1, P, m, u = h, k = 0, S = 0, y = 0, L = 0, O = r === "*" ? "_" : "*", g = s - c + h, _ = !this.options.pedantic && !!d.trim() && (!!b || r === "*" && !p), T = r === "*" ? this.rules.inline.emStrongRDelimAst : this.rules.inline.emStrongRDelimUnd, R = s + h;
+			if (o < R) return;
+			n = n.slice(-1 * e.length + h);
+			let C = o - R;
+			for (T.lastIndex = 0; (a = T.exec(n)) !== null && !(a.index > C);) {
+				if (P = a[1] || a[2] || a[3] || a[4] || a[5] || a[6], !P) continue;
+				m = [...P].length;
+				let H = m > u - h, I = m <= S && !!((y + m) % 3 || !(y % 3 || m % 3));
 				if (I) {
-					for (; m < o.index && n[m] !== z;) m++;
-					I = m >= o.index;
+					for (; L < a.index && n[L] !== O;) L++;
+					I = L >= a.index;
 				}
-				if (o[3] || o[4]) {
-					L += x;
+				if (a[3] || a[4]) {
+					u += m;
 					continue;
-				} else if ((o[5] || o[6] || R && G) && b % 3 && !((b + x) % 3)) {
-					if (u && (o[5] || o[6])) break;
-					I ? ($ -= x, k -= x) : ($ += x, !this.options.pedantic && (o[5] || o[6]) && (k += x, E = x));
-					continue;
-				}
-				if (I && L <= x) {
-					if (x !== k || S.lastIndex > C) break;
-					k = 0, $ -= x, C = n.indexOf(s, S.lastIndex);
+				} else if ((a[5] || a[6] || _ && H) && g % 3 && !((g + m) % 3)) {
+					if (l && (a[5] || a[6])) break;
+					I ? (k -= m, S -= m) : (k += m, !this.options.pedantic && (a[5] || a[6]) && (S += m, y = m));
 					continue;
 				}
-				if (L -= x, G && (k = 0), L > 0) continue;
-				x = Math.min(x, x + L + $);
-				let y = [...o[0]][0].length, T = e.slice(0, d + o.index + y + x);
-				if (Math.min(d, x) % 2) {
-					let A = T.slice(1, -1);
+				if (I && u <= m) {
+					if (m !== S || T.lastIndex > C) break;
+					S = 0, k -= m, C = n.indexOf(r, T.lastIndex);
+					continue;
+				}
+				if (u -= m, H && (S = 0), u > 0) continue;
+				m = Math.min(m, m + u + k);
+				let E = [...a[0]][0].length, Z = e.slice(0, h + a.index + E + m);
+				if (Math.min(h, m) % 2) {
+					let A = Z.slice(1, -1);
 					return {
 						type: "em",
-						raw: T,
+						raw: Z,
 						text: A,
 						tokens: this.lexer.inlineTokens(A)
 					};
 				}
-				let F = T.slice(2, -2);
+				let ee = Z.slice(2, -2);
 				return {
 					type: "strong",
-					raw: T,
-					text: F,
-					tokens: this.lexer.inlineTokens(F)
+					raw: Z,
+					text: ee,
+					tokens: this.lexer.inlineTokens(ee)
 				};
 			}
 		}
 	}
 	codespan(e) {
 		if (e.charCodeAt(0) !== 96) return;
-		let n = this.rules.inline.code.exec(e);
-		if (n) {
-			let t = n[2].replace(this.rules.other.newLineCharGlobal, " "), s = this.rules.other.nonSpaceChar.test(t), r = this.rules.other.startingSpaceChar.test(t) && this.rules.other.endingSpaceChar.test(t);
-			return s && r && (t = t.substring(1, t.length - 1)), {
-				type: "codespan",
-				raw: n[0],
-				text: t
-			};
+		let n = this.rules.inline.code === Dn ? yn(this, e) : void 0, t = n ? Ye(e, 0) : 0;
+		if (n?.unclosed?.has(t)) return;
+		let r = this.rules.inline.code.exec(e);
+		if (!r) {
+			n && (n.unclosed ??= /* @__PURE__ */ new Set()).add(t);
+			return;
 		}
+		let s = r[2].replace(this.rules.other.newLineCharGlobal, " "), o = this.rules.other.nonSpaceChar.test(s), a = this.rules.other.startingSpaceChar.test(s) && this.rules.other.endingSpaceChar.test(s);
+		return o && a && (s = s.substring(1, s.length - 1)), {
+			type: "codespan",
+			raw: r[0],
+			text: s
+		};
 	}
 	br(e) {
 		let n = e.charCodeAt(0);
@@ -2210,29 +2240,29 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 	}
 	del(e, n, t = "") {
 		if (e.charCodeAt(0) !== 126) return;
-		let s = n.length - e.length, r = Be(this, n);
-		if (r <= s) return;
-		let i = this.rules.inline.delLDelim.exec(e);
-		if (!i) return;
-		if (!(i[1] || "") || !t || t === "*" || t === "_" || s > 0 && n[s - 1] === "_" || this.rules.inline.punctuation.test(t)) {
-			let u = [...i[0]].length - 1, c, l, h = u, p = this.rules.inline.delRDelim, f = s + u;
-			if (r < f) return;
-			n = n.slice(-1 * e.length + u);
-			let d = r - f;
-			for (p.lastIndex = 0; (i = p.exec(n)) !== null && !(i.index > d);) {
-				if (c = i[1] || i[2] || i[3] || i[4] || i[5] || i[6], !c || (l = [...c].length, l !== u)) continue;
-				if (i[3] || i[4]) {
-					h += l;
+		let r = n.length - e.length, s = Ve(this, n);
+		if (s <= r) return;
+		let o = this.rules.inline.delLDelim.exec(e);
+		if (!o) return;
+		if (!(o[1] || "") || !t || t === "*" || t === "_" || r > 0 && n[r - 1] === "_" || this.rules.inline.punctuation.test(t)) {
+			let l = [...o[0]].length - 1, c, d, p = l, f = this.rules.inline.delRDelim, b = r + l;
+			if (s < b) return;
+			n = n.slice(-1 * e.length + l);
+			let h = s - b;
+			for (f.lastIndex = 0; (o = f.exec(n)) !== null && !(o.index > h);) {
+				if (c = o[1] || o[2] || o[3] || o[4] || o[5] || o[6], !c || (d = [...c].length, d !== l)) continue;
+				if (o[3] || o[4]) {
+					p += d;
 					continue;
 				}
-				if (h -= l, h > 0) continue;
-				l = Math.min(l, l + h);
-				let P = [...i[0]][0].length, x = e.slice(0, u + i.index + P + l), L = x.slice(u, -u);
+				if (p -= d, p > 0) continue;
+				d = Math.min(d, d + p);
+				let P = [...o[0]][0].length, m = e.slice(0, l + o.index + P + d), u = m.slice(l, -l);
 				return {
 					type: "del",
-					raw: x,
-					text: L,
-					tokens: this.lexer.inlineTokens(L)
+					raw: m,
+					text: u,
+					tokens: this.lexer.inlineTokens(u)
 				};
 			}
 		}
@@ -2241,12 +2271,12 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 		if (e.charCodeAt(0) !== 60) return;
 		let n = this.rules.inline.autolink.exec(e);
 		if (n) {
-			let t, s;
-			return n[2] === "@" ? (t = n[1], s = "mailto:" + t) : (t = n[1], s = t), {
+			let t, r;
+			return n[2] === "@" ? (t = n[1], r = "mailto:" + t) : (t = n[1], r = t), {
 				type: "link",
 				raw: n[0],
 				text: t,
-				href: s,
+				href: r,
 				autolink: !0,
 				tokens: [{
 					type: "text",
@@ -2259,45 +2289,114 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 	url(e) {
 		let n;
 		if (n = this.rules.inline.url.exec(e)) {
-			let t, s;
-			return n[2] === "@" ? (t = n[0], s = "mailto:" + t) : (t = n[0].slice(0, Ut(n[0])), n[1] === "www." ? s = "http://" + t : s = t), {
+			let t = n[2] === "@", r = t ? n[0] : n[0].slice(0, Tn(n[0])), s = !n[1] && r.includes("\\") ? r.replace(this.rules.inline.anyPunctuation, "$1") : r, o = s;
+			return t ? o = "mailto:" + s : n[1] === "www." && (o = "http://" + s), {
 				type: "link",
-				raw: t,
-				text: t,
-				href: s,
+				raw: r,
+				text: s,
+				href: o,
 				autolink: !0,
 				tokens: [{
 					type: "text",
-					raw: t,
-					text: t
+					raw: s,
+					text: s
 				}]
 			};
 		}
 	}
 	inlineText(e) {
-		return dt(e, this.rules.inline.text, this.lexer.state.inRawBlock);
+		return Bt(e, this.rules.inline.text, this.lexer.state.inRawBlock);
 	}
-};
-function dt(a, e, n) {
-	let t = e.exec(a);
+}, { prototype: J } = z, ot = {
+	space: J.space,
+	code: J.code,
+	fences: J.fences,
+	heading: J.heading,
+	hr: J.hr,
+	blockquote: J.blockquote,
+	list: J.list,
+	html: J.html,
+	def: J.def,
+	table: J.table,
+	lheading: J.lheading,
+	paragraph: J.paragraph,
+	text: J.text
+}, Me = {};
+function fs(i) {
+	let { lexer: e } = i, n = e.options?.extensions;
+	if (e.tokenizer !== i || n?.block?.length || n?.startBlock?.length || e.blockTokens !== Me.blockTokens || e.inline !== Me.inline) return !1;
+	for (let t in ot) {
+		let r = t;
+		if (i[r] !== ot[r]) return !1;
+	}
+	return !0;
+}
+function Bt(i, e, n) {
+	let t = e.exec(i);
 	if (t) return {
 		type: "text",
 		raw: t[0],
-		text: n ? t[0] : Wt(t[0]),
+		text: n ? t[0] : On(t[0]),
 		escaped: n
 	};
 }
-var q = class a {
+var qn = 9, Fn = 10, Be = 32, jn = 33, gs = 35, He = 42, ks = 43, Nn = 45, ms = 48, xs = 57, lt = 60, bs = 62, Rs = 70, Os = 72, ut = 91, vn = 92, Ht = 95, Wn = 96, Ts = 102, ws = 104, Ps = 109, Ss = 119, ys = 120, ct = 126, Cs = { ...de.normal }, Is = { ...de.gfm }, Ls = { ...de.pedantic }, _s = { ...G.normal }, As = { ...G.gfm }, Es = { ...G.breaks }, $s = { ...G.pedantic }, Ms = G.normal.blockSkip, M = {
+	...ot,
+	emStrong: z.prototype.emStrong,
+	del: z.prototype.del,
+	escape: z.prototype.escape,
+	tag: z.prototype.tag,
+	link: z.prototype.link,
+	reflink: z.prototype.reflink,
+	codespan: z.prototype.codespan,
+	br: z.prototype.br,
+	autolink: z.prototype.autolink,
+	url: z.prototype.url,
+	inlineText: z.prototype.inlineText
+};
+function Bs(i) {
+	if (!i) return !1;
+	for (let e in i) if (Object.hasOwn(i, e)) return !0;
+	return !1;
+}
+function Hs(i) {
+	let { backtickRunOrEscape: e } = w, n = /* @__PURE__ */ new Set(), t = "", r = 0, s;
+	for (e.lastIndex = 0; s = e.exec(i);) {
+		let o = s.index, a = s[0].length;
+		if (s[1]) t += i.slice(r, o) + "+".repeat(a), r = o + a;
+		else if (!n.has(a)) {
+			let l = Je(i, o + a, a);
+			l === -1 ? n.add(a) : (t += i.slice(r, o + a) + i.slice(o + a, l).replaceAll("`", "+"), r = l, e.lastIndex = l + a);
+		}
+	}
+	return t + i.slice(r);
+}
+var Dt = /* @__PURE__ */ new WeakSet();
+function Gn(i, e, n) {
+	let t = n || W, r = t.tokenizer;
+	if (e && i.includes("\r") && (i = i.replace(w.carriageReturn, `
+`)), !r && !t.extensions && !t.hooks?.emStrongMask) {
+		let c = new q(n);
+		return e ? c.inlineTokens(i) : c.lex(i);
+	}
+	let s = r?.lexer, o = r?.options, a = r?.rules, l = new q(n);
+	Dt.add(l);
+	try {
+		return e ? l.inlineTokens(i) : l.lex(i);
+	} finally {
+		Dt.delete(l), r && s && o && a && Dt.has(s) && (r.lexer = s, r.options = o, r.rules = a);
+	}
+}
+var q = class {
 	tokens;
 	options;
 	state;
 	inlineQueue;
 	tokenizer;
 	#e;
-	#t;
-	#n = !1;
+	#t = !1;
 	constructor(e) {
-		this.tokens = [], this.tokens.links = Object.create(null), this.options = e || j, this.options.tokenizer = this.options.tokenizer || new w(), this.tokenizer = this.options.tokenizer, this.tokenizer.options = this.options, this.tokenizer.lexer = this, this.inlineQueue = [], this.state = {
+		this.tokens = [], this.tokens.links = Object.create(null), this.options = e || W, this.options.tokenizer = this.options.tokenizer || new z(), this.tokenizer = this.options.tokenizer, this.tokenizer.options = this.options, this.tokenizer.lexer = this, this.inlineQueue = [], this.state = {
 			inLink: !1,
 			inRawBlock: !1,
 			linkEmitted: !1,
@@ -2306,144 +2405,152 @@ var q = class a {
 			inBlockquote: !1
 		};
 		let n = {
-			other: O,
-			block: Te.normal,
-			inline: J.normal
+			other: w,
+			block: de.normal,
+			inline: G.normal
 		};
-		this.options.pedantic ? (n.block = Te.pedantic, n.inline = J.pedantic) : this.options.gfm && (n.block = Te.gfm, this.options.breaks ? n.inline = J.breaks : n.inline = J.gfm), this.tokenizer.rules = n;
+		this.options.pedantic ? (n.block = de.pedantic, n.inline = G.pedantic) : this.options.gfm && (n.block = de.gfm, this.options.breaks ? n.inline = G.breaks : n.inline = G.gfm), this.tokenizer.rules = n;
 	}
-	#r(e, n) {
-		let t = e === this.#t ? this.#n : e.raw.endsWith(`
+	#n(e, n) {
+		let t = e === this.#e ? this.#t : e.raw.endsWith(`
 `);
 		e.raw += (t ? "" : `
-`) + n, this.#t = e, this.#n = n.length > 0 ? n.endsWith(`
+`) + n, this.#e = e, this.#t = n.length > 0 ? n.endsWith(`
 `) : !0;
 	}
 	static get rules() {
 		return {
-			block: Te,
-			inline: J
+			block: de,
+			inline: G
 		};
 	}
 	static lex(e, n) {
-		return new a(n).lex(e);
+		return Gn(e, !1, n);
 	}
 	static lexInline(e, n) {
-		let t = new a(n);
-		return e.includes("\r") && (e = e.replace(O.carriageReturn, `
-`)), t.inlineTokens(e);
+		return Gn(e, !0, n);
 	}
 	lex(e) {
-		e = e.replace(O.carriageReturn, `
-`), this.blockTokens(e, this.tokens);
+		e.includes("\r") && (e = e.replace(w.carriageReturn, `
+`)), this.blockTokens(e, this.tokens);
 		for (let n = 0; n < this.inlineQueue.length; n++) {
 			let t = this.inlineQueue[n];
-			this.state.inRawBlock = !1, this.inlineTokens(t.src, t.tokens);
+			this.state.inRawBlock = !1, this.state.inLink = !1, this.inlineTokens(t.src, t.tokens);
 		}
 		return this.inlineQueue = [], this.tokens;
 	}
 	blockTokens(e, n = [], t = !1) {
-		this.tokenizer.lexer = this;
-		let s = this.state.lastToken;
-		this.options.pedantic && (e = e.replace(O.tabCharGlobal, "    ").replace(O.spaceLine, ""));
-		let r = !1, i = 0, o = 1 / 0, u, c = this.options.gfm && !this.options.pedantic && this.tokenizer.paragraph === w.prototype.paragraph;
+		let r = this.tokenizer;
+		r.lexer = this;
+		let s = this.state.lastToken, o = this.state.top, a = this.options.pedantic;
+		a && (e = e.replace(w.tabCharGlobal, "    ").replace(w.spaceLine, ""));
+		let l = !1, c = 0, d = 1 / 0, p, f = this.options.gfm && !a, b = f && r.paragraph === M.paragraph, h = r.rules.block, P = a ? Ls : this.options.gfm ? Is : Cs, m = h.newline === P.newline && h.code === P.code && h.fences === P.fences && h.heading === P.heading && h.hr === P.hr && h.blockquote === P.blockquote && h.list === P.list && h.html === P.html && h.def === P.def && h.table === P.table && h.lheading === P.lheading && h.lheadingAfterDef === P.lheadingAfterDef && h.text === P.text && r.space === M.space && r.code === M.code && r.fences === M.fences && r.heading === M.heading && r.hr === M.hr && r.blockquote === M.blockquote && r.list === M.list && r.html === M.html && r.def === M.def && r.table === M.table && r.lheading === M.lheading;
 		for (; e;) {
-			if (e.length < o) o = e.length;
+			if (e.length < d) d = e.length;
 			else {
-				this.#s(e.charCodeAt(0));
+				this.#r(e.charCodeAt(0));
 				break;
 			}
 			this.state.lastToken = n.at(-1);
-			let l;
-			if (this.options.extensions?.block?.some((p) => (l = p.call({ lexer: this }, e, n)) ? (e = e.substring(l.raw.length), n.push(l), r = !1, !0) : !1)) continue;
-			if (l = this.tokenizer.space(e)) {
-				e = e.substring(l.raw.length);
-				let p = n.at(-1);
-				l.raw.length === 1 && p !== void 0 ? (p.raw += l.raw, p === this.#t && (this.#n = l.raw === `
-`)) : (n.push(l), r = !1);
+			let u;
+			if (this.options.extensions?.block?.some((g) => (u = g.call({ lexer: this }, e, n)) ? (e = e.substring(u.raw.length), n.push(u), l = !1, !0) : !1)) continue;
+			let k = 0, S = 0, y = 0;
+			if (m) if (S = e.charCodeAt(0), S === Be) {
+				for (k = 1; k < 4 && e.charCodeAt(k) === Be;) k++;
+				y = k < 4 ? e.charCodeAt(k) : Be;
+			} else y = S;
+			if ((!m || S === Fn || S === Be || S === qn) && (u = r.space(e))) {
+				e = e.substring(u.raw.length);
+				let g = n.at(-1);
+				u.raw.length === 1 && g !== void 0 ? (g.raw += u.raw, g === this.#e && (this.#t = u.raw === `
+`)) : (n.push(u), l = !1);
 				continue;
 			}
-			if (l = this.tokenizer.code(e)) {
-				e = e.substring(l.raw.length);
-				let p = n.at(-1);
-				p?.type === "paragraph" || p?.type === "text" ? (this.#r(p, l.raw), p.text += `
-` + l.text, this.inlineQueue.at(-1).src = p.text, r && l.raw.includes(`
-`) && O.lheadingContInterrupt.test(l.raw) && (r = !1)) : (n.push(l), r = !1);
+			if ((!m || k === 4 || y === qn) && (u = r.code(e))) {
+				e = e.substring(u.raw.length);
+				let g = n.at(-1);
+				g?.type === "paragraph" || g?.type === "text" ? (this.#n(g, u.raw), g.text += `
+` + Y(u.text, `
+`).replace(w.leadingSpaceTabGlobal, ""), this.inlineQueue.at(-1).src = g.text, l && u.raw.includes(`
+`) && w.lheadingContInterrupt.test(u.raw) && (l = !1)) : (n.push(u), l = !1);
 				continue;
 			}
-			if (l = this.tokenizer.fences(e)) {
-				e = e.substring(l.raw.length), n.push(l), r = !1;
+			if ((!m || !a && k < 4 && (y === Wn || y === ct)) && (u = r.fences(e))) {
+				e = e.substring(u.raw.length), n.push(u), l = !1;
 				continue;
 			}
-			if (l = this.tokenizer.heading(e)) {
-				e = e.substring(l.raw.length), n.push(l), r = !1;
+			if ((!m || k < 4 && y === gs) && (u = r.heading(e))) {
+				e = e.substring(u.raw.length), n.push(u), l = !1;
 				continue;
 			}
-			if (l = this.tokenizer.hr(e)) {
-				e = e.substring(l.raw.length), n.push(l), r = !1;
+			if ((!m || k < 4 && (y === Nn || y === Ht || y === He)) && (u = r.hr(e))) {
+				e = e.substring(u.raw.length), n.push(u), l = !1;
 				continue;
 			}
-			if (l = this.tokenizer.blockquote(e)) {
-				e = e.substring(l.raw.length), n.push(l), r = !1;
+			if ((!m || k < 4 && y === bs) && (u = r.blockquote(e))) {
+				e = e.substring(u.raw.length), n.push(u), l = !1;
 				continue;
 			}
-			if (l = this.tokenizer.list(e)) {
-				e = e.substring(l.raw.length), n.push(l), r = !1;
+			if ((!m || k < 4 && (y === He || y === ks || y === Nn || y >= ms && y <= xs)) && (u = r.list(e))) {
+				e = e.substring(u.raw.length), n.push(u), l = !1;
 				continue;
 			}
-			if (l = this.tokenizer.html(e)) {
-				e = e.substring(l.raw.length), n.push(l), r = !1;
+			if ((!m || (a ? k === 4 || y === lt : k < 4 && y === lt)) && (u = r.html(e))) {
+				e = e.substring(u.raw.length), n.push(u), l = !1;
 				continue;
 			}
-			if (l = this.tokenizer.def(e)) {
-				e = e.substring(l.raw.length);
-				let p = n.at(-1);
-				p?.type === "paragraph" || p?.type === "text" ? (this.#r(p, l.raw), p.text += `
-` + l.raw, this.inlineQueue.at(-1).src = p.text, r && l.raw.includes(`
-`) && O.lheadingContInterrupt.test(l.raw) && (r = !1)) : (this.tokens.links[l.tag] || (this.tokens.links[l.tag] = {
-					href: l.href,
-					title: l.title
-				}), n.push(l), r = !1);
+			if ((!m || (a ? k === 4 || y === ut : k < 4 && y === ut)) && (u = r.def(e))) {
+				e = e.substring(u.raw.length);
+				let g = n.at(-1);
+				g?.type === "paragraph" || g?.type === "text" ? (this.#n(g, u.raw), g.text += `
+` + u.raw.replace(w.leadingSpaceTabGlobal, ""), this.inlineQueue.at(-1).src = g.text, l && u.raw.includes(`
+`) && w.lheadingContInterrupt.test(u.raw) && (l = !1)) : (this.tokens.links[u.tag] || (this.tokens.links[u.tag] = {
+					href: u.href,
+					title: u.title
+				}), n.push(u), l = !1);
 				continue;
 			}
-			if (l = this.tokenizer.table(e)) {
-				e = e.substring(l.raw.length), n.push(l), r = !1;
+			let L;
+			if ((!m || f && (L = e.indexOf(`
+`) !== -1)) && (u = r.table(e))) {
+				e = e.substring(u.raw.length), n.push(u), l = !1;
 				continue;
 			}
-			if (r && e.length < i && (r = !1, i = 0), !r) {
-				if (l = this.tokenizer.lheading(e)) {
-					e = e.substring(l.raw.length), n.push(l), i = 0;
+			if (l && e.length < c && (l = !1, c = 0), !l && (!m || (L ?? e.indexOf(`
+`) !== -1))) {
+				if (u = r.lheading(e)) {
+					e = e.substring(u.raw.length), n.push(u), c = 0;
 					continue;
 				}
-				this.state.lheadingTableStop ? (i = this.state.lheadingTableStop, this.state.lheadingTableStop = void 0) : i = 0;
+				this.state.lheadingTableStop ? (c = this.state.lheadingTableStop, this.state.lheadingTableStop = void 0) : c = 0;
 			}
-			let h = e;
+			let O = e;
 			if (this.options.extensions?.startBlock) {
-				let p = 1 / 0, f = e.slice(1), d;
-				this.options.extensions.startBlock.forEach((P) => {
-					d = P.call({ lexer: this }, f), typeof d == "number" && d >= 0 && (p = Math.min(p, d));
-				}), p < 1 / 0 && p >= 0 && (h = e.substring(0, p + 1));
+				let g = 1 / 0, _ = e.slice(1), T;
+				this.options.extensions.startBlock.forEach((R) => {
+					T = R.call({ lexer: this }, _), typeof T == "number" && T >= 0 && (g = Math.min(g, T));
+				}), g < 1 / 0 && g >= 0 && (O = e.substring(0, g + 1));
 			}
-			if (this.state.top && (l = this.tokenizer.paragraph(h))) {
-				let p = n.at(-1);
-				(t || p === u && c) && p?.type === "paragraph" ? (this.#r(p, l.raw), p.text += `
-` + l.text, this.inlineQueue.pop(), this.inlineQueue.at(-1).src = p.text, u = p) : (n.push(l), u = l), t = h.length !== e.length, e = e.substring(l.raw.length), r = !1;
+			if (this.state.top && (u = r.paragraph(O))) {
+				let g = n.at(-1);
+				(t || g === p && b) && g?.type === "paragraph" ? (this.#n(g, u.raw), g.text += `
+` + u.text, this.inlineQueue.pop(), this.inlineQueue.at(-1).src = g.text, p = g) : (n.push(u), p = u), t = O.length !== e.length, e = e.substring(u.raw.length), l = !1;
 				continue;
 			}
-			if (l = this.tokenizer.text(e)) {
-				e = e.substring(l.raw.length), e.indexOf(`
-`, 1) !== -1 && (this.#e ??= !this.options.pedantic && this.tokenizer.lheading === w.prototype.lheading && this.tokenizer.space === w.prototype.space && this.tokenizer.code === w.prototype.code && this.tokenizer.hr === w.prototype.hr && this.tokenizer.list === w.prototype.list && this.tokenizer.html === w.prototype.html && this.tokenizer.def === w.prototype.def && this.tokenizer.table === w.prototype.table && this.tokenizer.text === w.prototype.text, this.#e && (r ? O.lheadingLineInterrupt.test(l.raw) && (r = !1) : !O.lheadingStartBlocker.test(l.raw) && !O.lheadingLineInterrupt.test(l.raw) && (r = !0)));
-				let p = n.at(-1);
-				p?.type === "text" ? (this.#r(p, l.raw), p.text += `
-` + l.text, this.inlineQueue.pop(), this.inlineQueue.at(-1).src = p.text) : n.push(l);
+			if (u = r.text(e)) {
+				e = e.substring(u.raw.length), e.indexOf(`
+`, 1) !== -1 && !a && m && r.text === M.text && (l ? w.lheadingLineInterrupt.test(u.raw) && (l = !1) : !w.lheadingStartBlocker.test(u.raw) && !w.lheadingLineInterrupt.test(u.raw) && (l = !0));
+				let g = n.at(-1);
+				g?.type === "text" ? (this.#n(g, u.raw), g.text += `
+` + u.text, this.inlineQueue.pop(), this.inlineQueue.at(-1).src = g.text) : n.push(u);
 				continue;
 			}
 			if (e) {
-				this.#s(e.charCodeAt(0));
+				this.#r(e.charCodeAt(0));
 				break;
 			}
 		}
-		return this.state.top = !0, this.state.rejectedTable = void 0, this.state.lastToken = s, n;
+		return this.state.top = o, this.state.rejectedTable = void 0, this.state.lastToken = s, n;
 	}
 	inline(e, n = []) {
 		return this.inlineQueue.push({
@@ -2451,13 +2558,13 @@ var q = class a {
 			tokens: n
 		}), n;
 	}
-	#o(e) {
+	#i(e) {
 		if (!e.includes("[")) return !1;
 		let n = this.tokenizer.rules.inline.link;
 		for (let t of e.matchAll(this.tokenizer.rules.inline.blockSkip)) if (n.test(t[0]) && e.charAt(t.index - 1) !== "!") return !0;
 		for (let t of e.matchAll(this.tokenizer.rules.inline.reflinkSearch)) {
-			let s = t[0], r = s.lastIndexOf("[");
-			if (!(s.charAt(0) === "!" || !Object.hasOwn(this.tokens.links, xe(s.slice(r + 1, -1), this.options.pedantic))) && !(r > 1 && this.#o(s.slice(1, r - 1)))) return !0;
+			let r = t[0], s = r.lastIndexOf("[");
+			if (!(r.charAt(0) === "!" || !Object.hasOwn(this.tokens.links, Ie(r.slice(s + 1, -1), this.options.pedantic))) && !(s > 1 && this.#i(r.slice(1, s - 1)))) return !0;
 		}
 		return !1;
 	}
@@ -2466,26 +2573,26 @@ var q = class a {
 		let t = this.state.linkParenPossible;
 		this.state.linkParenPossible = e.includes(")");
 		try {
-			return this.#l(e, n);
+			return this.#a(e, n);
 		} finally {
 			this.state.linkParenPossible = t;
 		}
 	}
-	#l(e, n) {
-		let t = e.includes("*") || e.includes("_") || e.includes("~"), s = e.indexOf("<"), r = s !== -1 && e.indexOf("<", s + 1) !== -1 ? {
+	#a(e, n) {
+		let t = e.includes("*") || e.includes("_") || e.includes("~"), r = e.indexOf("<"), s = r !== -1 && e.indexOf("<", r + 1) !== -1 ? {
 			src: e,
 			currentSrc: e
-		} : void 0, i = this.tokenizer.emStrong === w.prototype.emStrong && this.tokenizer.del === w.prototype.del, o = t || this.options.hooks?.emStrongMask || !i ? this.#c(e, r) : e;
-		if (!t && !r) return this.#a(e, o, n, !1);
-		let u = t && i && !this.options.extensions?.inline?.length && this.tokenizer.escape === w.prototype.escape && this.tokenizer.tag === w.prototype.tag && this.tokenizer.link === w.prototype.link && this.tokenizer.reflink === w.prototype.reflink && this.tokenizer.codespan === w.prototype.codespan && this.tokenizer.br === w.prototype.br && this.tokenizer.autolink === w.prototype.autolink && this.tokenizer.url === w.prototype.url && this.tokenizer.inlineText === w.prototype.inlineText, c = this.tokenizer;
-		Qt(c, t ? o : void 0, r);
+		} : void 0, o = e.includes("\\`") ? { currentSrc: e } : void 0, a = this.tokenizer, l = a.emStrong === M.emStrong && a.del === M.del, c = l && a.escape === M.escape && a.tag === M.tag && a.link === M.link && a.reflink === M.reflink && a.codespan === M.codespan && a.br === M.br && a.autolink === M.autolink, d = a.rules.inline, p = this.options.pedantic ? $s : this.options.gfm ? this.options.breaks ? Es : As : _s, f = c && d.escape === p.escape && d.tag === p.tag && d.link === p.link && d.reflink === p.reflink && d.nolink === p.nolink && d.emStrongLDelim === p.emStrongLDelim && d.code === p.code && d.br === p.br && d.delLDelim === p.delLDelim && d.autolink === p.autolink, b = t || this.options.hooks?.emStrongMask || !l || d.emStrongLDelim !== p.emStrongLDelim || d.delLDelim !== p.delLDelim ? this.#u(e, o !== void 0, s) : e;
+		if (!t && !s && !o) return this.#o(e, b, n, !1, f);
+		let h = t && f && !this.options.extensions?.inline?.length && a.url === M.url && a.inlineText === M.inlineText;
+		wn(a, t ? b : void 0, s, o);
 		try {
-			return this.#a(e, o, n, u, r);
+			return this.#o(e, b, n, h, f, s, o);
 		} finally {
-			Kt(c);
+			Pn(a);
 		}
 	}
-	#i(e, n) {
+	#s(e, n) {
 		let t = e.at(-1);
 		t?.type === "text" && !!t.escaped === this.state.inRawBlock ? (t.raw += n, t.text += n) : e.push({
 			type: "text",
@@ -2494,215 +2601,234 @@ var q = class a {
 			escaped: this.state.inRawBlock
 		});
 	}
-	#a(e, n, t, s, r) {
-		let i = this.tokenizer.url === w.prototype.url && this.tokenizer.inlineText === w.prototype.inlineText && vt(this.tokenizer.rules.inline), o = e.length, u = i && e.includes("@") ? e.matchAll(i.bare) : void 0, c = u?.next().value, l = !1, h = "", p = 1 / 0, f = -1;
+	#o(e, n, t, r, s, o, a) {
+		let l = this.tokenizer, c = l.url === M.url && l.inlineText === M.inlineText && mn(l.rules.inline), d = e.length, p = c && e.includes("@") ? e.matchAll(c.bare) : void 0, f = p?.next().value, b = !1, h = "", P = 1 / 0, m = -1;
 		for (; e;) {
-			if (r && (r.currentSrc = e), e.length < p) p = e.length;
+			if (o && (o.currentSrc = e), a && (a.currentSrc = e), e.length < P) P = e.length;
 			else {
-				this.#s(e.charCodeAt(0));
+				this.#r(e.charCodeAt(0));
 				break;
 			}
-			l || (h = ""), l = !1;
-			let d;
-			if (this.options.extensions?.inline?.some((k) => (d = k.call({ lexer: this }, e, t)) ? (e = e.substring(d.raw.length), t.push(d), !0) : !1)) continue;
-			if (d = this.tokenizer.escape(e)) {
-				e = e.substring(d.raw.length), t.push(d);
+			b || (h = ""), b = !1;
+			let u;
+			if (this.options.extensions?.inline?.some((O) => (u = O.call({ lexer: this }, e, t)) ? (e = e.substring(u.raw.length), t.push(u), !0) : !1)) continue;
+			let k = e.charCodeAt(0);
+			if ((!s || k === vn) && (u = l.escape(e))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			if (d = this.tokenizer.tag(e)) {
-				e = e.substring(d.raw.length), t.push(d);
+			if ((!s || k === lt) && (u = l.tag(e))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			if (d = this.tokenizer.link(e)) {
-				e = e.substring(d.raw.length), t.push(d);
+			if ((!s || k === ut || k === jn) && (u = l.link(e))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			if (d = this.tokenizer.reflink(e, this.tokens.links)) {
-				e = e.substring(d.raw.length);
-				let k = t.at(-1);
-				d.type === "text" && k?.type === "text" ? (k.raw += d.raw, k.text += d.text) : t.push(d);
+			if ((!s || k === ut || k === jn) && (u = l.reflink(e, this.tokens.links))) {
+				e = e.substring(u.raw.length);
+				let O = t.at(-1);
+				u.type === "text" && O?.type === "text" && !!O.escaped == !!u.escaped ? (O.raw += u.raw, O.text += u.text) : t.push(u);
 				continue;
 			}
-			let P = s ? e[0] : "";
-			if (P === "*" || P === "_") {
-				let k = n.length - e.length;
-				if (Me(this.tokenizer, n, P) <= k) {
-					let m = 1;
-					for (; m < e.length && e.charCodeAt(m) === P.charCodeAt(0);) m++;
-					this.#i(t, e.substring(0, m)), e = e.substring(m), h = P, l = !0;
-					continue;
-				} else if (k >= f) {
-					let m = !1;
-					if (P === "_" && u && !this.state.inLink) {
-						for (; c && c.index + c[0].length <= k;) c = u.next().value;
-						m = !!c && c.index + c[1].length <= k;
+			if (r && (k === He || k === Ht)) {
+				let O = k === He ? "*" : "_", g = n.length - e.length, _ = Xe(l, n, O);
+				if (_ <= g || g >= m) {
+					let T = !1;
+					if (O === "_" && p && !this.state.inLink) {
+						for (; f && f.index + f[0].length <= g;) f = p.next().value;
+						T = !!f && f.index + f[1].length <= g;
 					}
-					if (!m) {
-						let z = 1;
-						for (; z < e.length && e.charCodeAt(z) === P.charCodeAt(0);) z++;
-						if (f = k + z, z > 2) {
-							let b = Xt(this.tokenizer, n, P, k + z), R = z - b;
-							if (R > 0) {
-								this.#i(t, e.slice(0, R)), e = e.slice(R), P !== "_" && (h = P), l = !0;
+					if (!T) {
+						let R = 1;
+						for (; R < e.length && e.charCodeAt(R) === k;) R++;
+						if (_ <= g) {
+							this.#s(t, e.substring(0, R)), e = e.substring(R), h = O, b = !0;
+							continue;
+						}
+						if (m = g + R, R > 2) {
+							let C = Sn(l, n, O, g + R), H = R - C;
+							if (H > 0) {
+								this.#s(t, e.slice(0, H)), e = e.slice(H), O !== "_" && (h = O), b = !0;
 								continue;
 							}
 						}
 					}
 				}
-			} else if (P === "~") {
-				let k = n.length - e.length;
-				if (Be(this.tokenizer, n) <= k) {
-					let m = 1;
-					for (; m < e.length && e.charCodeAt(m) === 126;) m++;
-					this.#i(t, e.substring(0, m)), e = e.substring(m), h = P, l = !0;
+			} else if (r && k === ct) {
+				let O = n.length - e.length;
+				if (Ve(l, n) <= O) {
+					let _ = 1;
+					for (; _ < e.length && e.charCodeAt(_) === ct;) _++;
+					this.#s(t, e.substring(0, _)), e = e.substring(_), h = "~", b = !0;
 					continue;
 				}
 			}
-			if (d = this.tokenizer.emStrong(e, n, h)) {
-				e = e.substring(d.raw.length), t.push(d);
+			if ((!s || k === He || k === Ht) && (u = l.emStrong(e, n, h))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			if (d = this.tokenizer.codespan(e)) {
-				e = e.substring(d.raw.length), t.push(d);
+			if ((!s || k === Wn) && (u = l.codespan(e))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			if (d = this.tokenizer.br(e)) {
-				e = e.substring(d.raw.length), t.push(d);
+			if ((!s || k === Be || k === vn || k === Fn) && (u = l.br(e))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			if (d = this.tokenizer.del(e, n, h)) {
-				e = e.substring(d.raw.length), t.push(d);
+			if ((!s || k === ct) && (u = l.del(e, n, h))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			if (d = this.tokenizer.autolink(e)) {
-				e = e.substring(d.raw.length), t.push(d);
+			if ((!s || k === lt) && (u = l.autolink(e))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			let x = 1 / 0, L = 1 / 0;
-			if (u && !this.state.inLink) {
-				let k = o - e.length;
-				for (; c && c.index + c[0].length <= k;) c = u.next().value;
-				c && (x = c.index + c[1].length - k, L = c.index + c[0].length - k);
+			let S = 1 / 0, y = 1 / 0;
+			if (p && !this.state.inLink) {
+				let O = d - e.length;
+				for (; f && f.index + f[0].length <= O;) f = p.next().value;
+				f && (S = f.index + f[1].length - O, y = f.index + f[0].length - O);
 			}
-			if (!this.state.inLink && (!i || x <= 0 || i.urlStart.test(e)) && (d = this.tokenizer.url(e))) {
-				e = e.substring(d.raw.length), t.push(d);
+			if (!this.state.inLink && (!c || S <= 0 || (k === ws || k === Os || k === Ts || k === Rs || k === Ss || k === Ps || k === ys) && c.urlStart.test(e)) && (u = l.url(e))) {
+				e = e.substring(u.raw.length), t.push(u);
 				continue;
 			}
-			let $ = e;
+			let L = e;
 			if (this.options.extensions?.startInline) {
-				let k = 1 / 0, E = e.slice(1), m;
-				this.options.extensions.startInline.forEach((z) => {
-					m = z.call({ lexer: this }, E), typeof m == "number" && m >= 0 && (k = Math.min(k, m));
-				}), k < 1 / 0 && k >= 0 && ($ = e.substring(0, k + 1));
+				let O = 1 / 0, g = e.slice(1), _;
+				this.options.extensions.startInline.forEach((T) => {
+					_ = T.call({ lexer: this }, g), typeof _ == "number" && _ >= 0 && (O = Math.min(O, _));
+				}), O < 1 / 0 && O >= 0 && (L = e.substring(0, O + 1));
 			}
-			if (x > 0 && L < $.length && ($ = $.slice(0, x)), d = i ? dt($, i.text, this.state.inRawBlock) : this.tokenizer.inlineText($), d) {
-				if (e = e.substring(d.raw.length), d.raw.slice(-1) !== "_") {
-					let E = d.raw, m = E.charCodeAt(E.length - 1);
-					h = m >= 56320 && m <= 57343 && E.length >= 2 && E.charCodeAt(E.length - 2) >= 55296 && E.charCodeAt(E.length - 2) <= 56319 ? E.slice(-2) : E.slice(-1);
+			if (S > 0 && y < L.length && (L = L.slice(0, S)), u = c ? Bt(L, c.text, this.state.inRawBlock) : l.inlineText(L), u) {
+				if (e = e.substring(u.raw.length), u.raw.slice(-1) !== "_") {
+					let g = u.raw, _ = g.charCodeAt(g.length - 1);
+					h = _ >= 56320 && _ <= 57343 && g.length >= 2 && g.charCodeAt(g.length - 2) >= 55296 && g.charCodeAt(g.length - 2) <= 56319 ? g.slice(-2) : g.slice(-1);
 				}
-				l = !0;
-				let k = t.at(-1);
-				k?.type === "text" ? (k.raw += d.raw, k.text += d.text) : t.push(d);
+				b = !0;
+				let O = t.at(-1);
+				O?.type === "text" && !!O.escaped == !!u.escaped ? (O.raw += u.raw, O.text += u.text) : t.push(u);
 				continue;
 			}
 			if (e) {
-				this.#s(e.charCodeAt(0));
+				this.#r(e.charCodeAt(0));
 				break;
 			}
 		}
 		return t;
 	}
-	#u(e, n, t) {
-		let { blockSkip: s, tag: r, autolink: i } = this.tokenizer.rules.inline, o = r === Ne, u = i === ht, c = t && e !== n, l = "", h = 0, p;
-		for (s.lastIndex = 0; p = s.exec(e);) {
-			let f = p.index + (p[2] ? p[2].length : 0), d = p.index + p[0].length;
-			if (e.charAt(f) === "<") {
-				let P = !o || !t || we(t, f), x = !u || !t || p[0] !== "<" || c && (t.lastGt ??= n.lastIndexOf(">")) > f;
-				if (!P && !x) {
-					s.lastIndex = f + 1;
-					continue;
-				}
-				let L = n.slice(f), $ = P && r.exec(L) || x && i.exec(L);
-				if (!$) {
-					s.lastIndex = f + 1;
-					continue;
-				}
-				d = f + $[0].length, s.lastIndex = d;
+	#l(e, n, t) {
+		let { blockSkip: r, tag: s, autolink: o } = this.tokenizer.rules.inline, a = s === at, l = o === $t, c = t && e !== n, d = "", p = 0, f;
+		for (r.lastIndex = 0; f = r.exec(e);) {
+			let b = f.index + (f[2] ? f[2].length : 0), h = f.index + f[0].length, P = f.groups?.b;
+			if (P && n[h - P.length - 1] === "`") {
+				r.lastIndex = b + P.length;
+				continue;
 			}
-			l += e.slice(h, f) + "[" + "a".repeat(d - f - 2) + "]", h = d;
-		}
-		return l + e.slice(h);
-	}
-	#c(e, n) {
-		let t = e;
-		if (this.tokens.links && e.includes("[")) {
-			let s = this.tokenizer.rules.inline.reflinkSearch, r = (i) => {
-				let o = i.lastIndexOf("[");
-				if (!Object.hasOwn(this.tokens.links, xe(i.slice(o + 1, -1), this.options.pedantic))) return i;
-				if (o > 1 && i.charAt(0) !== "!") {
-					let u = i.slice(1, o - 1);
-					if (this.#o(u)) return "[" + u.replace(s, r) + "][" + "a".repeat(i.length - o - 2) + "]";
+			if (e.charAt(b) === "<") {
+				let m = !a || !t || Ee(t, b), u = !l || !t || f[0] !== "<" || c && (t.lastGt ??= n.lastIndexOf(">")) > b;
+				if (!m && !u) {
+					r.lastIndex = b + 1;
+					continue;
 				}
-				return "[" + "a".repeat(i.length - 2) + "]";
-			};
-			t = t.replace(s, r);
+				let k = n.slice(b), S = m && s.exec(k) || u && o.exec(k);
+				if (!S) {
+					r.lastIndex = b + 1;
+					continue;
+				}
+				h = b + S[0].length, r.lastIndex = h;
+			}
+			d += e.slice(p, b) + "[" + "a".repeat(h - b - 2) + "]", p = h;
 		}
-		return t = t.replace(this.tokenizer.rules.inline.anyPunctuationOutsideCode, (s, r, i) => i ? "+".repeat(s.length) : r ? r + s.slice(r.length, -r.length).replaceAll("`", "+") + r : s), t = this.#u(t, e, n), t = this.options.hooks?.emStrongMask?.call({ lexer: this }, t) ?? t, t;
+		return d + e.slice(p);
 	}
-	#s(e) {
+	#u(e, n, t) {
+		let r = e;
+		if (Bs(this.tokens.links) && e.includes("[")) {
+			let a = this.tokenizer.rules.inline.reflinkSearch, l = (c) => {
+				let d = "", p = 0, f, b = a.lastIndex;
+				for (a.lastIndex = 0; f = a.exec(c);) {
+					let h = f[0], P = f.index + (h.charAt(0) === "!" ? 1 : 0), m = 0;
+					for (; c[P - m - 1] === "\\";) m++;
+					if (m % 2 === 1) {
+						a.lastIndex = P + 1;
+						continue;
+					}
+					let u = h.lastIndexOf("[");
+					if (!Object.hasOwn(this.tokens.links, Ie(h.slice(u + 1, -1), this.options.pedantic))) continue;
+					let k = "[" + "a".repeat(h.length - 2) + "]";
+					if (u > 1 && h.charAt(0) !== "!") {
+						let S = h.slice(1, u - 1), y = a.lastIndex;
+						a.lastIndex = 0;
+						let L = this.#i(S);
+						a.lastIndex = y, L && (k = "[" + l(S) + "][" + "a".repeat(h.length - u - 2) + "]", a.lastIndex = y);
+					}
+					d += c.slice(p, f.index) + k, p = f.index + h.length;
+				}
+				return a.lastIndex = b, d + c.slice(p);
+			};
+			r = l(r);
+		}
+		let s = this.tokenizer.rules.inline, { anyPunctuationOutsideCode: o } = s;
+		return n && o === Mt ? r = Hs(r) : (o !== Mt || r.includes("\\") || r.includes("`")) && (r = r.replace(o, (a, l, c) => c ? "+".repeat(a.length) : l ? l + a.slice(l.length, -l.length).replaceAll("`", "+") + l : a)), (s.blockSkip !== Ms || r.includes("[") || r.includes("`") || r.includes("<")) && (r = this.#l(r, e, t)), r = this.options.hooks?.emStrongMask?.call({ lexer: this }, r) ?? r, r;
+	}
+	#r(e) {
 		let n = "Infinite loop on byte: " + e;
 		if (this.options.silent) console.error(n);
 		else throw new Error(n);
 	}
 };
-function ft(a, e = !1) {
+Me.blockTokens = q.prototype.blockTokens;
+Me.inline = q.prototype.inline;
+function zt(i, e = !1) {
 	let n;
-	for (let t = 0; t < a.length; t++) {
-		let s = a[t], r = s;
-		if (s.type === "codespan" || s.type === "escape" || e && s.type === "text") {
-			let i = D(s.text, !0);
-			i !== s.text && (r = {
-				...s,
-				text: i
+	for (let t = 0; t < i.length; t++) {
+		let r = i[t], s = r;
+		if (r.type === "codespan" || r.type === "escape" || e && r.type === "text") {
+			let o = N(r.text, !0);
+			o !== r.text && (s = {
+				...r,
+				text: o
 			});
-		} else if (s.type === "link" && s.autolink) {
-			let i = D(s.text, !0), o = s.tokens, u = o && (o.length === 1 && o[0].type === "text" && o[0].text === s.text ? i !== s.text ? [{
-				...o[0],
-				text: i
-			}] : o : ft(o, !0));
-			(i !== s.text || u !== o) && (r = u !== o ? {
-				...s,
-				text: i,
-				tokens: u
+		} else if (r.type === "link" && r.autolink) {
+			let o = N(r.text, !0), a = r.tokens, l = a && (a.length === 1 && a[0].type === "text" && a[0].text === r.text ? o !== r.text ? [{
+				...a[0],
+				text: o
+			}] : a : zt(a, !0));
+			(o !== r.text || l !== a) && (s = l !== a ? {
+				...r,
+				text: o,
+				tokens: l
 			} : {
-				...s,
-				text: i
+				...r,
+				text: o
 			});
-		} else if ("tokens" in s && s.tokens) {
-			let i = ft(s.tokens, e);
-			i !== s.tokens && (r = {
-				...s,
-				tokens: i
+		} else if ("tokens" in r && r.tokens) {
+			let o = zt(r.tokens, e);
+			o !== r.tokens && (s = {
+				...r,
+				tokens: o
 			});
 		}
-		r !== s ? (n || (n = a.slice(0, t)), n.push(r)) : n && n.push(s);
+		s !== r ? (n || (n = i.slice(0, t)), n.push(s)) : n && n.push(r);
 	}
-	return n || a;
+	return n || i;
 }
-var K = class {
+var oe = class {
 	options;
 	parser;
 	constructor(e) {
-		this.options = e || j;
+		this.options = e || W;
 	}
 	space(e) {
 		return "";
 	}
 	code({ text: e, lang: n, escaped: t }) {
-		let s = (n || "").trim().match(O.notSpaceStart)?.[0], r = e ? e.replace(O.endingNewline, "") + `
+		let r = (n || "").trim().match(w.notSpaceStart)?.[0], s = e ? e.replace(w.endingNewline, "") + `
 ` : "";
-		return s ? "<pre><code class=\"language-" + D(s) + "\">" + (t ? r : D(r, !0)) + `</code></pre>
-` : "<pre><code>" + (t ? r : D(r, !0)) + `</code></pre>
+		return r ? "<pre><code class=\"language-" + N(r) + "\">" + (t ? s : N(s, !0)) + `</code></pre>
+` : "<pre><code>" + (t ? s : N(s, !0)) + `</code></pre>
 `;
 	}
 	blockquote({ tokens: e }) {
@@ -2725,14 +2851,14 @@ ${this.parser.parse(e)}</blockquote>
 `;
 	}
 	list(e) {
-		let n = e.ordered, t = e.start, s = "";
-		for (let o = 0; o < e.items.length; o++) {
-			let u = e.items[o];
-			s += this.listitem(u);
+		let n = e.ordered, t = e.start, r = "";
+		for (let a = 0; a < e.items.length; a++) {
+			let l = e.items[a];
+			r += this.listitem(l);
 		}
-		let r = n ? "ol" : "ul", i = n && t !== 1 ? " start=\"" + t + "\"" : "";
-		return "<" + r + i + `>
-` + s + "</" + r + `>
+		let s = n ? "ol" : "ul", o = n && t !== 1 ? " start=\"" + t + "\"" : "";
+		return "<" + s + o + `>
+` + r + "</" + s + `>
 `;
 	}
 	listitem(e) {
@@ -2748,19 +2874,19 @@ ${this.parser.parse(e)}</blockquote>
 	}
 	table(e) {
 		let n = "", t = "";
-		for (let r = 0; r < e.header.length; r++) t += this.tablecell(e.header[r]);
+		for (let s = 0; s < e.header.length; s++) t += this.tablecell(e.header[s]);
 		n += this.tablerow({ text: t });
-		let s = "";
-		for (let r = 0; r < e.rows.length; r++) {
-			let i = e.rows[r];
+		let r = "";
+		for (let s = 0; s < e.rows.length; s++) {
+			let o = e.rows[s];
 			t = "";
-			for (let o = 0; o < i.length; o++) t += this.tablecell(i[o]);
-			s += this.tablerow({ text: t });
+			for (let a = 0; a < o.length; a++) t += this.tablecell(o[a]);
+			r += this.tablerow({ text: t });
 		}
-		return s && (s = `<tbody>${s}</tbody>`), `<table>
+		return r && (r = `<tbody>${r}</tbody>`), `<table>
 <thead>
 ` + n + `</thead>
-` + s + `</table>
+` + r + `</table>
 `;
 	}
 	tablerow({ text: e }) {
@@ -2780,7 +2906,7 @@ ${e}</tr>
 		return `<em>${this.parser.parseInline(e)}</em>`;
 	}
 	codespan({ text: e }) {
-		return `<code>${D(e, !0)}</code>`;
+		return `<code>${N(e, !0)}</code>`;
 	}
 	br(e) {
 		return "<br>";
@@ -2788,26 +2914,26 @@ ${e}</tr>
 	del({ tokens: e }) {
 		return `<del>${this.parser.parseInline(e)}</del>`;
 	}
-	link({ href: e, title: n, text: t, tokens: s, autolink: r }) {
-		let i = r ? D(t, !0) : this.parser.parseInline(s), o = it(e);
-		if (o === null) return i;
-		e = D(o, r);
-		let u = "<a href=\"" + e + "\"";
-		return n && (u += " title=\"" + D(n) + "\""), u += ">" + i + "</a>", u;
+	link({ href: e, title: n, text: t, tokens: r, autolink: s }) {
+		let o = s ? N(t, !0) : this.parser.parseInline(r), a = yt(e);
+		if (a === null) return o;
+		e = N(a, s);
+		let l = "<a href=\"" + e + "\"";
+		return n && (l += " title=\"" + N(n) + "\""), l += ">" + o + "</a>", l;
 	}
-	image({ href: e, title: n, text: t, tokens: s }) {
-		s && (t = this.parser.parseInline(ft(s), this.parser.textRenderer));
-		let r = it(e);
-		if (r === null) return D(t);
-		e = r;
-		let i = `<img src="${D(e)}" alt="${D(t)}"`;
-		return n && (i += ` title="${D(n)}"`), i += ">", i;
+	image({ href: e, title: n, text: t, tokens: r }) {
+		r && (t = this.parser.parseInline(zt(r), this.parser.textRenderer));
+		let s = yt(e);
+		if (s === null) return N(t);
+		e = s;
+		let o = `<img src="${N(e)}" alt="${N(t)}"`;
+		return n && (o += ` title="${N(n)}"`), o += ">", o;
 	}
 	text(e) {
-		return "tokens" in e && e.tokens ? this.parser.parseInline(e.tokens) : "escaped" in e && e.escaped ? e.text : D(e.text);
+		return "tokens" in e && e.tokens ? this.parser.parseInline(e.tokens) : "escaped" in e && e.escaped ? e.text : N(e.text);
 	}
 };
-var Y = class {
+var ce = class {
 	parser;
 	strong({ text: e, tokens: n }) {
 		return n ? this.parser.parseInline(n, this) : e;
@@ -2841,27 +2967,38 @@ var Y = class {
 		return e;
 	}
 };
-var H = class a {
+var qt = /* @__PURE__ */ new WeakSet();
+function Zn(i, e, n) {
+	let t = (n || W).renderer, r = t?.parser, s = t?.options, o = new j(n);
+	if (!t) return e ? o.parseInline(i) : o.parse(i);
+	qt.add(o);
+	try {
+		return e ? o.parseInline(i) : o.parse(i);
+	} finally {
+		qt.delete(o), r && s && qt.has(r) && (t.parser = r, t.options = s);
+	}
+}
+var j = class {
 	options;
 	renderer;
 	textRenderer;
 	constructor(e) {
-		this.options = e || j, this.options.renderer = this.options.renderer || new K(), this.renderer = this.options.renderer, this.renderer.options = this.options, this.renderer.parser = this, this.textRenderer = new Y(), this.textRenderer.parser = this;
+		this.options = e || W, this.options.renderer = this.options.renderer || new oe(), this.renderer = this.options.renderer, this.renderer.options = this.options, this.renderer.parser = this, this.textRenderer = new ce(), this.textRenderer.parser = this;
 	}
 	static parse(e, n) {
-		return new a(n).parse(e);
+		return Zn(e, !1, n);
 	}
 	static parseInline(e, n) {
-		return new a(n).parseInline(e);
+		return Zn(e, !0, n);
 	}
 	parse(e) {
 		this.renderer.parser = this;
-		let n = "";
-		for (let t = 0; t < e.length; t++) {
-			let s = e[t], r = this.options.extensions?.renderers;
-			if (r && Object.hasOwn(r, s.type) && r[s.type]) {
-				let o = s, u = r[o.type].call({ parser: this }, o);
-				if (u !== !1 || ![
+		let n = this.options.extensions?.renderers, t = "";
+		for (let r = 0; r < e.length; r++) {
+			let s = e[r];
+			if (n && Object.hasOwn(n, s.type) && n[s.type]) {
+				let a = s, l = n[a.type].call({ parser: this }, a);
+				if (l !== !1 || ![
 					"space",
 					"hr",
 					"heading",
@@ -2874,66 +3011,66 @@ var H = class a {
 					"def",
 					"paragraph",
 					"text"
-				].includes(o.type)) {
-					n += u === !1 ? "" : u ?? "";
+				].includes(a.type)) {
+					t += l === !1 ? "" : l ?? "";
 					continue;
 				}
 			}
-			let i = s;
-			switch (i.type) {
+			let o = s;
+			switch (o.type) {
 				case "space":
-					n += this.renderer.space(i);
+					t += this.renderer.space(o);
 					break;
 				case "hr":
-					n += this.renderer.hr(i);
+					t += this.renderer.hr(o);
 					break;
 				case "heading":
-					n += this.renderer.heading(i);
+					t += this.renderer.heading(o);
 					break;
 				case "code":
-					n += this.renderer.code(i);
+					t += this.renderer.code(o);
 					break;
 				case "table":
-					n += this.renderer.table(i);
+					t += this.renderer.table(o);
 					break;
 				case "blockquote":
-					n += this.renderer.blockquote(i);
+					t += this.renderer.blockquote(o);
 					break;
 				case "list":
-					n += this.renderer.list(i);
+					t += this.renderer.list(o);
 					break;
 				case "checkbox":
-					n += this.renderer.checkbox(i);
+					t += this.renderer.checkbox(o);
 					break;
 				case "html":
-					n += this.renderer.html(i);
+					t += this.renderer.html(o);
 					break;
 				case "def":
-					n += this.renderer.def(i);
+					t += this.renderer.def(o);
 					break;
 				case "paragraph":
-					n += this.renderer.paragraph(i);
+					t += this.renderer.paragraph(o);
 					break;
 				case "text":
-					n += this.renderer.text(i);
+					t += this.renderer.text(o);
 					break;
 				default: {
-					let o = "Token with \"" + i.type + "\" type was not found.";
-					if (this.options.silent) return console.error(o), "";
-					throw new Error(o);
+					let a = "Token with \"" + o.type + "\" type was not found.";
+					if (this.options.silent) return console.error(a), "";
+					throw new Error(a);
 				}
 			}
 		}
-		return n;
+		return t;
 	}
 	parseInline(e, n = this.renderer) {
 		n.parser = this;
-		let t = "";
+		let t = this.options.extensions?.renderers, r = "";
 		for (let s = 0; s < e.length; s++) {
-			let r = e[s], i = this.options.extensions?.renderers;
-			if (i && Object.hasOwn(i, r.type) && i[r.type]) {
-				let u = i[r.type].call({ parser: this }, r);
-				if (u !== !1 || ![
+			let o = e[s];
+			if (t && Object.hasOwn(t, o.type) && t[o.type]) {
+				let l = t[o.type].call({ parser: this }, o);
+				if (l !== !1 || ![
 					"escape",
 					"html",
 					"link",
@@ -2945,61 +3082,61 @@ var H = class a {
 					"br",
 					"del",
 					"text"
-				].includes(r.type)) {
-					t += u === !1 ? "" : u ?? "";
+				].includes(o.type)) {
+					r += l === !1 ? "" : l ?? "";
 					continue;
 				}
 			}
-			let o = r;
-			switch (o.type) {
+			let a = o;
+			switch (a.type) {
 				case "escape":
-					t += n.text(o);
+					r += n.text(a);
 					break;
 				case "html":
-					t += n.html(o);
+					r += n.html(a);
 					break;
 				case "link":
-					t += n.link(o);
+					r += n.link(a);
 					break;
 				case "image":
-					t += n.image(o);
+					r += n.image(a);
 					break;
 				case "checkbox":
-					t += n.checkbox(o);
+					r += n.checkbox(a);
 					break;
 				case "strong":
-					t += n.strong(o);
+					r += n.strong(a);
 					break;
 				case "em":
-					t += n.em(o);
+					r += n.em(a);
 					break;
 				case "codespan":
-					t += n.codespan(o);
+					r += n.codespan(a);
 					break;
 				case "br":
-					t += n.br(o);
+					r += n.br(a);
 					break;
 				case "del":
-					t += n.del(o);
+					r += n.del(a);
 					break;
 				case "text":
-					t += n.text(o);
+					r += n.text(a);
 					break;
 				default: {
-					let u = "Token with \"" + o.type + "\" type was not found.";
-					if (this.options.silent) return console.error(u), "";
-					throw new Error(u);
+					let l = "Token with \"" + a.type + "\" type was not found.";
+					if (this.options.silent) return console.error(l), "";
+					throw new Error(l);
 				}
 			}
 		}
-		return t;
+		return r;
 	}
 };
-var Z = class {
+var ne = class {
 	options;
 	block;
 	constructor(e) {
-		this.options = e || j;
+		this.options = e || W;
 	}
 	static passThroughHooks = /* @__PURE__ */ new Set([
 		"preprocess",
@@ -3028,32 +3165,30 @@ var Z = class {
 		return e ? q.lex : q.lexInline;
 	}
 	provideParser(e = this.block) {
-		return e ? H.parse : H.parseInline;
+		return e ? j.parse : j.parseInline;
 	}
 };
-var gr = /* @__PURE__ */ new Set(["options", "parser"]);
-var kr = /* @__PURE__ */ new Set([
+var Ds = /* @__PURE__ */ new Set(["options", "parser"]), zs = /* @__PURE__ */ new Set([
 	"options",
 	"rules",
 	"lexer"
-]);
-var mr = /* @__PURE__ */ new Set(["options", "block"]);
-function ne(a, e) {
-	if (Array.isArray(e)) for (let n = 0; n < e.length; n++) a.push(e[n]);
-	else a.push(e);
+]), qs = /* @__PURE__ */ new Set(["options", "block"]);
+function he(i, e) {
+	if (Array.isArray(e)) for (let n = 0; n < e.length; n++) i.push(e[n]);
+	else i.push(e);
 }
-var Pe = class {
+var De = class {
 	#e = 0;
-	defaults = fe();
+	defaults = we();
 	options = this.setOptions;
 	parse = this.#t(!0);
 	parseInline = this.#t(!1);
-	Parser = H;
-	Renderer = K;
-	TextRenderer = Y;
+	Parser = j;
+	Renderer = oe;
+	TextRenderer = ce;
 	Lexer = q;
-	Tokenizer = w;
-	Hooks = Z;
+	Tokenizer = z;
+	Hooks = ne;
 	constructor(...e) {
 		this.use(...e);
 	}
@@ -3061,124 +3196,127 @@ var Pe = class {
 		return this.walkTokensWithExtensions(e, n, this.defaults.extensions);
 	}
 	walkTokensWithExtensions(e, n, t) {
-		let s = [];
-		for (let r of e) switch (ne(s, n.call(this, r)), r.type) {
+		let r = [];
+		for (let s of e) switch (he(r, n.call(this, s)), s.type) {
 			case "table": {
-				let i = r;
-				for (let o of i.header) ne(s, this.walkTokensWithExtensions(o.tokens, n, t));
-				for (let o of i.rows) for (let u of o) ne(s, this.walkTokensWithExtensions(u.tokens, n, t));
+				let o = s;
+				for (let a of o.header) he(r, this.walkTokensWithExtensions(a.tokens, n, t));
+				for (let a of o.rows) for (let l of a) he(r, this.walkTokensWithExtensions(l.tokens, n, t));
 				break;
 			}
 			case "list": {
-				let i = r;
-				ne(s, this.walkTokensWithExtensions(i.items, n, t));
+				let o = s;
+				he(r, this.walkTokensWithExtensions(o.items, n, t));
 				break;
 			}
 			default: {
-				let i = r, o = t?.childTokens && Object.hasOwn(t.childTokens, i.type) ? t.childTokens[i.type] : void 0;
-				o ? o.forEach((u) => {
-					if (i[u]) {
-						let c = i[u].flat(1 / 0);
-						ne(s, this.walkTokensWithExtensions(c, n, t));
+				let o = s, a = t?.childTokens && Object.hasOwn(t.childTokens, o.type) ? t.childTokens[o.type] : void 0;
+				a ? a.forEach((l) => {
+					if (o[l]) {
+						let c = o[l].flat(1 / 0);
+						he(r, this.walkTokensWithExtensions(c, n, t));
 					}
-				}) : i.tokens && ne(s, this.walkTokensWithExtensions(i.tokens, n, t));
+				}) : o.tokens && he(r, this.walkTokensWithExtensions(o.tokens, n, t));
 			}
 		}
-		return s;
+		return r;
 	}
 	use(...e) {
-		let n = this.defaults.extensions || {
-			renderers: Object.create(null),
-			childTokens: Object.create(null)
-		};
-		return e.forEach((t) => {
-			let s = { ...t };
-			if (s.async = this.defaults.async || s.async || !1, t.extensions && (t.extensions.forEach((r) => {
-				if (!r.name) throw new Error("extension name required");
-				if ("renderer" in r && r.renderer) {
-					let i = r.renderer, o = n.renderers[r.name];
-					o ? n.renderers[r.name] = function(...u) {
-						let c = i.apply(this, u);
-						return c === !1 && (c = o.apply(this, u)), c;
-					} : n.renderers[r.name] = i;
-				}
-				if ("tokenizer" in r && r.tokenizer) {
-					if (!r.level || r.level !== "block" && r.level !== "inline") throw new Error("extension level must be 'block' or 'inline'");
-					let i = n[r.level];
-					i ? i.unshift(r.tokenizer) : n[r.level] = [r.tokenizer], r.start && (r.level === "block" ? n.startBlock ? n.startBlock.push(r.start) : n.startBlock = [r.start] : r.level === "inline" && (n.startInline ? n.startInline.push(r.start) : n.startInline = [r.start]));
-				}
-				"childTokens" in r && r.childTokens && (n.childTokens[r.name] = r.childTokens);
-			}), s.extensions = n), t.renderer) {
-				let r = this.defaults.renderer || new K(this.defaults);
-				for (let i in t.renderer) {
-					if (!(i in r) || i in Object.prototype) throw new Error(`renderer '${i}' does not exist`);
-					if (gr.has(i)) continue;
-					let o = i, u = t.renderer[o];
-					if (u === void 0) continue;
-					let c = r[o];
-					r[o] = (...l) => {
-						let h = u.apply(r, l);
-						return h === !1 && (h = c.apply(r, l)), h === !1 ? "" : h ?? "";
-					};
-				}
-				s.renderer = r;
-			}
-			if (t.tokenizer) {
-				let r = this.defaults.tokenizer || new w(this.defaults);
-				for (let i in t.tokenizer) {
-					if (!(i in r) || i in Object.prototype) throw new Error(`tokenizer '${i}' does not exist`);
-					if (kr.has(i)) continue;
-					let o = i, u = t.tokenizer[o];
-					if (u === void 0) continue;
-					let c = r[o];
-					r[o] = (...l) => {
-						let h = u.apply(r, l);
-						return h === !1 && (h = c.apply(r, l)), h;
-					};
-				}
-				s.tokenizer = r;
-			}
-			if (t.hooks) {
-				let r = this.defaults.hooks || new Z();
-				for (let i in t.hooks) {
-					if (!(i in r) || i in Object.prototype) throw new Error(`hook '${i}' does not exist`);
-					if (mr.has(i)) continue;
-					let o = i, u = t.hooks[o];
-					if (u === void 0) continue;
-					let c = r[o];
-					if (Z.passThroughHooks.has(i)) {
-						let l = Z.passThroughHooksRespectAsync.has(i);
-						r[o] = function(h) {
-							let p = (this && typeof this == "object" ? "options" in this && this.options ? this : "lexer" in this ? this.lexer?.options?.hooks : void 0 : void 0) ?? r;
-							if (l && p.options.async) return (async () => {
-								let d = await u.call(p, h);
-								return c.call(p, d);
-							})();
-							let f = u.call(p, h);
-							return c.call(p, f);
-						};
-					} else r[o] = function(...l) {
-						let h = this && typeof this == "object" && this.options ? this : r;
-						if (h.options.async) return (async () => {
-							let f = await u.apply(h, l);
-							return f === !1 && (f = await c.apply(h, l)), f;
-						})();
-						let p = u.apply(h, l);
-						return p === !1 && (p = c.apply(h, l)), p;
-					};
-				}
-				s.hooks = r;
-			}
-			if (t.walkTokens) {
-				let r = this.defaults.walkTokens, i = t.walkTokens;
-				s.walkTokens = function(o) {
-					let u = [];
-					return ne(u, i.call(this, o)), r && ne(u, r.call(this, o)), u;
+		return e.forEach((n) => {
+			let t = { ...n };
+			if (t.async = this.defaults.async || t.async || !1, n.extensions) {
+				let r = this.defaults.extensions || {
+					renderers: Object.create(null),
+					childTokens: Object.create(null)
 				};
-			}
+				n.extensions.forEach((s) => {
+					if (!s.name) throw new Error("extension name required");
+					if ("renderer" in s && s.renderer) {
+						let o = s.renderer, a = r.renderers[s.name];
+						a ? r.renderers[s.name] = function(...l) {
+							let c = o.apply(this, l);
+							return c === !1 && (c = a.apply(this, l)), c;
+						} : r.renderers[s.name] = o;
+					}
+					if ("tokenizer" in s && s.tokenizer) {
+						if (!s.level || s.level !== "block" && s.level !== "inline") throw new Error("extension level must be 'block' or 'inline'");
+						let o = r[s.level];
+						o ? o.unshift(s.tokenizer) : r[s.level] = [s.tokenizer], s.start && (s.level === "block" ? r.startBlock ? r.startBlock.push(s.start) : r.startBlock = [s.start] : s.level === "inline" && (r.startInline ? r.startInline.push(s.start) : r.startInline = [s.start]));
+					}
+					"childTokens" in s && s.childTokens && (r.childTokens[s.name] = s.childTokens);
+				}), t.extensions = r;
+			} else "extensions" in t && delete t.extensions;
+			if (n.renderer) {
+				let r = this.defaults.renderer || new oe(this.defaults);
+				for (let s in n.renderer) {
+					if (!(s in r) || s in Object.prototype) throw new Error(`renderer '${s}' does not exist`);
+					if (Ds.has(s)) continue;
+					let o = s, a = n.renderer[o];
+					if (a === void 0) continue;
+					let l = r[o];
+					r[o] = (...c) => {
+						let d = a.apply(r, c);
+						return d === !1 && (d = l.apply(r, c)), d === !1 ? "" : d ?? "";
+					};
+				}
+				t.renderer = r;
+			} else "renderer" in t && delete t.renderer;
+			if (n.tokenizer) {
+				let r = this.defaults.tokenizer || new z(this.defaults);
+				for (let s in n.tokenizer) {
+					if (!(s in r) || s in Object.prototype) throw new Error(`tokenizer '${s}' does not exist`);
+					if (zs.has(s)) continue;
+					let o = s, a = n.tokenizer[o];
+					if (a === void 0) continue;
+					let l = r[o];
+					r[o] = (...c) => {
+						let d = a.apply(r, c);
+						return d === !1 && (d = l.apply(r, c)), d;
+					};
+				}
+				t.tokenizer = r;
+			} else "tokenizer" in t && delete t.tokenizer;
+			if (n.hooks) {
+				let r = this.defaults.hooks || new ne();
+				for (let s in n.hooks) {
+					if (!(s in r) || s in Object.prototype) throw new Error(`hook '${s}' does not exist`);
+					if (qs.has(s)) continue;
+					let o = s, a = n.hooks[o];
+					if (a === void 0) continue;
+					let l = r[o];
+					if (ne.passThroughHooks.has(s)) {
+						let c = ne.passThroughHooksRespectAsync.has(s);
+						r[o] = function(d) {
+							let p = (this && typeof this == "object" ? "options" in this && this.options ? this : "lexer" in this ? this.lexer?.options?.hooks : void 0 : void 0) ?? r;
+							if (c && p.options.async) return (async () => {
+								let b = await a.call(p, d);
+								return l.call(p, b);
+							})();
+							let f = a.call(p, d);
+							return l.call(p, f);
+						};
+					} else r[o] = function(...c) {
+						let d = this && typeof this == "object" && this.options ? this : r;
+						if (d.options.async) return (async () => {
+							let f = await a.apply(d, c);
+							return f === !1 && (f = await l.apply(d, c)), f;
+						})();
+						let p = a.apply(d, c);
+						return p === !1 && (p = l.apply(d, c)), p;
+					};
+				}
+				t.hooks = r;
+			} else "hooks" in t && delete t.hooks;
+			if (n.walkTokens) {
+				let r = this.defaults.walkTokens, s = n.walkTokens;
+				t.walkTokens = function(o) {
+					let a = [];
+					return he(a, s.call(this, o)), r && he(a, r.call(this, o)), a;
+				};
+			} else "walkTokens" in t && delete t.walkTokens;
 			this.defaults = {
 				...this.defaults,
-				...s
+				...t
 			};
 		}), this;
 	}
@@ -3192,87 +3330,87 @@ var Pe = class {
 		return q.lex(e, n ?? this.defaults);
 	}
 	parser(e, n) {
-		return H.parse(e, n ?? this.defaults);
+		return j.parse(e, n ?? this.defaults);
 	}
 	#t(e) {
-		return (t, s) => {
-			let r = { ...s }, i = {
+		return (t, r) => {
+			let s = { ...r }, o = {
 				...this.defaults,
-				...r
-			}, o = this.#n(!!i.silent, !!i.async);
-			if (this.defaults.async === !0 && r.async === !1) return o(/* @__PURE__ */ new Error("marked(): The async option was set to true by an extension. Remove async: false from the parse options object to return a Promise."));
-			if (typeof t > "u" || t === null) return o(/* @__PURE__ */ new Error("marked(): input parameter is undefined or null"));
-			if (typeof t != "string") return o(/* @__PURE__ */ new Error("marked(): input parameter is of type " + Object.prototype.toString.call(t) + ", string expected"));
-			if (i.hooks && ((i.async || this.#e || i.hooks !== this.defaults.hooks) && Object.getPrototypeOf(i.hooks) === Z.prototype && (i.hooks = Object.assign(Object.create(Z.prototype), i.hooks)), i.hooks.options = i, i.hooks.block = e), i.async) return (async () => {
-				let c = i.hooks ? await i.hooks.preprocess(t) : t, h = await (i.hooks ? await i.hooks.provideLexer(e) : e ? q.lex : q.lexInline)(c, i), p = i.hooks ? await i.hooks.processAllTokens(h) : h;
-				i.walkTokens && await Promise.all(this.walkTokensWithExtensions(p, i.walkTokens, i.extensions));
-				let d = await (i.hooks ? await i.hooks.provideParser(e) : e ? H.parse : H.parseInline)(p, i);
-				return i.hooks ? await i.hooks.postprocess(d) : d;
-			})().catch(o);
-			let u = i.hooks;
+				...s
+			}, a = this.#n(!!o.silent, !!o.async);
+			if (this.defaults.async === !0 && s.async === !1) return a(/* @__PURE__ */ new Error("marked(): The async option was set to true by an extension. Remove async: false from the parse options object to return a Promise."));
+			if (typeof t > "u" || t === null) return a(/* @__PURE__ */ new Error("marked(): input parameter is undefined or null"));
+			if (typeof t != "string") return a(/* @__PURE__ */ new Error("marked(): input parameter is of type " + Object.prototype.toString.call(t) + ", string expected"));
+			if (o.hooks && ((o.async || this.#e || o.hooks !== this.defaults.hooks) && Object.getPrototypeOf(o.hooks) === ne.prototype && (o.hooks = Object.assign(Object.create(ne.prototype), o.hooks)), o.hooks.options = o, o.hooks.block = e), o.async) return (async () => {
+				let c = o.hooks ? await o.hooks.preprocess(t) : t, p = await (o.hooks ? await o.hooks.provideLexer(e) : e ? q.lex : q.lexInline)(c, o), f = o.hooks ? await o.hooks.processAllTokens(p) : p;
+				o.walkTokens && await Promise.all(this.walkTokensWithExtensions(f, o.walkTokens, o.extensions));
+				let h = await (o.hooks ? await o.hooks.provideParser(e) : e ? j.parse : j.parseInline)(f, o);
+				return o.hooks ? await o.hooks.postprocess(h) : h;
+			})().catch(a);
+			let l = o.hooks;
 			try {
-				u && (this.#e++, t = u.preprocess(t));
-				let l = (i.hooks ? i.hooks.provideLexer(e) : e ? q.lex : q.lexInline)(t, i);
-				i.hooks && (l = i.hooks.processAllTokens(l)), i.walkTokens && this.walkTokensWithExtensions(l, i.walkTokens, i.extensions);
-				let p = (i.hooks ? i.hooks.provideParser(e) : e ? H.parse : H.parseInline)(l, i);
-				return i.hooks && (p = i.hooks.postprocess(p)), p;
+				l && (this.#e++, t = l.preprocess(t));
+				let d = (o.hooks ? o.hooks.provideLexer(e) : e ? q.lex : q.lexInline)(t, o);
+				o.hooks && (d = o.hooks.processAllTokens(d)), o.walkTokens && this.walkTokensWithExtensions(d, o.walkTokens, o.extensions);
+				let f = (o.hooks ? o.hooks.provideParser(e) : e ? j.parse : j.parseInline)(d, o);
+				return o.hooks && (f = o.hooks.postprocess(f)), f;
 			} catch (c) {
-				return o(c);
+				return a(c);
 			} finally {
-				u && this.#e--;
+				l && this.#e--;
 			}
 		};
 	}
 	#n(e, n) {
 		return (t) => {
-			let s = t instanceof Error ? t : new Error(String(t)), r = s.message + `
+			let r = t instanceof Error ? t : new Error(String(t)), s = r.message + `
 Please report this to https://github.com/markedjs/marked.`;
 			if (e) {
-				let i = "<p>An error occurred:</p><pre>" + D(r, !0) + "</pre>";
-				return n ? Promise.resolve(i) : i;
+				let o = "<p>An error occurred:</p><pre>" + N(s, !0) + "</pre>";
+				return n ? Promise.resolve(o) : o;
 			}
 			try {
-				s.message = r;
+				r.message = s;
 			} catch {}
-			if (n) return Promise.reject(s);
-			throw s;
+			if (n) return Promise.reject(r);
+			throw r;
 		};
 	}
 };
-var ce = new Pe();
-function _(a, e) {
-	return ce.parse(a, e);
+var be = new De();
+function $(i, e) {
+	return be.parse(i, e);
 }
-function xr(a, e) {
-	return ce.parseInline(a, e);
+function Fs(i, e) {
+	return be.parseInline(i, e);
 }
-_.options = _.setOptions = function(a) {
-	return ce.setOptions(a), _.defaults = ce.defaults, Ue(_.defaults), _;
+$.options = $.setOptions = function(i) {
+	return be.setOptions(i), $.defaults = be.defaults, ht($.defaults), $;
 };
-_.getDefaults = fe;
-_.defaults = j;
-function br(...a) {
-	return ce.use(...a), _.defaults = ce.defaults, Ue(_.defaults), _;
+$.getDefaults = we;
+$.defaults = W;
+function js(...i) {
+	return be.use(...i), $.defaults = be.defaults, ht($.defaults), $;
 }
-_.use = br;
-_.walkTokens = function(a, e) {
-	return ce.walkTokens(a, e);
+$.use = js;
+$.walkTokens = function(i, e) {
+	return be.walkTokens(i, e);
 };
-_.parseInline = xr;
-_.Parser = H;
-_.parser = H.parse;
-_.Renderer = K;
-_.TextRenderer = Y;
-_.Lexer = q;
-_.lexer = q.lex;
-_.Tokenizer = w;
-_.Hooks = Z;
-_.parse = _;
-_.options;
-_.setOptions;
-_.walkTokens;
-_.parseInline;
-H.parse;
+$.parseInline = Fs;
+$.Parser = j;
+$.parser = j.parse;
+$.Renderer = oe;
+$.TextRenderer = ce;
+$.Lexer = q;
+$.lexer = q.lex;
+$.Tokenizer = z;
+$.Hooks = ne;
+$.parse = $;
+$.options;
+$.setOptions;
+$.walkTokens;
+$.parseInline;
+j.parse;
 q.lex;
 // src/stores/urls.ts
 const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}ー`;
@@ -3309,7 +3447,7 @@ function linkTo(url) {
 // src/ui/lexer.ts
 const BOLD = /^\*\*(?![\s\p{Term}\p{Pe}\p{Pf}])((?:[^*`\\]|`[^*`]*`)+)(?<!\s)\*\*(?!\*)/u;
 const CJK = new RegExp(`[${UNSPACED}、-〟！-･]`, "u");
-var ChatTokenizer = class extends w {
+var ChatTokenizer = class extends z {
 	html = () => void 0;
 	tag = () => void 0;
 	def = () => void 0;
