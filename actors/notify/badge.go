@@ -23,8 +23,12 @@ func (s *step) totalUnread() (total tally) {
 		own, _ := s.reach.Settings()
 		byDefault = own.GetLevel()
 	}
-	add := func(about string, n *Note, settings *wire.ConversationSettings) {
-		if isOfLobby(about) {
+	add := func(about string, n *Note) {
+		if n.Unread.Count == 0 || isOfLobby(about) {
+			return
+		}
+		settings := s.reach.listedSettings(about)
+		if settings == nil && about != wire.OutboxKey {
 			return
 		}
 		t := n.Unread.tally()
@@ -36,18 +40,13 @@ func (s *step) totalUnread() (total tally) {
 		}
 		total = tally{total.count + t.count, total.hidden + t.hidden, total.silenced + t.silenced}
 	}
-	for at, n := range s.notes() {
-		if s.updated[at.ID] != nil || n.Unread.Count == 0 {
-			continue
-		}
-		if settings := s.reach.listedSettings(at.ID); settings != nil || at.ID == wire.OutboxKey {
-			add(at.ID, n, settings)
+	for about, n := range s.notes {
+		if s.updated[about] == nil {
+			add(about, n)
 		}
 	}
 	for about, n := range s.updated {
-		if settings := s.reach.listedSettings(about); settings != nil || about == wire.OutboxKey {
-			add(about, n, settings)
-		}
+		add(about, n)
 	}
 	return total
 }

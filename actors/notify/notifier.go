@@ -1,8 +1,8 @@
 package notify
 
 import (
+	"bytes"
 	"cmp"
-	"iter"
 	"slices"
 	"time"
 
@@ -110,6 +110,7 @@ type step struct {
 	out   *kernel.Output
 
 	next    int64            // the next timer
+	stored  []storedNote     // all notes, once the step has needed them
 	updated map[string]*Note // the notes that this step has updated
 	pushes  []*wire.PushEvent
 	// badgeUpdate cancels messages that have no push to retract. It is sent only if the badge would stay too high.
@@ -118,14 +119,30 @@ type step struct {
 	hasRead     bool // the user has read a room that had a note
 }
 
-func (s *step) notes() iter.Seq2[core.Row, *Note] {
-	return core.Scan[Note](s.rows, NoteRow(""), NoteRow("\xff"))
+// storedNote is a note with its collapse key.
+type storedNote struct {
+	about string
+	note  *Note
+}
+
+// notes yields all stored notes by collapse key. A step decodes them only once.
+func (s *step) notes(yield func(about string, n *Note) bool) {
+	if s.stored == nil {
+		for at, n := range core.Scan[Note](s.rows, NoteRow(""), NoteRow("\xff")) {
+			s.stored = append(s.stored, storedNote{at.ID, n})
+		}
+	}
+	for _, stored := range s.stored {
+		if !yield(stored.about, stored.note) {
+			return
+		}
+	}
 }
 
 // reconsiderAll decides again on all deferred messages.
 func (s *step) reconsiderAll() {
-	for at, n := range s.notes() {
-		switch about := at.ID; {
+	for about, n := range s.notes {
+		switch {
 		case len(s.pushes) >= pushesPerStep || len(s.out.Writes) >= notesPerStep:
 			s.next = s.now + 1
 		case about == wire.OutboxKey:
@@ -148,7 +165,7 @@ func (s *step) handleReport(about string, report *Unread) {
 
 // updateNote applies a report, if there is one, decides on the pending message, and stores the note if it has changed.
 func (s *step) updateNote(about string, n *Note, report *Unread) {
-	before := proto.CloneOf(n)
+	before := n.encode()
 	if report != nil {
 		s.applyReport(about, n, proto.CloneOf(report))
 	}
@@ -176,9 +193,16 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 		}
 		s.next = core.Earlier(s.next, n.PushedAt+pushEvery)
 	}
-	if !proto.Equal(n, before) {
+	if !bytes.Equal(n.encode(), before) {
 		s.out.Writes = append(s.out.Writes, core.Put{Row: NoteRow(about), Value: n})
 	}
+}
+
+// encode returns a note's encoding. Every timer checks all of a user's notes for changes, and comparing encodings is
+// several times cheaper than proto.Clone and proto.Equal.
+func (n *Note) encode() []byte {
+	encoded, _ := proto.Marshal(n) // an invalid note differs from the stored one, so its write reports the error
+	return encoded
 }
 
 // applyReport replaces a note's unread state. It drops a deferred message and retracts a push if they are obsolete.

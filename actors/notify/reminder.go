@@ -98,8 +98,8 @@ func (s *step) remind() (next int64) {
 // waitingConversations returns what an event would list now, longest unread first. The user may have left or silenced
 // a room since its message.
 func (s *step) waitingConversations() (all []wire.UnreadConversation) {
-	for at, stored := range s.notes() {
-		about, n := at.ID, cmp.Or(s.updated[at.ID], stored)
+	for about, stored := range s.notes {
+		n := cmp.Or(s.updated[about], stored)
 		if !s.isWaiting(n) {
 			continue
 		}
