@@ -49,7 +49,7 @@ func (c *campaign) checkData(acks []auditEntry) []verdict {
 func (c *campaign) checkPresenceAndService() (all []verdict) {
 	isolated := isolationSpans(c.faults)
 	falseOffline := checkFalseOffline("false offline", c.views, c.spans, isolated)
-	falseLeave := checkFalseOffline("false leave", c.roomViews, c.spans, isolated)
+	falseLeave := checkFalseOffline("false leave", c.roomViews, roomStays(c.spans, c.roomViews), isolated)
 	if len(falseOffline.Violations)+len(falseLeave.Violations) > 0 {
 		c.saveViews()
 	}

@@ -102,6 +102,28 @@ func checkFalseOffline(checker string, views []observedView, stays, faults []nod
 	return v.finish()
 }
 
+// roomStays returns the parts of the stays that users spent in their room. A user enters it after they have connected,
+// and much later if its shard has no leader. Until then, it is true that they are not in it.
+func roomStays(stays []nodeSpan, views []observedView) (inRoom []nodeSpan) {
+	entries := map[string][]time.Duration{}
+	for _, s := range views {
+		if s.watcher == s.user && s.state != "offline" {
+			entries[s.user] = append(entries[s.user], s.at)
+		}
+	}
+	left := map[string]time.Duration{} // a user's stays are in order
+	for _, stay := range stays {
+		previousEnd := left[stay.user] // the client can report its room just before its connection is recorded
+		left[stay.user] = stay.to
+		entered := func(at time.Duration) bool { return previousEnd < at && at <= stay.to }
+		if i := slices.IndexFunc(entries[stay.user], entered); i >= 0 {
+			stay.from = max(stay.from, entries[stay.user][i])
+			inRoom = append(inRoom, stay)
+		}
+	}
+	return inRoom
+}
+
 // canPredate reports whether a view can have been under way since before a user's arrival.
 func canPredate(s observedView, arrival time.Duration, faults []nodeSpan) bool {
 	heldBack := func(f nodeSpan) bool { return f.from <= arrival && s.at <= f.to+backlogTime }

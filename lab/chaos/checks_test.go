@@ -258,6 +258,19 @@ func TestPresenceChecks(t *testing.T) {
 	red(t, "empty", checkMonotonic(nil), "nothing was examined")
 }
 
+func TestRoomStayStartsWithEntry(t *testing.T) {
+	const s = time.Second
+	stays := []nodeSpan{{"u", "e1", 10 * s, 11 * s}, {"u", "e1", 12 * s, 30 * s}, {"u", "e1", 40 * s, 41 * s}}
+	seenBy := func(watcher string, at time.Duration) observedView {
+		return observedView{watcher: watcher, user: "u", at: at, state: "in room"}
+	}
+	views := []observedView{seenBy("u", 9*s), seenBy("other", 13*s), seenBy("u", 17*s), seenBy("u", 25*s)}
+	want := []nodeSpan{{"u", "e1", 10 * s, 11 * s}, {"u", "e1", 17 * s, 30 * s}}
+	if got := roomStays(stays, views); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
 func TestFalseOffline(t *testing.T) {
 	const s = time.Second
 	const wrong = "the user stayed"
