@@ -154,7 +154,7 @@ func (b Board) warn(e *evidence) {
 		r := b.Records[s.name]
 		r.Warning = e.closedPort(s)
 		b.Records[s.name] = r
-		return r.Warning != ""
+		return r.Warning != "" || e.hasReopenedPort(s)
 	})
 	for _, s := range serving {
 		r := b.Records[s.name]

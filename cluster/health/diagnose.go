@@ -211,6 +211,16 @@ func (e *evidence) closedPort(s *subject) Cause {
 	return ""
 }
 
+// hasReopenedPort reports whether a node's actor or Raft port was closed until recently. The links that its peers dial
+// may still be reconnecting.
+func (e *evidence) hasReopenedPort(s *subject) bool {
+	reopened := func(path Path) bool {
+		wasClosed := len(s.seen[path]) >= e.majority() && s.longest[path] > cutLinkAfter
+		return wasClosed && s.Delays[path].Silent < cutLinkAfter
+	}
+	return reopened(RaftDial) || reopened(ActorDial)
+}
+
 // isSilent reports whether a path has been silent for much longer than is usual for this node and for the others.
 func (e *evidence) isSilent(s *subject, path Path) bool {
 	if len(s.seen[path]) < min(len(s.seen[Actor]), e.majority()) {

@@ -229,3 +229,42 @@ func TestMinorityOfTheCoreNodesServesAndJudges(t *testing.T) {
 		}
 	}
 }
+
+// While the Raft port of n2 is closed, only the link that n3 dials is down. It comes back a little after the port.
+func TestReopenedPortIsNoCutLink(t *testing.T) {
+	waiting, ended := Delay{Silent: time.Minute}, Delay{Slowest: time.Minute}
+	for _, c := range []struct {
+		name         string
+		dial1, dial3 Delay // of n1 and n3, to the Raft port of n2
+		want2, want3 Cause
+	}{
+		{"the port is closed", waiting, waiting, RaftPort, ""},
+		{"one witness has reached it again", ended, waiting, "", ""},
+		{"both have reached it again", ended, ended, "", ""},
+		{"the link stays down", Delay{}, Delay{}, "", CutLink},
+		{"only one witness cannot dial", Delay{}, waiting, "", CutLink},
+	} {
+		seen := map[[2]string]Delays{ // by witness and subject
+			{"n1", "n2"}: {Actor: {}, RaftDial: c.dial1},
+			{"n3", "n2"}: {Actor: {}, RaftDial: c.dial3, Raft: waiting},
+			{"n2", "n3"}: {Actor: {}, Raft: waiting},
+		}
+		e := &evidence{cores: []string{"n1", "n2", "n3"}}
+		board := Board{Records: map[string]Record{}}
+		for _, name := range e.cores {
+			s := &subject{name: name}
+			for _, witness := range e.cores {
+				if witness != name {
+					s.add(witness, Observation{Delays: seen[[2]string{witness, name}]})
+				}
+			}
+			s.agree(e.majority())
+			e.nodes = append(e.nodes, s)
+			board.Records[name] = Record{WellFor: time.Hour}
+		}
+		board.warn(e)
+		if got2, got3 := board.Records["n2"].Warning, board.Records["n3"].Warning; got2 != c.want2 || got3 != c.want3 {
+			t.Errorf("%s: n2 has %q and n3 %q, want %q and %q", c.name, got2, got3, c.want2, c.want3)
+		}
+	}
+}
