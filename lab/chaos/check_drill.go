@@ -259,7 +259,7 @@ func (h *drillHistory) checkService(f faultSpan, slack time.Duration, o *Outcome
 		normal, allowed := noticeableDelay, sendLimit
 		switch {
 		case r.visit:
-			normal, allowed = noticeableDelay+proxyTimeout, limit
+			normal, allowed = noticeableDelay+2*proxyTimeout, limit // a proxy may try two dead nodes first
 			o.Newcomer = max(o.Newcomer, wait)
 		case r.listen:
 			normal += updateEvery
@@ -284,7 +284,7 @@ func (h *drillHistory) checkService(f faultSpan, slack time.Duration, o *Outcome
 		case late && wait > normal:
 			v.exempt("slow requests while the repaired node returns")
 		case late && r.visit && wait > noticeableDelay:
-			v.exempt("newcomers delayed by up to one connect timeout of the proxy")
+			v.exempt("newcomers delayed by up to two connect timeouts of the proxy")
 		}
 	}
 	if until-from <= limit && !drillRules[f.Fault].outage {

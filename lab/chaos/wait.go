@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// proxyTimeout is how long the balancer tries to connect to one server before it tries the next.
-const proxyTimeout = 2 * time.Second
+// proxyTimeout is how long the balancer tries to connect to one server before it tries the next, as in
+// deploy/nginx.conf.
+const proxyTimeout = time.Second
 
 // sleep waits for d. It returns false if ctx ends first.
 func sleep(ctx context.Context, d time.Duration) bool {
