@@ -7329,7 +7329,7 @@ const Sidebar = /* @__PURE__ */ replaceable("Sidebar", (props) => {
 							groupKind,
 							onOpen: onSelect
 						}))
-					})
+					}, "compose")
 				]
 			}),
 			!selected && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(ConnectionBanner, {}),

@@ -4770,7 +4770,7 @@ const Sidebar = /* @__PURE__ */ replaceable("Sidebar", (props) => {
 							groupKind,
 							onOpen: onSelect
 						}))
-					})
+					}, "compose")
 				]
 			}),
 			!selected && /* @__PURE__ */ jsx(ConnectionBanner, {}),

@@ -120,7 +120,8 @@ export const Sidebar = replaceable<SidebarProps>("Sidebar", (props) => {
           <IconButton icon="bell" label={strings.notificationSettings} aria-haspopup="dialog"
             onClick={() => showDialog(<NotificationsDialog />)} />
         )}
-        <IconButton icon="compose" label={strings.newChat} aria-haspopup="dialog"
+        {/* Without the key, Preact turns this button into the bell when that appears, and moves the focus with it. */}
+        <IconButton key="compose" icon="compose" label={strings.newChat} aria-haspopup="dialog"
           onClick={() => showDialog(<NewChatDialog room={room} groupKind={groupKind} onOpen={onSelect} />)} />
       </div>
       {!selected && <ConnectionBanner />}
