@@ -25,7 +25,7 @@ func testStartGuide(t *testing.T, b *chrome.Browser, m mode) {
 	bob.Activate("#busy")
 	ann.Eventually("bob is busy", chrome.HasText("#team", "ann: online\nbob: dnd, in a call\ncarol: offline"))
 	bob.Do(chromedp.Reload())
-	bob.Eventually("he is still busy after a reload", `busy.checked`)
+	bob.Eventually("he is back, and still busy", chrome.HasText("#here", "ann, bob")+` && busy.checked`)
 	ann.TypeInto("#draft", "h")
 	bob.Eventually("ann types", chrome.HasText("#typists", "ann is typing"))
 	bob.Run("muster.bye()")
