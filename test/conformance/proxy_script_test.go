@@ -15,6 +15,8 @@ type script struct {
 	reject func(method string, params object) *wire.Error
 	// hold selects commands that the link holds until the story next sets its fault.
 	hold func(method string, params object) bool
+	// holdReply selects replies that the link holds in the same way, unless they are ordered with the pushes.
+	holdReply func(line string) bool
 	// rewrite changes a reply or a push in place, and reports whether it did.
 	rewrite func(output object) bool
 	// refusal closes every socket that sends connect.
@@ -36,6 +38,8 @@ func (l *link) play(s script) {
 func (s script) holds(method string, command object) bool {
 	return s.hold != nil && s.hold(method, asObject(command[method]))
 }
+
+func (s script) holdsReply(line string) bool { return s.holdReply != nil && s.holdReply(line) }
 
 // rewritten returns a line from the server as the client gets it. output is the decoded line.
 func (s script) rewritten(line string, output object) string {

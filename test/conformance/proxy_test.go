@@ -224,7 +224,8 @@ func (l *link) readServer(s *socket) {
 		ordered := slices.Contains(orderedReplies, method)
 		// A client can't work without its subscriptions, so the only ordered reply that is held is that of a join.
 		s.stalled = s.stalled || s.silent || l.fault == holdReplies && method == "room.join"
-		if s.stalled || l.fault == holdReplies && isReply && !ordered || l.fault == holdPushes && !isReply {
+		holdsReply := l.fault == holdReplies || l.script.holdsReply(line)
+		if s.stalled || holdsReply && isReply && !ordered || l.fault == holdPushes && !isReply {
 			s.heldOutput = append(s.heldOutput, line)
 			return
 		}

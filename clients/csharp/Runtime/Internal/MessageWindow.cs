@@ -26,7 +26,8 @@ namespace Muster.Internal {
 		readonly MessageView view;
 		readonly Log log;
 		readonly List<List<Action>> journals = new List<List<Action>>(); // the changes during each running fetch
-		readonly HashSet<ulong> rereading = new HashSet<ulong>(); // streamed messages with a missing chunk
+		// Streamed messages, and whether a chunk was missed after the request.
+		readonly Dictionary<ulong, bool> rereading = new Dictionary<ulong, bool>();
 		readonly Dictionary<ulong, Reacted> ownReactions = new Dictionary<ulong, Reacted>(); // since the last gap
 		List<RoomMessage> entries = new List<RoomMessage>();
 		int generation; // a fetch from an earlier generation is discarded
@@ -262,9 +263,14 @@ namespace Muster.Internal {
 		/// </summary>
 		void Reread(ulong offset) {
 			var link = client.Session.Link;
-			if (link == null || !rereading.Add(offset)) return;
+			if (link == null) return;
+			var running = rereading.ContainsKey(offset);
+			rereading[offset] = running;
+			if (running) return;
 			link.Call(new History { Room = view.Home.Id, After = offset - 1, Limit = 1 }, page => {
+				rereading.TryGetValue(offset, out var missedMore);
 				rereading.Remove(offset);
+				if (missedMore) Reread(offset);
 				var text = page.Messages.Find(m => m.Offset == offset)?.Text ?? "";
 				Apply(() => Change(offset, m => m.Text = m.Open && text.Length > m.Text.Length ? text : m.Text));
 			}, error => rereading.Remove(offset));

@@ -45,7 +45,7 @@ final class MessageWindow {
   final OpenTimeline _timeline;
   final Log log;
   final _journals = <List<void Function()>>{}; // the changes during each running fetch
-  final _rereading = <int>{}; // streamed messages with a missing chunk
+  final _rereading = <int, bool>{}; // streamed messages, and whether a chunk was missed after the request
   final _ownReactions = <int, Reacted>{}; // since the last gap in the pushes
 
   List<RoomMessage> entries = [];
@@ -428,6 +428,10 @@ final class MessageWindow {
         entries.applyToTargets(entry, wasPushed: entry.offset > fetchedTo, own: _ownReactions);
       }
     });
+    // Chunks that have overtaken the page found no message.
+    for (final entry in added.where((entry) => entry.open && fetchedTo > 0)) {
+      _reread(entry.offset);
+    }
     if (added.any(_invalidates)) _invalidate();
   }
 
@@ -488,12 +492,15 @@ final class MessageWindow {
   /// If this fails, the next chunk tries again, and the stream's last entry has the whole text.
   void _reread(int offset) {
     final link = _engine.session.link;
-    if (link == null || !_rereading.add(offset)) return;
+    if (link == null) return;
+    final isRunning = _rereading.containsKey(offset);
+    _rereading[offset] = isRunning;
+    if (isRunning) return;
     link.call(
       History(room: _room.id, after: offset - 1, limit: 1),
       onError: (_) => _rereading.remove(offset),
       onReply: (page) {
-        _rereading.remove(offset);
+        if (_rereading.remove(offset) ?? false) _reread(offset);
         final text = page.messages.where((entry) => entry.offset == offset).firstOrNull?.text ?? '';
         _apply(() => entries.update(offset, (m) => m.open && text.length > m.text.length ? m.copyWith(text: text) : m));
       },
