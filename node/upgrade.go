@@ -115,7 +115,7 @@ func (n *Node) loadLevel() error {
 	restored := state.Cluster.ID != store.Identity().Cluster // the listed nodes are those of the backup's cluster
 	if !n.cfg.clustered() && (len(state.Nodes) <= 1 || restored) && n.storedLevel < n.cfg.highestLevel() {
 		n.storedLevel = n.cfg.highestLevel()
-		n.log.Info("the data directory now needs this release or a later one", "cluster_level", n.storedLevel)
+		n.log.Info("the data directory uses this release's format", "cluster_level", n.storedLevel)
 	}
 	return Fault(store.RaiseFormat(n.storedLevel))
 }
