@@ -176,8 +176,8 @@ type variable struct {
 	harmless string // see call
 	doubtful bool   // something other than calls can change it
 
-	backedUp    string
-	initial     string
+	backedUp    []string // one of these is in the backup
+	initial     []string // it had one of these before the assignments
 	latest      string
 	assignments []assignment
 }
@@ -193,22 +193,25 @@ func (v *variable) reset() {
 	for _, a := range v.assignments {
 		a.doubtful = true
 	}
-	if v.initial = v.read(); v.initial == unreadable {
-		v.initial = v.backedUp
+	v.initial = v.readOr(choose(v.backedUp != nil, v.backedUp, []string{""}))
+	v.latest = v.initial[0]
+}
+
+// readOr returns the value that the server has now, or the candidates if it is unreadable.
+func (v *variable) readOr(candidates []string) []string {
+	if value := v.read(); value != unreadable {
+		return []string{value}
 	}
-	v.latest = v.initial
+	return candidates
 }
 
 // unreadable is the status of a user while all their devices are in the failure grace. No query returns it then.
 const unreadable = "(pending)"
 
-func (v *variable) wrongValue() string {
-	if v.doubtful {
-		return ""
-	}
-	var allowed []string
+// allowedValues returns the values that the calls so far can have left behind.
+func (v *variable) allowedValues() (allowed []string) {
 	if !slices.ContainsFunc(v.assignments, func(a assignment) bool { return a.outcome() == once }) {
-		allowed = append(allowed, v.initial)
+		allowed = append(allowed, v.initial...)
 	}
 	for _, a := range v.assignments {
 		replaces := func(later assignment) bool { return later.outcome() == once && a.precedes(later.call) }
@@ -216,7 +219,14 @@ func (v *variable) wrongValue() string {
 			allowed = append(allowed, a.value)
 		}
 	}
-	got := v.read()
+	return allowed
+}
+
+func (v *variable) wrongValue() string {
+	if v.doubtful {
+		return ""
+	}
+	got, allowed := v.read(), v.allowedValues()
 	if got == unreadable {
 		return ""
 	}

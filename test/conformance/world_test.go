@@ -134,7 +134,7 @@ func (r *run) backUp() {
 	r.logf("the server is backed up")
 	r.disrupt((*deployment).backUp)
 	for _, v := range r.ledger.variables {
-		v.backedUp = v.read()
+		v.backedUp = v.readOr(v.allowedValues())
 	}
 }
 
