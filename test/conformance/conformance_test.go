@@ -59,7 +59,7 @@ func TestConformance(t *testing.T) {
 		{"presence", presenceStories}, {"online", onlineStories}, {"revisions", revisionStories},
 		{"overload", overloadStories}, {"views", viewStories}, {"calls", callStories}, {"rules", ruleStories},
 		{"changes", changeStories()}, {"chat", chatStories}, {"files", fileStories},
-		{"streams", streamStories}, {"stalls", stallStories}, {"bugs", bugStories},
+		{"streams", streamStories}, {"access", accessStories}, {"stalls", stallStories}, {"bugs", bugStories},
 	} {
 		if *groupFlag == "" || slices.Contains(strings.Split(*groupFlag, ","), group.name) {
 			stories = append(stories, group.stories...)

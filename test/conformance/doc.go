@@ -27,6 +27,8 @@
 //	stories_online_test.go                 stories about online lists
 //	stories_alerts_test.go                 stories about alerts
 //	stories_outbox_test.go                 stories about reading the outbox
+//	stories_streams_test.go                stories about chunks that overtake their message
+//	stories_access_test.go                 stories about losing and regaining access to a room
 //	stories_timelines_test.go              stories about the window of a long room
 //	stories_status_test.go                 stories about what a view shows while it is loading or offline
 //	stories_pace_test.go, stories_overload_test.go
