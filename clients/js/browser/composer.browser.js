@@ -483,3 +483,15 @@ test("with a tab for each of two apps, a restart posts each message only in its 
   await until(async () => (await texts()).includes("End") && (await texts("globex")).includes("End"));
   assert.deepEqual([await texts(), await texts("globex")], ["For the first|End", "Hello|For Globex|End"]);
 });
+
+test("Enter right after a click on a mention sends the message", async (t) => {
+  const { page, texts } = await openRoom(t, { others: ["quentin"] });
+  await field(page).pressSequentially("@quen");
+  await page.getByRole("option", { name: /quentin/ }).evaluate(async (option) => {
+    option.click();
+    await new Promise(queueMicrotask); // the click renders, but no later task runs, as on a busy device
+    const enter = new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true });
+    document.querySelector("textarea").dispatchEvent(enter);
+  });
+  await until(async () => (await texts()).includes("quentin"));
+});

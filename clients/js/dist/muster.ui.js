@@ -3175,11 +3175,15 @@ function useCaret(subject) {
 		ref.current?.setSelectionRange(wanted.at, wanted.at);
 		setAt(wanted.at);
 	}, [wanted]);
+	const place = (to) => {
+		setAt(to);
+		setWanted({ at: to });
+	};
 	return {
 		ref,
 		at,
 		track: () => setAt(ref.current?.selectionStart ?? 0),
-		place: (at) => setWanted({ at })
+		place
 	};
 }
 function AttachButton({ onFiles }) {

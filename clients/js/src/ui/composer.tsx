@@ -193,7 +193,11 @@ function useCaret(subject: unknown) {
     ref.current?.setSelectionRange(wanted.at, wanted.at);
     setAt(wanted.at);
   }, [wanted]);
-  return { ref, at, track: () => setAt(ref.current?.selectionStart ?? 0), place: (at: number) => setWanted({ at }) };
+  const place = (to: number) => {
+    setAt(to); // a key can arrive before the effect's update, and must not find the mention picker still open
+    setWanted({ at: to });
+  };
+  return { ref, at, track: () => setAt(ref.current?.selectionStart ?? 0), place };
 }
 
 function AttachButton({ onFiles }: { onFiles(files: File[]): void }) {
