@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -116,16 +117,16 @@ func onlyTheNewestInfoIsSent(r *run) {
 
 // Of two inputs in a row, the client holds back the second. The server must learn of it before the device is away.
 func heldInputIsReportedInTime(r *run) {
-	ann := r.openWithLimits(object{"away_ms": (3 * time.Second).Milliseconds()})
-	for range 3 {
-		ann.call("activity", object{})
-	}
+	const away = 3 * time.Second
+	ann := r.openWithLimits(object{"away_ms": away.Milliseconds()})
+	isLate := func(params object) bool { return params["idle_ms"] != nil }
+	// If a report is due at the last input, the client holds nothing back, so the user tries again.
 	r.await("a late report", func() string {
-		for _, params := range ann.sentParams("activity") {
-			if params["idle_ms"] != nil {
-				return ""
-			}
+		for range 3 {
+			ann.call("activity", object{})
 		}
-		return "there is none"
+		return poll(2*away, func() string {
+			return when(!slices.ContainsFunc(ann.sentParams("activity"), isLate), "there is none")
+		})
 	})
 }
