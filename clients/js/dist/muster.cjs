@@ -5817,7 +5817,7 @@ var Conn = class {
 		if (why) return Promise.reject(why);
 		const subject = subjectOf(method, params);
 		return new Promise((resolve, reject) => {
-			const background = (subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject) || options)?.background;
+			const background = (subject && [...this.#calls.values()].find((call) => call.subject === subject) || options)?.background;
 			const scope = params?.room ?? method;
 			const call = {
 				...options,

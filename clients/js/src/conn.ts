@@ -258,8 +258,8 @@ export class Conn {
     if (why) return Promise.reject(why);
     const subject = subjectOf(method, params);
     return new Promise((resolve, reject) => {
-      // Commands with the same subject use the same queue, so that they stay in order.
-      const earlier = subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject);
+      // Commands with the same subject use the same queue, so that they stay in order, also if they are resent.
+      const earlier = subject && [...this.#calls.values()].find((call) => call.subject === subject);
       const background = (earlier || options)?.background;
       const scope = (params as { room?: string } | undefined)?.room ?? method;
       const call = { ...options, background, method, text, subject, scope, resolve, reject, onPart } as Call;

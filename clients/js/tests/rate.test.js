@@ -188,3 +188,26 @@ test("typing for 200 users does not cost the socket", async () => {
   await turn();
   assert.deepEqual([m.connected, seen.limited, seen.done[0]], [true, 0, "n0"]);
 });
+
+test("a room that is entered again stays entered if the leave before it is rate limited", async () => {
+  const m = client();
+  m.enter("hall");
+  const s = await up(m, { rooms: [{ room: "hall", ver: [1, 1] }] });
+  const orders = [];
+  // The two queues take turns, so try it with either one next.
+  for (const otherCommands of [0, 1, 0, 1]) {
+    for (let i = 0; i < otherCommands; i++) m.call("contacts", {}).catch(() => {});
+    await steps(4);
+    m.leave("hall");
+    await turn();
+    m.enter("hall");
+    await steps(4);
+    const before = s.sent.length;
+    s.say({ id: s.of("room.leave").at(-1).id, error: { code: 111, retryable: true, retry_after_ms: 10 } });
+    await steps(4);
+    const repeated = s.sent.slice(before).map(({ id, ...command }) => [id, Object.keys(command)[0]]);
+    orders.push(repeated.map(([, method]) => method).join());
+    for (const [id, method] of repeated) s.say({ id, [method]: {} });
+  }
+  assert.deepEqual(orders, Array(4).fill("room.leave,room.enter"));
+});
