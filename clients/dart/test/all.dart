@@ -2,6 +2,7 @@
 import 'access_tests.dart' as access;
 import 'app_tests.dart' as apps;
 import 'client_tests.dart' as client;
+import 'ending_tests.dart' as endings;
 import 'lifecycle_tests.dart' as lifecycle;
 import 'limit_tests.dart' as limits;
 import 'phone_tests.dart' as phone;
@@ -19,6 +20,7 @@ Future<void> main(List<String> arguments) {
   phone.main();
   push.main();
   access.main();
+  endings.main();
   apps.main();
   views.main();
   sync.main();

@@ -16,9 +16,12 @@ final class Lobbies {
 
   Lobby _track(RoomState state) => Lobby._(_engine, _engine.lobbies.track(state));
 
+  Future<RoomState> _requestSeat(Request<RoomState> request, Cancellation? cancellation) =>
+      _engine.term.unlessSignedOut(_engine.call(request, cancellation: cancellation, takesSeat: true));
+
   /// Creates a lobby and takes its first seat. The kind's defaults or the settings must make it a lobby.
   Future<Lobby> create(RoomCreate request, {Cancellation? cancellation}) async =>
-      _track(await _engine.call(request, cancellation: cancellation, takesSeat: true));
+      _track(await _requestSeat(request, cancellation));
 
   /// Takes a seat, or returns to the user's seat. Select the lobby with `room`, `code`, `friend` or `quick`.
   ///
@@ -26,14 +29,14 @@ final class Lobbies {
   /// receives their place on the waitlist: 1 is next, and 0 means that the host has yet to approve.
   Future<Lobby> join(RoomJoin request, {void Function(int place)? onPlace, Cancellation? cancellation}) async {
     final term = _engine.term;
-    var state = await _engine.call(request, cancellation: cancellation, takesSeat: true);
+    var state = await _requestSeat(request, cancellation);
     try {
       while (state.place > 0 || state.asking) {
         onPlace?.call(state.place);
         await term.sleep(_pollMs, cancellation);
         final wasAsking = state.asking;
         final poll = wasAsking ? RoomGet(room: state.room) : request.copyWith(clientId: '');
-        state = await _engine.call(poll, cancellation: cancellation, takesSeat: true);
+        state = await _requestSeat(poll, cancellation);
         if (wasAsking && !state.asking && state.role.isEmpty) {
           throw clientError('DECLINED', 'the host declined the request to join');
         }

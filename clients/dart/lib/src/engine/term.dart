@@ -66,6 +66,15 @@ final class Term {
     });
   }
 
+  /// Returns the result of [call], unless its user has signed out by then. One event can bring a reply and revoke the
+  /// session, and the caller would then store that user's data again.
+  Future<T> unlessSignedOut<T>(Future<T> call) async {
+    final signOuts = _engine.identity.signOuts;
+    final result = await call;
+    if (ended case final reason? when signOuts != _engine.identity.signOuts) throw reason;
+    return result;
+  }
+
   Future<void> sleep(int ms, Cancellation? cancellation) => run(cancellation, (result) {
     _engine.scheduler.after(ms, () {
       if (!result.isCompleted) result.complete();
@@ -81,7 +90,7 @@ final class Term {
     bool bulk = false,
   }) async {
     final body = freeze(request);
-    return run(cancellation, (result) {
+    final answered = run<R>(cancellation, (result) {
       var failures = 0, unreadable = 0;
       void attempt(Link? link) {
         if (result.isCompleted) return;
@@ -112,6 +121,7 @@ final class Term {
       _engine.lifecycle.queryStarted();
       attempt(_engine.session.link);
     });
+    return unlessSignedOut(answered);
   }
 
   void connected(Link link) {
