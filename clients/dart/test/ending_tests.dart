@@ -45,4 +45,17 @@ void main() {
       });
     }
   }
+
+  simTest('a cast that is rate limited as the session ends is not sent as the next user', (sim) async {
+    sim.answer = (command) => command.method == 'room.enter' ? const RoomEnterReply(room: 'hall') : null;
+    final client = await sim.connected();
+    client.chat.enter('hall').cast('from ann');
+    await sim.elapse();
+    sim.sent('cast').single.reject(111, 'RATE_LIMITED', retryable: true, retryAfterMs: 100);
+    await _closeBehindFrames(sim, 4505);
+    sim.user = 'bob';
+    await client.connect();
+    await sim.elapse(2000);
+    expect(sim.sent('cast').length, 1);
+  });
 }

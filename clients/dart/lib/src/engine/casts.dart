@@ -8,6 +8,7 @@ import 'encoding.dart';
 import 'engine.dart';
 import 'link.dart';
 import 'scheduler.dart';
+import 'term.dart';
 
 /// `order` increases with each cast, so that a rejected one returns to its place.
 typedef _Waiting = ({Cast request, Json body, int at, int order, void Function(bool accepted)? onDone});
@@ -103,13 +104,14 @@ final class Casts {
   }
 
   void _send(Link link, _Waiting cast) {
+    final term = _engine.term;
     void answered(MusterException? error) {
       _inFlight--;
       if (error == null) {
         _acceptedAt = _engine.scheduler.now;
         _finish(cast, true);
       } else {
-        _failed(cast, error);
+        _failed(cast, error, term);
       }
       schedule();
     }
@@ -118,12 +120,13 @@ final class Casts {
     link.call(cast.request, body: cast.body, urgent: true, onReply: (_) => answered(null), onError: answered);
   }
 
-  void _failed(_Waiting cast, MusterException error) {
+  void _failed(_Waiting cast, MusterException error, Term term) {
     final isLimited = error.code == Codes.rateLimited;
     final retries = (isLimited || error.code == Codes.busy) && !_isReplaceable(cast.request); // it has had no effect
     final delay = error.reply.retryAfterMs;
     if (isLimited || retries) _engine.session.pacer.holdCasts(delay > 0 ? delay : _freshMs);
-    if (retries) {
+    // After its term, a cast could be sent as the next user.
+    if (retries && term.ended == null) {
       _waiting
         ..add(cast)
         ..sort((a, b) => a.order - b.order);
