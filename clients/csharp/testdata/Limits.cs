@@ -52,6 +52,16 @@ static class Limits {
 		Want.All(sim.Errors, "E103");
 	}
 
+	public static void ARateLimitedCastIsNotSentAsTheNextUser() {
+		var sim = new Sim().Connected(more: Announced);
+		sim.Client.CastReceived += cast => sim.Client.Bye();
+		sim.Client.Cast(new Cast { Room = "a:b", Body = "from ann" });
+		sim.Say("{'push':{'cast':[{'room':'a:b','body':'game over'}]}}\n" +
+			$"{{'id':{sim.Last.Sent.Last()["id"]},'error':{{'code':111,'retryable':true,'retry_after_ms':100}}}}");
+		sim.Connected("bob", Announced).Pass(500);
+		Want.All(sim.All("cast"), "");
+	}
+
 	public static void AFastStreamStaysFreshAndALaterBurstArrives() {
 		var sim = new Sim().Connected();
 		var answered = 0;

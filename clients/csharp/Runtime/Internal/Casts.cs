@@ -112,6 +112,7 @@ namespace Muster.Internal {
 		}
 
 		void Send(Link link, Waiting cast) {
+			var term = client.Sending.Now;
 			unanswered++;
 			client.Session.Pace.TakeCast();
 			link.Start(new Link.Pending {
@@ -124,17 +125,17 @@ namespace Muster.Internal {
 				},
 				Failed = error => {
 					unanswered--;
-					Fail(cast, error);
+					Fail(cast, error, term);
 				},
 			});
 		}
 
-		void Fail(Waiting cast, MusterException error) {
+		void Fail(Waiting cast, MusterException error, Sending.Term term) {
 			var limited = error.Code == Codes.RateLimited;
 			var retries = (limited || error.Code == Codes.Busy) && cast.Subject == null; // it has had no effect
 			var delay = (long)error.Reply.RetryAfterMs;
 			if (limited || retries) client.Session.Pace.PauseCasts(delay > 0 ? delay : FreshMs);
-			if (retries) Requeue(cast);
+			if (retries && term.Ended == null) Requeue(cast); // otherwise the next user could send it
 			else if (error.Retryable) Drop(cast, error.Message);
 			else cast.Done(error);
 		}
