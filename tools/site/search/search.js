@@ -48,6 +48,7 @@ const weights = {
   neighbors: 0.2, // words of the query that stand side by side
   heading: 1.2, // a heading that consists of the query
   alias: 0.8, // a link's text or question that does, relative to a heading
+  incidental: 0.7, // a term that is not a topic
   samePage: 0.88, // each further result from one page
 };
 const reranked = 50;
@@ -63,8 +64,9 @@ export function createSearch(pages) {
   );
   const index = new MiniSearch({ fields: ["terms"], tokenize: (text) => text.split(" "), processTerm: (term) => term });
   index.addAll(passages.map((passage, id) => ({ id, terms: indexedTerms(passage) })));
+  const topics = topicsOf(pages);
   return (query, limit = 12) => {
-    const concepts = conceptsOf(query, index);
+    const concepts = conceptsOf(query, index).map((concept) => preferTopics(concept, topics));
     const ranked = scorePassages(concepts, index, passages)
       .slice(0, reranked)
       .map(({ passage, score }) => ({
@@ -99,6 +101,25 @@ function indexedTerms({ page, section, text, lead, code }) {
 
 /** Returns what the links to a section call it. @param {Section} section */
 const aliasesOf = (section) => [...new Set(section.links.flatMap((link) => [link.text, ...link.questions]))];
+
+/** Returns the terms that name a page or section of the manual's main parts. @param {SearchPage[]} pages */
+function topicsOf(pages) {
+  const main = pages.filter((page) => page.weight > 0.5);
+  const ofPages = main.flatMap((page) => [page.title, page.about]);
+  const ofSections = main.flatMap((page) => page.sections).flatMap((s) => [s.heading, ...aliasesOf(s)]);
+  return new Set([...ofPages, ...ofSections].flatMap((name) => withPhrases(terms(name))));
+}
+
+/**
+ * Lowers the weight of the terms that are not topics. BM25 takes a rare word for an important one, but in a question it
+ * is often incidental.
+ * @param {Concept} concept @param {Set<string>} topics @returns {Concept}
+ */
+function preferTopics(concept, topics) {
+  const weighted = new Map(concept.terms);
+  for (const [term, weight] of concept.terms) if (!topics.has(term)) weighted.set(term, weight * weights.incidental);
+  return { ...concept, terms: weighted };
+}
 
 /** Returns the score of a concept's best term, by passage. @param {Concept} concept @param {MiniSearch} index */
 function scoreConcept(concept, index) {

@@ -9,7 +9,7 @@ config, option, flag, env, env var, environment variable > configuration, settin
 image, photo, picture, video, media, gif, voice message, voice note, pdf > attachment, file, picture, upload
 avatar, profile picture, profile photo, display name, username, nickname > profile, avatar
 dm, private message, private chat, one to one, one on one, 1 1, 1 on 1 > direct message, direct room
-group chat, chat room, chatroom > room, group
+group, group chat, chat room, chatroom > room, group
 inbox, chat list, channel list > conversation list
 online, online status, who is online, green dot > presence, online
 afk, inactive > idle, away
@@ -39,7 +39,7 @@ django, flask, fastapi > python
 rails > ruby
 rest, endpoint, swagger > http api, openapi
 callback > webhook, hook
-anonymous, visitor, guest
+anonymous, unauthenticated, visitor, guest
 friend, buddy, follower > contact, friend
 tenant, multi tenant, multitenant, multitenancy, namespace, workspace > app, tenant
 skill, elo, mmr, rank, ranked, rating, skill based > rating, matchmaking, skill
@@ -63,7 +63,7 @@ database, db, postgres, postgresql, mysql, mongodb, sqlite, redis > storage, dat
 ha, high availability, redundancy, fault tolerance, fault tolerant > cluster, failover, failure
 goes down, dies, dead, crash, broken, outage > fail, failure, down, crash
 server, machine, instance, vm, pod > node, server
-my server, our server, server side > backend
+my server, our server, server side, from server, from the server, server api, server sdk > backend
 stuck, hang, frozen, never > stuck, waiting
 remove, delete
 disable, turn off > disable, turn off, mute
@@ -113,8 +113,48 @@ payload > body, message
 number of, amount of > count, limit, maximum
 restrict, limit, disallow, prevent, forbid > restrict, limit, prevent, forbid
 preference > preference, setting
-update, change, modify > update, change, set
+update, change, modify > update, change, set, edit
 rename, room name > title, name
 internet, network, wifi > network, connection, offline
 message input, input box, text box > composer
+text field, textarea, input field > composer
+colour > color
+authorization > authentication, permission
+invalidate, blacklist, denylist > revoke, ban
+refresh, renew
+p2p > peer to peer
+headless > game server
+mmo, mmorpg, rpg, fps > shooter, open world
+heartbeat, keepalive, keep alive, pong > ping, beat
+webui, gui, admin interface, web interface > console
+distributed, multi node, multiple servers, multiple nodes, multiple instances > cluster
+offline mode, offline support, offline first, local storage > offline cache, write queue
+unstable, flaky, intermittent, randomly > keeps disconnecting
+incorrect, inaccurate, inconsistent, mismatch > wrong
+slow, delay, lag, takes time > late, slow, long time
+not received, not getting, not receiving, not delivered > arrive, receive
+reinitialize, reinitialise, reinitialising, reinitializing, reestablish > reconnect
+resume, wake, foreground > foreground, background, resume
+suspend, minimize, screen lock, sleep > background
+fetch, retrieve, query > list, read, fetch
+paginate, pagination, load more > paging, pagination
+descending, ascending > order, sorted
+increase, bypass, exceed > raise, limit
+quote, quoted > reply, thread
+whisper > private message
+url preview, unfurl, open graph, og > link preview
+audio, recording > voice message, attachment
+hyperlink, rich text, bold, html > markdown, formatting
+timestamp, date separator > date, time
+override > replace, customize
+compress, compression, gzip, deflate
+protobuf, msgpack, grpc > binary protocol
+long polling, http fallback, sockjs, eventsource > server sent events, sse
+verbose > log level
+wildcard, glob > pattern
+ongoing, in progress > running
+present > occupant, online
+mock, unit test > test, fixture
+yml, toml > yaml, configuration
+ip, remote address > client ip
 `;

@@ -20,7 +20,9 @@ const weakWords = `add allow another app application automatic automatically ava
 
 /** Stemming would merge each of these groups with other words: "typing" with "type", and "https" with "http". */
 const ownTerms = `typing, https, ios, cors, sizing, production, hosting hosted, setting settings, rating ratings,
-  moderator moderators mod mods, customer customers, operator operators, status statuses, position positions`;
+  moderator moderators mod mods, customer customers, operator operators, status statuses, position positions,
+  authorization authorize authorized authorisation authorise, invalidate invalidation,
+  localize localized localization locale locales, origin origins, identity identities, community communities`;
 /**
  * Stemming would keep each word of these groups apart from the first. "Channel" is here because the manual rarely uses
  * it: as a mere synonym of "room", it would rank the few pages that do above those about rooms.

@@ -81,9 +81,16 @@ for (const [what, query, worse, better] of [
   ["words in one sentence", "red blue", "Red cats chase. Dogs wear blue.", "Cats chase. Red dogs wear blue."],
   ["a page about rooms to a mention of channels", "channel", "A room, or channel.", "A room. Rooms have room IDs."],
   ["an unfinished identifier to its parts", "readWhi", "Read, and read white pages.", "Call readWhileVisible."],
+  ["locales to local things", "locale", "Local disks, local tests.", "Choose a locale for dates and numbers."],
   ["Java to JavaScript", "java sdk", "JavaScript SDK, JavaScript SDK.", "An SDK written for Java."],
 ]) {
   test(`prefers ${what}`, () => {
     assert.equal(find({ worse: `# Page\n${worse}`, better: `# Page\n${better}` }, query)[0], "docs/better.html");
   });
 }
+
+test("prefers a word that a heading has to an equally rare one that none has", () => {
+  const texts = { a: "# Page\nQuickly.", b: "# Page\nBadges.", c: "# Badges\nRed.", d: "# Page\nQuickly." };
+  const ranked = find(texts, "quickly badges").filter((url) => /\/[ab]\./.test(url));
+  assert.deepEqual(ranked, ["docs/b.html", "docs/a.html"]);
+});
