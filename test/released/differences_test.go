@@ -18,10 +18,15 @@ const (
 	differencesHeading = "## Differences between releases"
 )
 
-// differences are patterns for the released tests that must fail.
-type differences []string
+// A difference names the released tests that a correction breaks.
+type difference struct {
+	pattern string
+	mayPass bool
+}
 
-var failsComment = regexp.MustCompile(`<!-- fails: (.*?) -->`)
+type differences []difference
+
+var failsComment = regexp.MustCompile(`<!-- (fails|may fail): (.*?) -->`)
 
 // parseDifferences reads the table of differences, whose columns are the release, the difference and its reason.
 func parseDifferences(t *testing.T, page string) differences {
@@ -40,13 +45,15 @@ func parseDifferences(t *testing.T, page string) differences {
 			t.Errorf("%s: a difference needs a release, a description and a reason: %s", differencesPage, line)
 		}
 		for _, comment := range failsComment.FindAllStringSubmatch(line, -1) {
-			listed = append(listed, strings.Fields(comment[1])...)
+			for pattern := range strings.FieldsSeq(comment[2]) {
+				listed = append(listed, difference{pattern: pattern, mayPass: comment[1] == "may fail"})
+			}
 		}
 	}
-	for _, pattern := range listed {
-		if _, err := path.Match(pattern, ""); err != nil || !namesSuite(pattern) {
+	for _, entry := range listed {
+		if _, err := path.Match(entry.pattern, ""); err != nil || !namesSuite(entry.pattern) {
 			t.Errorf("%s: %s is not a pattern that starts with a release, its clients and a suite",
-				differencesPage, pattern)
+				differencesPage, entry.pattern)
 		}
 	}
 	return listed
@@ -68,9 +75,9 @@ func namesSuite(pattern string) bool {
 // within returns the patterns for one suite, without its name.
 func (d differences) within(suite string) differences {
 	var patterns differences
-	for _, pattern := range d {
-		if rest, ok := strings.CutPrefix(pattern, suite+"/"); ok {
-			patterns = append(patterns, rest)
+	for _, entry := range d {
+		if rest, ok := strings.CutPrefix(entry.pattern, suite+"/"); ok {
+			patterns = append(patterns, difference{pattern: rest, mayPass: entry.mayPass})
 		}
 	}
 	return patterns
@@ -83,7 +90,7 @@ func matches(pattern, name string) bool {
 
 func (d differences) unlistedFailures(results results) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(results)), func(name string) bool {
-		listed := slices.ContainsFunc(d, func(pattern string) bool { return matches(pattern, name) })
+		listed := slices.ContainsFunc(d, func(entry difference) bool { return matches(entry.pattern, name) })
 		return results[name].passed || listed
 	})
 }
@@ -94,19 +101,20 @@ func (d differences) judge(results results, ranAll bool) (problems []string) {
 		problems = append(problems, fmt.Sprintf("%s fails, and no line in %s justifies that:\n%s",
 			name, differencesPage, results[name].output))
 	}
-	for _, pattern := range d {
+	for _, entry := range d {
 		matched := false
 		for _, name := range slices.Sorted(maps.Keys(results)) {
-			if !matches(pattern, name) {
+			if !matches(entry.pattern, name) {
 				continue
 			}
 			matched = true
-			if results[name].passed {
+			if results[name].passed && !entry.mayPass {
 				problems = append(problems, fmt.Sprintf("%s passes, but %s lists it", name, differencesPage))
 			}
 		}
 		if !matched && ranAll {
-			problems = append(problems, fmt.Sprintf("%s matches no test, but %s lists it", pattern, differencesPage))
+			problems = append(problems, fmt.Sprintf("%s matches no test, but %s lists it",
+				entry.pattern, differencesPage))
 		}
 	}
 	return problems
@@ -117,6 +125,7 @@ func TestResultsAreJudgedByTheList(t *testing.T) {
 | Release | Difference | Reason |
 |---|---|---|
 | 0.5 | New | Wrong <!-- fails: 0.4/new-clients/stories/TestA/gap/* 0.4/old-clients/stories/TestA/other --> |
+| 0.5 | Later | Wrong <!-- may fail: 0.4/new-clients/stories/TestB --> |
 `
 	expected := parseDifferences(t, page).within("0.4/new-clients/stories")
 	for _, scenario := range []struct {
@@ -139,7 +148,13 @@ func TestResultsAreJudgedByTheList(t *testing.T) {
 		},
 		{
 			name:     "a listed test that does not exist",
-			outcomes: []string{"PASS: TestA"}, ranAll: true, want: "TestA/gap/* matches no test",
+			outcomes: []string{"PASS: TestA", "PASS: TestB"}, ranAll: true, want: "TestA/gap/* matches no test",
+		},
+		{name: "a test that may fail and does", outcomes: []string{"FAIL: TestB"}},
+		{name: "a test that may fail and passes", outcomes: []string{"PASS: TestB"}},
+		{
+			name:     "a test that may fail and does not exist",
+			outcomes: []string{"FAIL: TestA", "FAIL: TestA/gap/js"}, ranAll: true, want: "TestB matches no test",
 		},
 	} {
 		t.Run(scenario.name, func(t *testing.T) {

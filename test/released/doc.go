@@ -25,6 +25,8 @@
 //
 //	<!-- fails: 0.4/new-clients/stories/TestConformance/busyRoom/* -->
 //
+// If a correction delays an event by exactly a test's timeout, either can come first. Write "may fail" for such a test.
+//
 // The name of a script's test starts with the script, and has underscores for spaces and slashes.
 //
 // Any other difference is a bug in this checkout.
