@@ -25,7 +25,8 @@
 //
 //	<!-- fails: 0.4/new-clients/stories/TestConformance/busyRoom/* -->
 //
-// If a correction delays an event by exactly a test's timeout, either can come first. Write "may fail" for such a test.
+// The one exception is a test whose timeout equals the delay that a correction adds, so that either can end first. List
+// it with "may fail:" instead of "fails:", and it is allowed to pass.
 //
 // The name of a script's test starts with the script, and has underscores for spaces and slashes.
 //
