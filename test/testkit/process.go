@@ -24,7 +24,12 @@ type Process struct {
 // Start starts muster with the given arguments.
 func Start(t testing.TB, args ...string) *Process {
 	t.Helper()
-	return StartCommand(t, exec.Command(Binary(t), args...))
+	cmd := exec.Command(Binary(t), args...)
+	// A killed server leaves its temporary data behind. Other commands need the shared TMPDIR for their lock files.
+	if len(args) > 0 && args[0] == "serve" {
+		cmd.Env = append(cmd.Environ(), "TMPDIR="+t.TempDir())
+	}
+	return StartCommand(t, cmd)
 }
 
 // StartCommand starts any program. It is killed when the test ends or, on Linux, when the test binary dies.
