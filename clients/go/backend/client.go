@@ -22,7 +22,7 @@ type Options struct {
 	Timeout time.Duration // the deadline for a call, including retries; default 30 s
 	NoRetry bool          // disables retries
 	Strict  bool          // a call fails with ErrIgnoredField if the server would ignore one of its fields
-	HTTP    *http.Client  // the HTTP client; redirects are never followed
+	HTTP    *http.Client  // the HTTP client, which also sends uploads; redirects are never followed
 }
 
 // Client calls the HTTP API. It retries temporary failures on the next address with the same client ID, so retries are
