@@ -415,7 +415,8 @@ func TestOnlineListCostsCoresTheSameForAnyNumberOfViewers(t *testing.T) {
 		w := &c.world
 		ann := enterAll(w, "page", "ann", "bob")["ann"]
 		cost := func() [2]int64 {
-			time.Sleep(3 * time.Second)
+			// The 10 ms keep the measurement from coinciding with a round, where the scheduler would decide the order.
+			time.Sleep(3*time.Second + 10*time.Millisecond)
 			polls.Store(0)
 			topics.Store(0)
 			for range 2 {
@@ -436,9 +437,8 @@ func TestOnlineListCostsCoresTheSameForAnyNumberOfViewers(t *testing.T) {
 		if none := costWith(0); none != [2]int64{} {
 			t.Errorf("polls and topics without viewers: %v", none)
 		}
-		const pollsPerRound = 3 // one more round can fall into a measurement
 		one, many := costWith(1), costWith(40)
-		if one[1] == 0 || many[1] != one[1] || many[0] > one[0]+pollsPerRound {
+		if one[1] == 0 || many != one {
 			t.Errorf("polls and topics: %v for one viewer, %v for 40", one, many)
 		}
 		for _, v := range viewers {
