@@ -3218,7 +3218,7 @@ var Conversations = class {
 			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
 		});
 		row.large = c.large;
-		this.#host.described(c, source === "confirmation");
+		this.#host.described(c, source === "confirmation", pushed && !!shown && head <= shown.head);
 		if (head < Math.max(shown?.head ?? 0, row.uncounted ?? 0)) this.#invalidate(room);
 		row.uncounted = 0;
 		if (shown && head < shown.head) return this.#show(row, shown);
@@ -4833,20 +4833,26 @@ var Receipts = class {
 	get(room) {
 		return this.#rooms.get(room)?.ticks;
 	}
-	/** Applies a conversation or a page of history. Either shows whether the server still needs an `ack`. */
-	update({ room, epoch, ticks, head = 0, acked = 0 }) {
+	/**
+	* Applies a conversation or a page of history. Either shows whether the server still needs an `ack`.
+	* @param followed The client has already received its entries. Those that are not messages then need no `ack`.
+	*/
+	update({ room, epoch, ticks, head = 0, acked = 0 }, followed = false) {
 		if (!epoch) return;
 		if (!ticks) return this.remove(room);
 		if ((this.#rooms.get(room)?.epoch ?? epoch) !== epoch) this.remove(room);
+		const known = this.#rooms.get(room);
+		const received = followed ? Math.min(known?.received ?? head, head) : head;
 		this.#rooms.set(room, {
 			epoch,
-			ticks: this.get(room) ?? NONE$1
+			received: Math.max(received, known?.received ?? 0),
+			ticks: known?.ticks ?? NONE$1
 		});
 		this.push({
 			...ticks,
 			room
 		});
-		if (head > acked) this.markReceived(room, head);
+		if (received > acked) this.markReceived(room, received);
 	}
 	push({ room = "", delivered = 0, read = 0 }) {
 		const known = this.#rooms.get(room) ?? { ticks: NONE$1 };
@@ -4865,7 +4871,9 @@ var Receipts = class {
 		if (had !== NONE$1) this.#changed(room, NONE$1);
 	}
 	markReceived(room, offset) {
-		if (!this.#rooms.has(room)) return;
+		const known = this.#rooms.get(room);
+		if (!known) return;
+		known.received = Math.max(offset, known.received ?? 0);
 		this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
 		this.resume();
 	}
@@ -5559,12 +5567,12 @@ var Chat = class {
 		this.#invalidateAll(id);
 		this.#client.epochSeen(id, epoch);
 	}
-	described(c, unchanged = false) {
+	described(c, unchanged = false, followed = false) {
 		if (c.gone) this.files.forgetUrls(c.room);
 		if (c.gone) this.saved.take(c.room);
 		if (c.gone) return this.subscriptions.room(c.room) ? void 0 : this.receipts.remove(c.room);
 		if (!c.epoch) return;
-		this.receipts.update(c);
+		this.receipts.update(c, followed);
 		this.saved.compare(c.room, c);
 		if (!unchanged && !c.large) this.saved.update(c.room);
 		for (const log of this.logs.of(c.room)) log.compare(c);

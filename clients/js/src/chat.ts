@@ -243,12 +243,12 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.#invalidateAll(id);
     this.#client.epochSeen(id, epoch);
   }
-  described(c: wire.Conversation, unchanged = false): void {
+  described(c: wire.Conversation, unchanged = false, followed = false): void {
     if (c.gone) this.files.forgetUrls(c.room);
     if (c.gone) this.saved.take(c.room);
     if (c.gone) return this.subscriptions.room(c.room) ? undefined : this.receipts.remove(c.room);
     if (!c.epoch) return;
-    this.receipts.update(c);
+    this.receipts.update(c, followed);
     this.saved.compare(c.room, c);
     if (!unchanged && !c.large) this.saved.update(c.room); // a large room's conversation changes all the time
     for (const log of this.logs.of(c.room)) log.compare(c);

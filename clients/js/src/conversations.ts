@@ -32,8 +32,11 @@ export interface ConversationHost {
   readonly logs: Logs;
   readonly blocks: BlockList;
   readonly receipts: Receipts;
-  /** The server has described a conversation, or said that it is gone. With `unchanged`, it has only confirmed it. */
-  described(c: wire.Conversation, unchanged?: boolean): void;
+  /**
+   * The server has described a conversation, or said that it is gone. With `unchanged`, it has only confirmed it. With
+   * `followed`, it has pushed it after all of its entries.
+   */
+  described(c: wire.Conversation, unchanged?: boolean, followed?: boolean): void;
   /** A page of a sync has brought these profiles. */
   namesSynced(profiles: wire.Profile[]): void;
   /** A sync has ended. The server watches the profiles of these users. */
@@ -423,7 +426,7 @@ export class Conversations {
     if (c.large) logs.unfollow(room); // only occupants receive its entries
     else logs.follow(room, { epoch, offset: shown?.head ?? (this.#early ? (this.#early.get(room) ?? head) : read) });
     row.large = c.large;
-    this.#host.described(c, source === "confirmation");
+    this.#host.described(c, source === "confirmation", pushed && !!shown && head <= shown.head);
     if (head < Math.max(shown?.head ?? 0, row.uncounted ?? 0)) this.#invalidate(room);
     row.uncounted = 0;
     if (shown && head < shown.head) return this.#show(row, shown);

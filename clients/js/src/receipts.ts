@@ -17,8 +17,8 @@ export class Receipts {
   #conn: () => Conn | null;
   #changed: (room: string, ticks: Ticks) => void;
   #awaited: (room: string) => boolean;
-  // `epoch` is unset if the room is only known from a push.
-  #rooms = new Map<string, { epoch?: string; ticks: Ticks }>();
+  // `epoch` is unset if the room is only known from a push. `received` is the offset that the server should record.
+  #rooms = new Map<string, { epoch?: string; received?: number; ticks: Ticks }>();
   #owed = new Map<string, number>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -36,14 +36,19 @@ export class Receipts {
   get(room: string): Ticks | undefined {
     return this.#rooms.get(room)?.ticks;
   }
-  /** Applies a conversation or a page of history. Either shows whether the server still needs an `ack`. */
-  update({ room, epoch, ticks, head = 0, acked = 0 }: wire.Conversation): void {
+  /**
+   * Applies a conversation or a page of history. Either shows whether the server still needs an `ack`.
+   * @param followed The client has already received its entries. Those that are not messages then need no `ack`.
+   */
+  update({ room, epoch, ticks, head = 0, acked = 0 }: wire.Conversation, followed = false): void {
     if (!epoch) return;
     if (!ticks) return this.remove(room);
     if ((this.#rooms.get(room)?.epoch ?? epoch) !== epoch) this.remove(room);
-    this.#rooms.set(room, { epoch, ticks: this.get(room) ?? NONE });
+    const known = this.#rooms.get(room);
+    const received = followed ? Math.min(known?.received ?? head, head) : head;
+    this.#rooms.set(room, { epoch, received: Math.max(received, known?.received ?? 0), ticks: known?.ticks ?? NONE });
     this.push({ ...ticks, room });
-    if (head > acked) this.markReceived(room, head);
+    if (received > acked) this.markReceived(room, received);
   }
   push({ room = "", delivered = 0, read = 0 }: wire.Ticks): void {
     const known = this.#rooms.get(room) ?? { ticks: NONE };
@@ -59,7 +64,9 @@ export class Receipts {
     if (had !== NONE) this.#changed(room, NONE);
   }
   markReceived(room: string, offset: number): void {
-    if (!this.#rooms.has(room)) return;
+    const known = this.#rooms.get(room);
+    if (!known) return;
+    known.received = Math.max(offset, known.received ?? 0);
     this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
     this.resume();
   }

@@ -409,6 +409,24 @@ test("what has come is acked once a second, again when the room has lost that; t
   assert.deepEqual(m.ticks("team:a"), { delivered: 4, read: 2 });
 });
 
+test("a join is not acknowledged when its conversation is pushed, but a missed entry is", async () => {
+  const talks = new Talks();
+  talks.join("team:a");
+  const stands = () => ({ conversations: [{ ...talks.stands("team:a"), ticks: {}, acked: 1 }] });
+  const s = await up(listener(), { conversations: stands() });
+  const acked = () => s.of("ack").map((c) => c.ack.rooms[0].offset);
+  for (const user of ["bob", "carol"]) {
+    s.say(talks.write("team:a", user, { members: [{ user, role: "member" }] }));
+    s.say({ push: stands() });
+    await pass(2_000);
+  }
+  assert.deepEqual(acked(), []);
+  talks.say("team:a", "bob", "not pushed");
+  s.say({ push: stands() });
+  await pass(2_000);
+  assert.deepEqual(acked(), [4]);
+});
+
 test("ticks do not go back while the client is closed, and are not another user's", async () => {
   const talks = new Talks();
   talks.join("team:a");
