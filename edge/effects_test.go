@@ -48,12 +48,26 @@ func TestSwitchAndBack(t *testing.T) {
 		const toA, toB = `"room.join":{"room":"game:a","switch":true,$id}`,
 			`"room.join":{"room":"game:b","switch":true,$id}`
 		ann := user(w, "ann")
+		// While the previous switch is still on its way between the actors, the reply can be BUSY. A client retries.
+		switchTo := func(text string) {
+			t.Helper()
+			command := commandOf(t, text)
+			reply := ann.reply(ann.send(command))
+			if reply.GetError().GetName() != "BUSY" {
+				has(t, asJSON(reply), `"role":"member"`)
+				return
+			}
+			time.Sleep(time.Second)
+			ann.resends(command, `"role":"member"`)
+		}
 		ann.asks(toA)
 		for _, pipelined := range []bool{false, true} {
-			if there := ann.send(commandOf(t, toB)); !pipelined {
-				has(t, asJSON(ann.reply(there)), `"role":"member"`)
+			if pipelined {
+				ann.send(commandOf(t, toB))
+			} else {
+				switchTo(toB)
 			}
-			ann.resends(commandOf(t, toA), `"role":"member"`)
+			switchTo(toA)
 			time.Sleep(time.Second)
 			ann.asks(`"lobby.mine":{}`, "game:a", "!game:b")
 		}
