@@ -1,22 +1,17 @@
 package api
 
-import (
-	"reflect"
-	"slices"
-
-	"github.com/danielgtaylor/huma/v2"
-)
+import "github.com/danielgtaylor/huma/v2"
 
 // sharePatterns makes equal parameter schemas share one compiled pattern. huma compiles it again for each route, which
 // would take 7 MB that every garbage collection has to scan.
 func (a *API) sharePatterns() {
-	var distinct []*huma.Schema
+	distinct := map[string]*huma.Schema{} // by their JSON, because comparing compiled patterns is slow
 	for _, schema := range a.schemasWithPatterns() {
-		isEqual := func(other *huma.Schema) bool { return reflect.DeepEqual(other, schema) }
-		if i := slices.IndexFunc(distinct, isEqual); i >= 0 {
-			*schema = *distinct[i]
+		text, _ := schema.MarshalJSON() // the OpenAPI document has the same schemas, so they can be encoded
+		if first, ok := distinct[string(text)]; ok {
+			*schema = *first
 		} else {
-			distinct = append(distinct, schema)
+			distinct[string(text)] = schema
 		}
 	}
 }
