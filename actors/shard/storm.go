@@ -99,6 +99,7 @@ func (n *Node) clusterCounts() (sessions, lost uint64) {
 // losses is a shard's part of the storm guard's counts. It is safe for concurrent use.
 type losses struct {
 	sessions atomic.Uint64 // that are live
+	hasUsers atomic.Bool   // false only if users is empty, so that the frequent count needs no lock
 
 	mu    sync.Mutex
 	users map[domain.Key]loss
@@ -111,6 +112,9 @@ type loss struct {
 }
 
 func (l *losses) count(now time.Time) (broken, orderly uint64) {
+	if !l.hasUsers.Load() {
+		return 0, 0
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for user, span := range l.users {
@@ -126,6 +130,7 @@ func (l *losses) count(now time.Time) (broken, orderly uint64) {
 	}
 	if len(l.users) == 0 {
 		l.users = nil // a map never shrinks
+		l.hasUsers.Store(false)
 	}
 	return broken, orderly
 }
@@ -151,6 +156,7 @@ func (s *Shard) NoteLoss(user domain.Key, grace time.Duration, orderly bool) {
 	defer l.mu.Unlock()
 	if l.users == nil {
 		l.users = map[domain.Key]loss{}
+		l.hasUsers.Store(true)
 	}
 	l.users[user] = loss{from: now.Add(reconnectTime), until: now.Add(grace), orderly: orderly}
 }
