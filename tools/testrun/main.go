@@ -1,6 +1,6 @@
 // Testrun runs the Go tests that belong to one step of a tier, and prints the flakes that they report.
 //
-//	testrun -log FILE [-tier TIER] [-kind KIND] [-race] [-no-needs] PACKAGES [-- FLAGS OF GO TEST]
+//	testrun -log FILE [-tier TIER] [-kind KIND] [-clock CLOCK] [-race] [-no-needs] PACKAGES [-- FLAGS OF GO TEST]
 //
 // Tests declare where they run with the directives that docs/internals/testing.md describes.
 //
@@ -23,6 +23,7 @@ func main() {
 	var s step
 	flag.Var(&s.tier, "tier", "run the tests of this tier: quick, more or release (default all)")
 	flag.Var(&s.kind, "kind", "run the tests of this kind: pure, concurrent or system (default all)")
+	flag.Var(&s.clock, "clock", "run the tests with this clock: real or virtual (default all)")
 	flag.BoolVar(&s.race, "race", false, "run the tests that have the race detector in the tier")
 	flag.BoolVar(&s.noNeeds, "no-needs", false, "leave out the tests that declare needs")
 	log := flag.String("log", "", "the file that receives the output of go test -json")

@@ -19,6 +19,7 @@ var testName = regexp.MustCompile(`^(Test|Fuzz|Example)`)
 type test struct {
 	name string
 	declaration
+	clock clock
 }
 
 type testPackage struct {
@@ -29,7 +30,7 @@ type testPackage struct {
 // parsePackage reads the tests in a directory. It ignores build tags, because a test binary ignores the names of tests
 // that it lacks.
 func parsePackage(dir fs.FS) (testPackage, error) {
-	p := packageParser{dir: dir, positions: token.NewFileSet(), defaults: undeclared}
+	p := packageParser{dir: dir, positions: token.NewFileSet(), defaults: undeclared, calls: callGraph{}}
 	names, err := fs.Glob(dir, "*_test.go")
 	if err != nil {
 		return testPackage{}, err
@@ -42,6 +43,9 @@ func parsePackage(dir fs.FS) (testPackage, error) {
 			return testPackage{}, err
 		}
 	}
+	for i, t := range p.pkg.tests {
+		p.pkg.tests[i].clock = p.calls.clockOf(t.name)
+	}
 	return p.pkg, nil
 }
 
@@ -49,6 +53,7 @@ type packageParser struct {
 	dir       fs.FS
 	positions *token.FileSet
 	defaults  declaration
+	calls     callGraph
 	pkg       testPackage
 }
 
@@ -64,6 +69,7 @@ func (p *packageParser) parseFile(name string) error {
 	p.pkg.virtualTime = p.pkg.virtualTime || slices.ContainsFunc(file.Imports, func(spec *ast.ImportSpec) bool {
 		return spec.Path.Value == `"testing/synctest"`
 	})
+	p.calls.add(file)
 	applied := map[*ast.CommentGroup]bool{}
 	if name == packageFile {
 		applied[file.Doc] = true
@@ -80,7 +86,7 @@ func (p *packageParser) parseFile(name string) error {
 		if !ok || f.Recv != nil || !testName.MatchString(f.Name.Name) || f.Name.Name == "TestMain" {
 			continue
 		}
-		t := test{f.Name.Name, defaults}
+		t := test{name: f.Name.Name, declaration: defaults}
 		applied[f.Doc] = true
 		if err := p.applyDirectives(&t.declaration, f.Doc); err != nil {
 			return err

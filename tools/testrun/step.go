@@ -6,13 +6,14 @@ import "strings"
 type step struct {
 	tier    tier
 	kind    kind
+	clock   clock
 	race    bool
 	noNeeds bool
 }
 
 func (s step) includes(t test) bool {
 	switch {
-	case s.kind != anyKind && s.kind != t.kind, s.noNeeds && t.hasNeeds:
+	case s.kind != anyKind && s.kind != t.kind, s.clock != anyClock && s.clock != t.clock, s.noNeeds && t.hasNeeds:
 		return false
 	case s.race:
 		return t.kind == concurrent && (s.tier == anyTier || s.tier == max(t.tier, t.raceTier))

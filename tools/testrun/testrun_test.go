@@ -94,6 +94,26 @@ func TestFlagsOfATestBinary(t *testing.T) {
 	}
 }
 
+func TestClockFollowsHelpers(t *testing.T) {
+	pkg, err := parsePackage(sample("", `
+		func bubble() { synctest.Test(t, f) }
+		func inWorld() { inWorld(); bubble() }
+		func listen() { net.Listen("tcp", "") }
+		func TestDirect() { synctest.Test(t, f) }
+		func TestIndirect() { t.Run("a", inWorld) }
+		func TestPlain() { other.bubble() }
+		func TestMixed() { bubble(); listen() }`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	tests := map[clock]string{virtualClock: "TestDirect|TestIndirect", realClock: "TestPlain|TestMixed"}
+	for clock, want := range tests {
+		if got := (step{clock: clock}).testFlags(pkg)[0]; got != "-test.run=^("+want+")$" {
+			t.Errorf("the %s clock has %s, want %s", &clock, got, want)
+		}
+	}
+}
+
 func TestFlakesOfPassingTestsArePrinted(t *testing.T) {
 	const events = `{"Action":"output","Package":"p","Test":"TestA","Output":"    a_test.go:7: FLAKE: timed out\n"}
 {"Action":"pass","Package":"p","Test":"TestA"}`
