@@ -105,6 +105,9 @@ func TestSecretsChangeNoByte(t *testing.T) {
 					t.Fatalf("seed %d: %s", seed, diff)
 				}
 			}
+			if testing.Short() {
+				return // the rest checks this test, and not the server
+			}
 			s.hide = `"audience":{"devices":{"rule":"everyone"}}`
 			if s.name != "rules for others" && slices.Equal(s.observe(t, 0), s.observe(t, 1)) {
 				t.Error("Bob notices nothing even without the rule, so this proves nothing")

@@ -126,6 +126,8 @@ func randomPolicy(random *rand.Rand) (roles, rooms []string) {
 }
 
 // TestMatrixDescribesTheServer loads random policies, and attempts every cell of their matrices.
+//
+//muster:race release sends thousands of commands, one at a time
 func TestMatrixDescribesTheServer(t *testing.T) {
 	t.Parallel()
 	site := startRoleSite(t, node.Config{

@@ -17,6 +17,7 @@ func simulate(w *world) (trace, failure string) {
 
 const simSeeds = 3000
 
+//muster:kind pure
 func TestOneBirth(t *testing.T) {
 	met := map[string]int{}
 	options := simtest.Options{Seeds: simSeeds, IgnoreShort: true}

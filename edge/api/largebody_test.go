@@ -64,6 +64,9 @@ func TestLargeBodiesInFlightAreBounded(t *testing.T) {
 			r.ContentLength = int64(zipped.Len())
 		},
 	} {
+		if testing.Short() && name != "compressed" {
+			continue // with the race detector, each takes half a minute
+		}
 		t.Run(name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { fillWithLargeBodies(t, change) }) })
 	}
 }
