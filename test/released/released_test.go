@@ -38,6 +38,10 @@ func testClients(t *testing.T, clients clients, failing, omitted differences) {
 		}
 		s.omitted = omitted.within(suiteName(clients, s))
 		t.Run(s.name, func(t *testing.T) {
+			// Without their costliest tests, the other suites use less than half of a processor each.
+			if isQuickRun() && s.kind != stories {
+				t.Parallel()
+			}
 			testSuite(t, newTree(t), clients, s, failing.within(suiteName(clients, s)))
 		})
 	}

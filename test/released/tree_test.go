@@ -112,8 +112,9 @@ func (tr *tree) runner(s suite) string {
 	return testkit.Path(fmt.Sprintf("bin/releases/%s-%s.test", tr.release.Name, s.name))
 }
 
+// buildRunner links a suite's test binary. GOGC saves CPU time, as LESS_GC does in the Makefile.
 func (tr *tree) buildRunner(t *testing.T, s suite) {
-	command(t, tr.dir, "go", "test", "-c", "-vet=off", "-o", tr.runner(s), "./"+s.path)
+	command(t, tr.dir, "env", "GOGC=300", "go", "test", "-c", "-vet=off", "-o", tr.runner(s), "./"+s.path)
 }
 
 // whiteBox matches a file with tests that see the unexported names of package node.
