@@ -16,7 +16,7 @@ lanes   = MAKE="$(MAKE)" bash test/lanes.sh '$(strip $(1))' '$(strip $(2))'
 .NOTPARALLEL:
 
 .PHONY: check test test-more test-release race slowest record-release lint vet vet-macos
-.PHONY: prepare prepare-more programs binaries runner compile-ahead
+.PHONY: prepare prepare-more programs binaries old-binaries runner compile-ahead
 
 # These packages need no server and finish quickly.
 FAST := ./test/repo ./internal/... ./actors/... ./edge/... ./clients/go/... ./clients/wire/... ./cmd/...
@@ -46,7 +46,8 @@ test:
 test-more:
 	@$(call lanes,prepare-more,)
 	@$(call lanes,test-system test-other-sdks test-native-sdks test-python test-heavy test-last-release \
-	  test-toolchains test-race test-race-node,compile-ahead test-simulators lint-python lint)
+	  test-toolchains test-race test-race-node,\
+	  compile-ahead test-race-virtual test-simulators test-virtual lint-python lint)
 
 ## test-release: what is too slow for every change, such as the packages, the site and upgrades from all releases
 test-release:
@@ -110,10 +111,16 @@ test-conformance:
 
 # The steps of `make test-more`. Each needs `make prepare-more` first.
 
-# The second build does nothing, unless git was just installed. No later step may replace the binary while tests run it.
+# The Kotlin and Swift clients are also tested against 0.5, which is too old for them.
+OLD_BINARIES := bin/releases/$(RELEASE) bin/releases/0.5
+
+# Installing programs leaves a processor free for the builds. The second command does nothing, unless git was just
+# installed. No later step may replace the binary while tests run it.
 prepare-more:
-	@$(call parallel,programs binaries)
-	@$(MAKE) --no-print-directory build bin/releases/$(RELEASE)
+	@$(call parallel,programs binaries $(if $(shell command -v git),old-binaries))
+	@$(MAKE) --no-print-directory build old-binaries
+
+old-binaries: $(OLD_BINARIES)
 
 # Go's modules are downloaded here, because a download at the background's priority can time out.
 programs: packages js $(CONSOLE) $(SITE) $(PUSHER) $(TOOLCHAINS)
@@ -136,8 +143,12 @@ lint-python:
 test-simulators:
 	$(LESS_GC) $(TESTRUN) -tier more -kind pure ./... -- -timeout=2h
 
+# A test in virtual time has no deadline in real time, so it can run in the background.
+test-virtual:
+	$(LESS_GC) $(TESTRUN) -tier more -kind concurrent -clock virtual ./... -- -timeout=2h
+
 test-heavy:
-	$(LESS_GC) $(TESTRUN) -tier more -kind concurrent ./...
+	$(LESS_GC) $(TESTRUN) -tier more -kind concurrent -clock real ./...
 
 test-system:
 	$(SYSTEST) -tier more -kind system ./... -- -p 2 -parallel 3
@@ -149,7 +160,7 @@ test-native-sdks:
 	$(SYSTEST) ./test/conformance -- -sdk kotlin,swift
 
 test-last-release:
-	$(SYSTEST) ./test/released -- -tags released
+	$(SYSTEST) ./test/released -- -tags released -parallel 2
 
 test-python:
 	cd clients/python && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) PYTHONPATH=$$PWD \
@@ -160,7 +171,10 @@ test-toolchains:
 
 # -short: the race detector slows tests down tenfold. Other steps run all seeds.
 test-race:
-	@$(RACE) $(TESTRUN) -race -tier more $(call except,./...,./node) -- $(RACE_TAGS) -short -parallel 4
+	@$(RACE) $(TESTRUN) -race -tier more -clock real $(call except,./...,./node) -- $(RACE_TAGS) -short -parallel 4
+
+test-race-virtual:
+	@$(RACE) $(TESTRUN) -race -tier more -clock virtual $(call except,./...,./node) -- $(RACE_TAGS) -short -timeout=2h
 
 test-race-node:
 	$(RACE) $(TESTRUN) -race -tier more ./node -- $(RACE_TAGS) -parallel 2
