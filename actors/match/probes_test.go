@@ -19,18 +19,20 @@ func TestSwitchAndBack(t *testing.T) {
 			for _, room := range []string{"game:a", "game:b"} {
 				w.want(t, domain.OK, "", room, `{"room.create":{}}`)
 			}
-			for _, to := range []string{c.first, c.second, c.first} {
-				for answer := domain.Busy; answer != domain.OK; {
-					call := w.send("ann", to, c.command)
-					for call.reply == nil {
-						w.carry(rng.IntN(len(w.buckets)))
-					}
-					if answer = call.reply.Code; answer == domain.Busy {
-						w.settle()
-					} else if answer != domain.OK {
-						t.Fatalf("seed %d: %+v", seed, call.reply)
-					}
+			join := func(to string) domain.Code {
+				call := w.send("ann", to, c.command)
+				for call.reply == nil {
+					w.carry(rng.IntN(len(w.buckets)))
 				}
+				return call.reply.Code
+			}
+			first, away := join(c.first), join(c.second)
+			if away == domain.Busy { // the user's seats actor still has the first join as pending
+				w.settle()
+				away = join(c.second)
+			}
+			if back := join(c.first); first != domain.OK || away != domain.OK || back != domain.OK {
+				t.Fatalf("seed %d: the answers were %v, %v and %v", seed, first, away, back)
 			}
 			w.settle()
 			if holds := holdsOf(w.rowsOf("ann")); len(holds) != 1 || holds[0].holder != c.first {
