@@ -170,8 +170,10 @@ test-toolchains:
 	cd clients/js && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) npm run test:toolchains
 
 # -short: the race detector slows tests down tenfold. Other steps run all seeds.
+# Package persistence starts first, because it would otherwise run alone at the end.
 test-race:
-	@$(RACE) $(TESTRUN) -race -tier more -clock real $(call except,./...,./node) -- $(RACE_TAGS) -short -parallel 4
+	@$(RACE) $(TESTRUN) -race -tier more -clock real ./persistence $(call except,./...,./node) -- \
+	  $(RACE_TAGS) -short -parallel 4
 
 test-race-virtual:
 	@$(RACE) $(TESTRUN) -race -tier more -clock virtual $(call except,./...,./node) -- $(RACE_TAGS) -short -timeout=2h
