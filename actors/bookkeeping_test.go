@@ -72,50 +72,11 @@ func (c *cluster) proposalsDuring(work func()) uint64 {
 	return c.node.stats.Proposals.Load() - before
 }
 
-func TestAbsentMembersCostAProposalPerShard(t *testing.T) {
-	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
-		e := c.edges[0]
-		e.createRoomOf("team:a", 500)
-		for message := range 2 {
-			proposals := c.proposalsDuring(func() {
-				e.replied(e.orders("u0", "team:a", sayHello))
-				pass(1300 * time.Millisecond)
-				d.expectOnePushEach(t, 2, 499)
-				pass(12700 * time.Millisecond)
-			})
-			if proposals > 100 {
-				t.Errorf("message %d took %d proposals, want at most 100", message, proposals)
-			}
-		}
-		pass(4 * time.Second) // 30 s after the first push
-		d.expectOnePushEach(t, 3, 499)
-	})
-}
-
-func TestHeldReportsOfManyRoomsShareProposals(t *testing.T) {
-	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
-		e, rooms := c.edges[0], []string{"team:a", "team:b", "team:c", "team:d", "team:e"}
-		for _, room := range rooms {
-			e.createRoomOf(room, 50)
-		}
-		sendToAll := func() {
-			for _, room := range rooms {
-				e.replied(e.orders("u0", room, sayHello))
-				pass(200 * time.Millisecond)
-			}
-			pass(12 * time.Second)
-		}
-		sendToAll()
-		if proposals := c.proposalsDuring(sendToAll); proposals > 90 {
-			t.Errorf("245 reports that push nothing yet took %d proposals, want at most 90", proposals)
-		}
-	})
-}
-
 func TestGroupedReportsSurviveAFailover(t *testing.T) {
 	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
 		e := c.edges[0]
 		e.createRoomOf("team:a", 50)
+		e.registerPhones(50)
 		e.replied(e.orders("u0", "team:a", sayHello))
 		for c.node.stats.Transfers.Load() == 0 || d.count(row.Transfers()) == 0 {
 			pass(time.Millisecond)
@@ -182,6 +143,7 @@ func TestReadOvertakesAHeldPush(t *testing.T) {
 	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
 		e := c.edges[0]
 		e.createRoomOf("team:a", 3)
+		e.registerPhones(3)
 		e.replied(e.orders("u0", "team:a", sayHello)) // is pushed after 1.3 s, so the next push waits for 31.3 s
 		pass(29 * time.Second)
 		e.replied(e.orders("u0", "team:a", sayHello))
@@ -228,7 +190,7 @@ func TestWaitingProposalDoesNotBlockARoomOnAFullDisk(t *testing.T) {
 }
 
 func TestRecordsOfFewTransfersAreDeletedTogether(t *testing.T) {
-	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Push: true, PushWithoutToken: true}, func(c *cluster, d *disk) {
 		e := c.edges[0]
 		e.createRoomOf("team:a", 2)
 		for range 5 {
@@ -249,6 +211,7 @@ func TestPushServicesShareAReadOfNewEvents(t *testing.T) {
 	onDisk(t, 1, Config{Push: true}, func(c *cluster, _ *disk) {
 		e := c.edges[0]
 		e.createRoomOf("team:a", 2)
+		e.registerPhones(2)
 		read := func(service string, want int) []*link.Event {
 			t.Helper()
 			events, _, err := c.node.PushEvents(service).ReadEvents(shardOf("u1"), 0, 100)

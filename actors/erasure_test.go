@@ -21,7 +21,7 @@ const (
 )
 
 func allEvents() Config {
-	return Config{Presence: withEvents(), Push: true, RoomEvents: []string{"*"}}
+	return Config{Presence: withEvents(), Push: true, PushWithoutToken: true, RoomEvents: []string{"*"}}
 }
 
 // erase erases a user as the HTTP API does.
@@ -270,7 +270,7 @@ func TestDeletedMessageLeavesNoPreview(t *testing.T) {
 			e.replied(e.orders("ann", "team:"+room, `"room.create":{"members":["bob","cid"]}`))
 			e.replied(e.orders("ann", "team:"+room, fmt.Sprintf(`"send":{"body":1,"preview":"%s-marker"}`, room)))
 		}
-		pass(3 * time.Second)
+		pass(6 * time.Second) // the round, and a flush each in the members' shards and the room's
 		d.expectKinds(t, "unread-marker", "event", "held push", "room entry")
 		e.replied(e.orders("ann", "team:unread", `"delete":{"offset":2}`))
 		e.replied(e.orders("ann", "team:ended", `"room.end":{}`))

@@ -102,6 +102,8 @@ type Config struct {
 	ChannelUserInfo int // the most bytes of a member's user_info; 0 selects 1 KiB
 	// Push enables push notifications, which are delivered as events.
 	Push bool
+	// PushWithoutToken makes rooms notify users who have no push token too. UnreadAfter implies it.
+	PushWithoutToken bool
 	// UnreadAfter is how long a message stays unread before the event user.unread. 0 disables that. It needs Push.
 	UnreadAfter time.Duration
 	// SendTestPush sends a test notification to devices. It must call done once, from any goroutine.
@@ -175,7 +177,7 @@ func New(cfg Config) (_ *Node, err error) {
 	erasureConfig := &erasurehost.Config{Push: cfg.Push}
 	notifyConfig := &notifyhost.Config{
 		Enabled: cfg.Push, SendTest: cfg.SendTestPush,
-		UnreadAfter: cfg.UnreadAfter,
+		UnreadAfter: cfg.UnreadAfter, WithoutToken: cfg.PushWithoutToken,
 	}
 
 	filesConfig := &fileshost.Config{

@@ -93,6 +93,7 @@ func TestPublish(t *testing.T) {
 		e := c.edges[0]
 		e.reads("ann", "a1", 1, 0, 0)
 		e.got()
+		pass(2 * time.Second)
 		d.hold(true)
 		id := clientID(1)
 		first := e.publish("ann", id, `"one"`)
@@ -109,7 +110,7 @@ func TestPublish(t *testing.T) {
 		}
 		e.got(`1: 1 "one"`)
 		epoch := e.answer(first).GetResult().Published.Epoch
-		if len(audits) != 1 || audits[0] != "1 2 1" { // the device was registered at index 1
+		if len(audits) != 1 || audits[0] != "1 3 1" { // after the device's registration and the first flush
 			t.Errorf("audit %q", audits)
 		}
 		e.detach("ann", "a1", 1, link.Cause_BYE)

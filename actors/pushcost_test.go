@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/actors/link"
+	"muster/clients/wire"
 )
 
 // cost is what a node has done for one message, including its push round.
@@ -61,11 +62,13 @@ func (e *testEdge) registerPhones(users int) {
 	pass(time.Minute)
 }
 
-func TestCostOfEventsForMembersWithoutTokens(t *testing.T) {
+func TestMembersWithoutTokensCostNoWrite(t *testing.T) {
 	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
 		c.edges[0].createRoomOf("team:a", 500)
-		c.expectCost(d, "499 events", "team:a", cost{proposals: 85, bytes: 270_000, activations: 500, userLoads: 499})
-		c.expectCost(d, "499 held", "team:a", cost{proposals: 90, bytes: 170_000, activations: 500, userLoads: 499})
+		pass(time.Minute)
+		c.expectCost(d, "the first message", "team:a", cost{proposals: 4, bytes: 25_000, activations: 1})
+		pass(time.Minute)
+		c.expectCost(d, "a later message", "team:a", cost{proposals: 4, bytes: 3500, activations: 1})
 	})
 }
 
@@ -75,5 +78,51 @@ func TestCostOfPushesInASmallRoom(t *testing.T) {
 		c.edges[0].registerPhones(6)
 		c.expectCost(d, "5 pushes", "team:a", cost{proposals: 9, bytes: 4000, activations: 6, userLoads: 5})
 		c.expectCost(d, "5 held pushes", "team:a", cost{proposals: 9, bytes: 2400, activations: 6, userLoads: 5})
+	})
+}
+
+func TestCostOfPushesInACrowdedRoom(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		c.edges[0].createRoomOf("team:a", 500)
+		c.edges[0].registerPhones(500)
+		c.expectCost(d, "499 pushes", "team:a", cost{proposals: 75, bytes: 330_000, activations: 500, userLoads: 499})
+		d.expectOnePushEach(t, 2, 499)
+		// Three proposals are the room's. The others are the housekeeping of the shards whose minute ends meanwhile.
+		c.expectCost(d, "499 held pushes", "team:a", cost{proposals: 12, bytes: 1200, activations: 1})
+		pass(7 * time.Second)
+		d.expectOnePushEach(t, 3, 499)
+	})
+}
+
+func TestPushesOfManyRoomsShareProposals(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		rooms := []string{"team:a", "team:b", "team:c", "team:d", "team:e"}
+		for _, room := range rooms {
+			e.createRoomOf(room, 50)
+		}
+		e.registerPhones(50)
+		proposals := c.proposalsDuring(func() {
+			for _, room := range rooms {
+				e.replied(e.orders("u0", room, sayHello))
+				pass(200 * time.Millisecond)
+			}
+			pass(12 * time.Second)
+		})
+		if pushes := len(d.storedPushes(t, wire.EventPushRequest, 2)); pushes != 245 || proposals > 90 {
+			t.Errorf("%d pushes took %d proposals, want 245 and at most 90", pushes, proposals)
+		}
+	})
+}
+
+func TestMentionOfACrowdDoesNotWaitForAFlush(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 500)
+		e.registerPhones(250)
+		mention := &wire.Send{Body: "1", Mentions: []string{"room"}}
+		e.replied(e.tell("team:a", &wire.Command{Method: &wire.Command_Send{Send: mention}}))
+		pass(1800 * time.Millisecond)
+		d.expectOnePushEach(t, 2, 250)
 	})
 }

@@ -296,8 +296,8 @@ func (n *Node) startCore() error {
 		},
 		RoomEvents: n.cfg.RoomEvents, Channels: n.cfg.Pusher, ChannelUserInfo: n.cfg.PusherMaxUserInfo,
 		Push: n.cfg.Push, SendTestPush: n.sendTestPush,
-		UnreadAfter: n.cfg.UnreadAfter,
-		Bots:        n.cfg.bots(), OccupancyEvents: n.cfg.OccupancyEvents,
+		UnreadAfter: n.cfg.UnreadAfter, PushWithoutToken: n.cfg.PushWithoutToken,
+		Bots: n.cfg.bots(), OccupancyEvents: n.cfg.OccupancyEvents,
 	}
 	if n.backups != nil {
 		cfg.Ledger = n.backups.Recorder

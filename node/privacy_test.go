@@ -17,6 +17,8 @@ func TestProfileRuleAppliesToHTTPAndPushes(t *testing.T) {
 			t.Errorf("/profiles%s returned %s", query, got)
 		}
 	}
+	p.register("bob", "fcm", "b")
+	p.register("cat", "fcm", "c")
 	p.call("POST", "/rooms", `{"room":"team:a","members":["ann","bob","cat"]}`)
 	p.call("POST", "/rooms/team:a/messages?user=ann", `{"body":1}`)
 	var events []string

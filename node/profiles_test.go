@@ -38,6 +38,9 @@ func TestProfilesAndConversationsOverHTTP(t *testing.T) {
 	watcher.until(`"id":2`, "Ann Lee")
 
 	members := []string{"bob", "cat", "dan", "eve", "quiet", "muted"}
+	for i, user := range members {
+		p.register(user, "fcm", fmt.Sprint("t", i))
+	}
 	call("POST", "/rooms", fmt.Sprintf(`{"room":"team:a","members":%s,"document":{"public":{"title":"Lunch"}}}`,
 		must(json.Marshal(append(members, "ann")))))
 	now := time.Now().In(must(time.LoadLocation("Asia/Tokyo")))

@@ -137,6 +137,9 @@ func TestPushOutlivesANode(t *testing.T) {
 	const n = 10 // so that some of each are led by the node that dies
 	for i := range n {
 		here := fmt.Sprint("here", i)
+		for _, user := range []string{here, fmt.Sprint("away", i), fmt.Sprint("op", i)} {
+			p.register(user, "fcm", user)
+		}
 		for _, user := range []string{here, fmt.Sprint("away", i)} {
 			p.call("POST", "/rooms", fmt.Sprintf(`{"room":"team:%s","members":["ann",%[1]q]}`, user))
 		}
@@ -158,8 +161,8 @@ func TestPushOutlivesANode(t *testing.T) {
 	}
 	nodes[0].Kill()
 	for i := range n {
-		p.next(fmt.Sprint("away", i), fmt.Sprintf("push.request team:away%d 2 ann:hi 1/1 []", i))
-		p.next(fmt.Sprint("op", i), fmt.Sprintf("push.request t:%d#threads 3 ann: 1/1 []", i))
+		p.next(fmt.Sprint("away", i), fmt.Sprintf("push.request team:away%d 2 ann:hi 1/1 [{phone fcm away%[1]d}]", i))
+		p.next(fmt.Sprint("op", i), fmt.Sprintf("push.request t:%d#threads 3 ann: 1/1 [{phone fcm op%[1]d}]", i))
 	}
 	for i := range n {
 		here, former := fmt.Sprint("here", i), fmt.Sprint("former", i)

@@ -41,6 +41,8 @@ func (s *Step) handleMessage() kernel.Reply {
 		s.handleRefusal(s.In.From)
 	case *schema.Message_HideReceipt:
 		s.hideReceipt(s.In.From)
+	case *schema.Message_ResendUnread:
+		s.resendReports(s.In.From)
 	case *schema.Message_Erased:
 		s.eraseUser(s.In.From, m.Bodies, m.BlockedBy)
 	case *schema.Message_Removed:

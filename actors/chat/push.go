@@ -83,6 +83,7 @@ func (s *Step) runPushRound() {
 
 // examineMember sends a round's report to a member's notifier if that needs one, and stores what has changed.
 func (s *Step) examineMember(scanner *unread.Scanner, round *schema.Round, user string, m *schema.Member) {
+	implied := max(m.Notified, round.Through) // after this round, if the member follows rounds and is not stored
 	wasImplied := unread.ResolveNotified(s.head, user, m)
 	delivered := s.room.receiptOf(user, s.Rows).GetDelivered()
 	follows := scanner.NoteFollowedReply(round, user, m)
@@ -95,8 +96,8 @@ func (s *Step) examineMember(scanner *unread.Scanner, round *schema.Round, user 
 		s.sendToNotifier(user, scanner.Report(user, m, upTo, round))
 	}
 	absent := wasImplied || reports && delivered < m.Notified
-	m.FollowsRounds = absent && m.Notified != 0 && m.Notified == round.Through
-	stillImplied := wasImplied && m.FollowsRounds
+	m.FollowsRounds = absent && m.Notified != 0 && m.Notified >= round.Through
+	stillImplied := wasImplied && m.FollowsRounds && m.Notified == implied
 	if changed := (reports || wasImplied) && !stillImplied; changed || follows {
 		s.Write(schema.MemberRow(user), m)
 	}
@@ -121,6 +122,22 @@ func (s *Step) correctNotifier(user string, m *schema.Member, changes *schema.Ro
 		upTo = 0
 	}
 	s.sendToNotifier(user, s.newScanner().Report(user, m, upTo, changes))
+}
+
+// resendReports repeats what a member has not read, for a notifier that ignored it while they had no push token.
+func (s *Step) resendReports(user string) {
+	m := s.Member(user)
+	if !m.IsMember() {
+		return
+	}
+	if m.Notified != 0 || m.Mark != nil {
+		unread.ResolveNotified(s.head, user, m)
+		report := s.newScanner().Report(user, m, m.Notified, nil)
+		report.Resent = true
+		s.sendToNotifier(user, report)
+		s.Write(schema.MemberRow(user), m)
+	}
+	s.threads.Inbox(user, m).Resend()
 }
 
 func (s *Step) sendToNotifier(user string, report *notify.Unread) {

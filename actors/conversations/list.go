@@ -76,6 +76,15 @@ func Find(rows domain.Rows, room string) *wire.ConversationSettings {
 	return domain.Read[Conversation](rows, conversationRow(room)).Settings
 }
 
+// Rooms returns up to n rooms of a user's list, in order from an ID.
+func Rooms(rows domain.Rows, from string, n int) (rooms []string) {
+	_, last := domain.AllRows(OfConversation)
+	for _, at := range domain.Keys(rows, conversationRow(from), last, n) {
+		rooms = append(rooms, at.ID)
+	}
+	return rooms
+}
+
 // RefersTo reports whether a room has reported to a user's list, whether or not it is in the list now.
 func RefersTo(rows domain.Rows, room string) bool {
 	return Find(rows, room) != nil || rows.Get(domain.Row{Kind: OfLeft, ID: room}, &Conversation{})

@@ -117,7 +117,8 @@ const (
 	Immediate Urgency = iota
 	// Soon allows a delay until the next multiple of SoonEvery.
 	Soon
-	// Lazy allows a delay until the shard's next flush. It counts as Soon if the step has a reply, a push or an event.
+	// Lazy allows a delay until the shard's next flush. It counts as Soon if the step has a reply, a push, or an
+	// event that is not lazy.
 	Lazy
 )
 
@@ -153,6 +154,7 @@ type Event struct {
 	Type, User string
 	Data       any  // encoded with encoding/json
 	Essential  bool // it is stored whenever the node records events, even if the actor's other events are not
+	Lazy       bool // it can wait for the shard's next flush
 }
 
 // Timer changes the actor's stored timer. Times are in Unix ms.

@@ -18,6 +18,11 @@ type Reach struct {
 	Devices     []wire.PushDevice
 	Outbox      *Unread // the outbox entries that no device has acknowledged
 	Reading     bool    // a connected device receives the outbox
+	NeedsToken  bool    // rooms notify only the users who have a push token
+	TokenSince  int64   // when the user's oldest push token was last registered, in Unix ms, or 0 if they have none
+	ReportedAt  int64   // when the step's message was sent, in Unix ms
+	// Rooms returns up to n rooms of the user's conversation list, in order from an ID. It is needed with NeedsToken.
+	Rooms func(from string, n int) []string
 	// Erased reports whether the author of a message from a time, in Unix ms, has been erased since, and whether the
 	// message was erased or removed. If it is nil, nobody has been erased.
 	Erased func(author string, at int64) (erased, message bool)
@@ -37,10 +42,10 @@ type Reach struct {
 // ReadGrace is how long a user whose device has received a message has to read it before a push, in ms.
 const ReadGrace = 10_000
 
-// pushEvery is the minimum time between two pushes about one room, or about the outbox, in ms.
-const pushEvery = 30_000
+// PushEvery is the minimum time between two pushes about one room, or about the outbox, in ms.
+const PushEvery = 30_000
 
-// A lobby's offer can expire within seconds, so shorter delays replace ReadGrace and pushEvery for it. In ms.
+// A lobby's offer can expire within seconds, so shorter delays replace ReadGrace and PushEvery for it. In ms.
 const (
 	offerDelay  = 1000
 	inviteEvery = 5000 // longer than offerDelay, because other users can send invites at will
@@ -166,7 +171,7 @@ func hasReadGrace(about string, settings *wire.ConversationSettings) bool {
 func (t *Teaser) delays() (grace, interval int64) {
 	switch t.LobbyEvent {
 	case "":
-		return ReadGrace, pushEvery
+		return ReadGrace, PushEvery
 	case wire.LobbyInvited, wire.LobbyRevoked:
 		return offerDelay, inviteEvery
 	}

@@ -10,6 +10,7 @@ import (
 
 	"muster/actors/domain"
 	"muster/actors/kernel"
+	"muster/actors/notify/rule"
 	"muster/clients/wire"
 	"muster/internal/displaytext"
 )
@@ -75,8 +76,9 @@ func (n *notifier) Step(now time.Time, in *kernel.Input, rows domain.Rows) (out 
 	if reach == nil {
 		return out
 	}
-	rows.Get(kernel.HeadRow(), &n.head)
+	hasHead := rows.Get(kernel.HeadRow(), &n.head)
 	s := step{notifier: n, now: now.UnixMilli(), reach: reach, rows: rows, out: &out, updated: map[string]*Note{}}
+	s.updateTracking(hasHead)
 	switch m, _ := in.Message.(*Message); {
 	case in.Timer:
 		s.checkBadge = true
@@ -90,9 +92,9 @@ func (n *notifier) Step(now time.Time, in *kernel.Input, rows domain.Rows) (out 
 	case m.GetOutbox():
 		s.handleReport(wire.OutboxKey, reach.Outbox)
 	case m.GetUnread() != nil:
-		s.handleReport(in.From, m.GetUnread())
+		s.handleRoomReport(in.From, m.GetUnread())
 	case m.GetReplies() != nil:
-		s.handleReport(in.From+wire.ThreadsKey, m.GetReplies())
+		s.handleRoomReport(in.From+wire.ThreadsKey, m.GetReplies())
 	}
 	s.finish()
 	if !slices.ContainsFunc(s.pushes, func(e *wire.PushEvent) bool { return e.Room == "" }) {
@@ -113,9 +115,11 @@ type step struct {
 	stored  []storedNote     // all notes, once the step has needed them
 	updated map[string]*Note // the notes that this step has updated
 	pushes  []*wire.PushEvent
+	routine []*wire.PushEvent // those of pushes that can wait for the shard's next flush
 	// badgeUpdate cancels messages that have no push to retract. It is sent only if the badge would stay too high.
 	badgeUpdate *wire.PushEvent
 	checkBadge  bool // the badge may have fallen since the last event
+	mustWrite   bool // the head is stored even if no other row is
 }
 
 // storedNote is a note with its collapse key.
@@ -144,6 +148,7 @@ func (s *step) reconsiderAll() {
 		switch {
 		case len(s.pushes) >= pushesPerStep || len(s.out.Writes) >= notesPerStep:
 			s.next = s.now + 1
+		case s.head.ignoresRooms() && isConversation(about): // finish deletes the note
 		case about == wire.OutboxKey:
 			s.updateNote(about, n, s.reach.Outbox)
 		default:
@@ -157,11 +162,12 @@ func (s *step) handleReport(about string, report *Unread) {
 	s.next = s.head.Alarm
 	// A report that was on its way when the user left the room, or was erased, must not create rows.
 	listed := func() bool { return !isConversation(about) || s.reach.settingsOf(about) != nil }
-	hasUnread := report.GetLast() != nil || report.GetMarked() > 0
-	if n := new(Note); s.rows.Get(NoteRow(about), n) || hasUnread && listed() {
+	if n := new(Note); s.rows.Get(NoteRow(about), n) || report.hasUnread() && listed() {
 		s.updateNote(about, n, report)
 	}
 }
+
+func (u *Unread) hasUnread() bool { return u.GetLast() != nil || u.GetMarked() > 0 }
 
 // updateNote applies a report, if there is one, decides on the pending message, and stores the note if it has changed.
 func (s *step) updateNote(about string, n *Note, report *Unread) {
@@ -187,11 +193,11 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 		n.clearPending()
 	}
 	if n.Unread.Count+n.Unread.Marked == 0 { // the note is still needed until the next push would be allowed
-		if s.now >= n.PushedAt+pushEvery {
+		if s.now >= n.PushedAt+PushEvery {
 			s.out.Writes = append(s.out.Writes, domain.Put{Row: NoteRow(about)})
 			return
 		}
-		s.next = domain.Earlier(s.next, n.PushedAt+pushEvery)
+		s.next = domain.Earlier(s.next, n.PushedAt+PushEvery)
 	}
 	if !bytes.Equal(n.encode(), before) {
 		s.out.Writes = append(s.out.Writes, domain.Put{Row: NoteRow(about), Value: n})
@@ -215,6 +221,7 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 		n.Decided, obsolete = 0, func(uint64) string { return "gone" }
 		n.DecidedMentions = nil
 	}
+	s.skipBacklog(n)
 	n.DecidedMentions = slices.DeleteFunc(n.DecidedMentions, func(at uint64) bool { return at <= report.Read })
 	if why := obsolete(pending.GetOffset()); pending != nil && why != "" {
 		s.logDecision(about, pending.Offset, dropped, why)
@@ -237,6 +244,7 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 	}
 	s.retractEarlier(n, cancel)
 	report.Deleted, report.Edited, report.Seen = nil, nil, nil
+	report.Resent = false
 }
 
 // retractShown cancels a note's last push with e.
@@ -279,6 +287,9 @@ func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *N
 		}
 		e := s.newEvent(about, n, t.Offset)
 		s.pushes = append(s.pushes, e)
+		if n.Unread.Crowded && t.Kind() == rule.Ordinary {
+			s.routine = append(s.routine, e)
+		}
 		e.From, e.Preview, e.Mention, e.ReplyTo = t.From, displaytext.Clean(t.Preview), t.Mention, t.ReplyTo
 		e.FromName, e.FromPicture = displaytext.Clean(sender.GetName()), sender.GetPicture()
 		e.Title = displaytext.Clean(n.Unread.Title)
@@ -304,6 +315,7 @@ func (s *step) newEvent(about string, n *Note, offset uint64) *wire.PushEvent {
 
 // finish turns the pushes into events, and stores the head and the timer.
 func (s *step) finish() {
+	s.reconcileRooms()
 	s.updateReminder()
 	if len(s.pushes) == 0 {
 		s.lowerBadge()
@@ -312,6 +324,7 @@ func (s *step) finish() {
 		s.head.Badge = s.badge()
 		for _, e := range s.pushes {
 			event := kernel.Event{Type: wire.EventPushRequest, User: s.user, Data: e}
+			event.Lazy = slices.Contains(s.routine, e)
 			e.UnreadTotal = s.head.Badge
 			if e.Reason != "" {
 				event.Type = wire.EventPushCancel
@@ -321,7 +334,7 @@ func (s *step) finish() {
 	}
 	if s.next != s.head.Alarm {
 		s.out.Timer, s.head.Alarm = kernel.Timer{At: s.next, Cancel: s.head.Alarm}, s.next
-	} else if len(s.out.Writes)+len(s.pushes)+len(s.out.Events) == 0 {
+	} else if len(s.out.Writes)+len(s.pushes)+len(s.out.Events) == 0 && !s.mustWrite {
 		return
 	}
 	s.out.Writes = append(s.out.Writes, domain.Put{Row: kernel.HeadRow(), Value: &s.head})

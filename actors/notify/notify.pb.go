@@ -205,6 +205,8 @@ type Unread struct {
 	Edited        []uint64               `protobuf:"varint,227,rep,packed,name=edited,proto3" json:"edited,omitempty"`
 	Seen          []uint64               `protobuf:"varint,250,rep,packed,name=seen,proto3" json:"seen,omitempty"` // replies that have just been read; threads have no common read position
 	Followed      *Teaser                `protobuf:"bytes,251,opt,name=followed,proto3" json:"followed,omitempty"` // the last message of the kind rule.Personal, unless that is urgent
+	Crowded       bool                   `protobuf:"varint,1171,opt,name=crowded,proto3" json:"crowded,omitempty"` // the room has so many members that the pushes of ordinary messages should share writes
+	Resent        bool                   `protobuf:"varint,1170,opt,name=resent,proto3" json:"resent,omitempty"`   // the notifier has asked for this report
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -342,6 +344,20 @@ func (x *Unread) GetFollowed() *Teaser {
 		return x.Followed
 	}
 	return nil
+}
+
+func (x *Unread) GetCrowded() bool {
+	if x != nil {
+		return x.Crowded
+	}
+	return false
+}
+
+func (x *Unread) GetResent() bool {
+	if x != nil {
+		return x.Resent
+	}
+	return false
 }
 
 // Teaser is what a push shows of a message.
@@ -730,13 +746,16 @@ func (x *Earlier) GetWithdrawn() bool {
 // Head is a notifier's head row.
 type Head struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Alarm         int64                  `protobuf:"varint,1,opt,name=alarm,proto3" json:"alarm,omitempty"`                               // the timer that the shard has stored
-	Decisions     uint64                 `protobuf:"varint,2,opt,name=decisions,proto3" json:"decisions,omitempty"`                       // the number of decisions so far
-	RangAt        int64                  `protobuf:"varint,330,opt,name=rang_at,json=rangAt,proto3" json:"rang_at,omitempty"`             // the time of the last push for a ring that a user has started
-	Badge         uint64                 `protobuf:"varint,70,opt,name=badge,proto3" json:"badge,omitempty"`                              // the badge in the last event
-	BadgeAt       int64                  `protobuf:"varint,225,opt,name=badge_at,json=badgeAt,proto3" json:"badge_at,omitempty"`          // the time of the last event that only updated the badge
-	RemindAt      int64                  `protobuf:"varint,240,opt,name=remind_at,json=remindAt,proto3" json:"remind_at,omitempty"`       // when the event user.unread is due
-	RemindedAt    int64                  `protobuf:"varint,242,opt,name=reminded_at,json=remindedAt,proto3" json:"reminded_at,omitempty"` // the time of the last one, which has covered the notes that were waiting by then
+	Alarm         int64                  `protobuf:"varint,1,opt,name=alarm,proto3" json:"alarm,omitempty"`                                      // the timer that the shard has stored
+	Decisions     uint64                 `protobuf:"varint,2,opt,name=decisions,proto3" json:"decisions,omitempty"`                              // the number of decisions so far
+	RangAt        int64                  `protobuf:"varint,330,opt,name=rang_at,json=rangAt,proto3" json:"rang_at,omitempty"`                    // the time of the last push for a ring that a user has started
+	Badge         uint64                 `protobuf:"varint,70,opt,name=badge,proto3" json:"badge,omitempty"`                                     // the badge in the last event
+	BadgeAt       int64                  `protobuf:"varint,225,opt,name=badge_at,json=badgeAt,proto3" json:"badge_at,omitempty"`                 // the time of the last event that only updated the badge
+	RemindAt      int64                  `protobuf:"varint,240,opt,name=remind_at,json=remindAt,proto3" json:"remind_at,omitempty"`              // when the event user.unread is due
+	RemindedAt    int64                  `protobuf:"varint,242,opt,name=reminded_at,json=remindedAt,proto3" json:"reminded_at,omitempty"`        // the time of the last one, which has covered the notes that were waiting by then
+	LacksRooms    bool                   `protobuf:"varint,1170,opt,name=lacks_rooms,json=lacksRooms,proto3" json:"lacks_rooms,omitempty"`       // reports of rooms may have been ignored, and not all rooms have been asked to resend
+	TrackedSince  int64                  `protobuf:"varint,1171,opt,name=tracked_since,json=trackedSince,proto3" json:"tracked_since,omitempty"` // when the notifier stopped ignoring them
+	NextRoom      string                 `protobuf:"bytes,1172,opt,name=next_room,json=nextRoom,proto3" json:"next_room,omitempty"`              // with both: the first room that has not been asked
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -818,6 +837,27 @@ func (x *Head) GetRemindedAt() int64 {
 		return x.RemindedAt
 	}
 	return 0
+}
+
+func (x *Head) GetLacksRooms() bool {
+	if x != nil {
+		return x.LacksRooms
+	}
+	return false
+}
+
+func (x *Head) GetTrackedSince() int64 {
+	if x != nil {
+		return x.TrackedSince
+	}
+	return 0
+}
+
+func (x *Head) GetNextRoom() string {
+	if x != nil {
+		return x.NextRoom
+	}
+	return ""
 }
 
 // Decision records what happened to a message, for operators.
@@ -972,7 +1012,7 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	" \x01(\bH\x00R\x06outbox\x12\x16\n" +
 	"\x05holds\x18\v \x01(\x03H\x00R\x05holds\x12\x1f\n" +
 	"\tuninvited\x18\xe1\x01 \x01(\bH\x00R\tuninvitedB\x06\n" +
-	"\x04what\"\xde\x03\n" +
+	"\x04what\"\x92\x04\n" +
 	"\x06Unread\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x12\n" +
 	"\x04read\x18\x02 \x01(\x04R\x04read\x12\x14\n" +
@@ -988,7 +1028,9 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\x06hidden\x18\xe2\x01 \x01(\x04R\x06hidden\x12\x17\n" +
 	"\x06edited\x18\xe3\x01 \x03(\x04R\x06edited\x12\x13\n" +
 	"\x04seen\x18\xfa\x01 \x03(\x04R\x04seen\x122\n" +
-	"\bfollowed\x18\xfb\x01 \x01(\v2\x15.muster.notify.TeaserR\bfollowed\"\xa0\x03\n" +
+	"\bfollowed\x18\xfb\x01 \x01(\v2\x15.muster.notify.TeaserR\bfollowed\x12\x19\n" +
+	"\acrowded\x18\x93\t \x01(\bR\acrowded\x12\x17\n" +
+	"\x06resent\x18\x92\t \x01(\bR\x06resent\"\xa0\x03\n" +
 	"\x06Teaser\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x18\n" +
@@ -1027,7 +1069,7 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\aEarlier\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x14\n" +
 	"\x05lobby\x18\x02 \x01(\tR\x05lobby\x12\x1c\n" +
-	"\twithdrawn\x18\x03 \x01(\bR\twithdrawn\"\xce\x01\n" +
+	"\twithdrawn\x18\x03 \x01(\bR\twithdrawn\"\xb4\x02\n" +
 	"\x04Head\x12\x14\n" +
 	"\x05alarm\x18\x01 \x01(\x03R\x05alarm\x12\x1c\n" +
 	"\tdecisions\x18\x02 \x01(\x04R\tdecisions\x12\x18\n" +
@@ -1036,7 +1078,11 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\bbadge_at\x18\xe1\x01 \x01(\x03R\abadgeAt\x12\x1c\n" +
 	"\tremind_at\x18\xf0\x01 \x01(\x03R\bremindAt\x12 \n" +
 	"\vreminded_at\x18\xf2\x01 \x01(\x03R\n" +
-	"remindedAtJ\x06\b\xf1\x01\x10\xf2\x01\"\x88\x01\n" +
+	"remindedAt\x12 \n" +
+	"\vlacks_rooms\x18\x92\t \x01(\bR\n" +
+	"lacksRooms\x12$\n" +
+	"\rtracked_since\x18\x93\t \x01(\x03R\ftrackedSince\x12\x1c\n" +
+	"\tnext_room\x18\x94\t \x01(\tR\bnextRoomJ\x06\b\xf1\x01\x10\xf2\x01\"\x88\x01\n" +
 	"\bDecision\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05about\x18\x02 \x01(\tR\x05about\x12\x16\n" +

@@ -87,7 +87,7 @@ func (s *step) trackReading(n *Note, old *Unread) {
 func (s *step) updateReminder() {
 	if s.head.RemindAt != 0 && s.head.RemindAt <= s.now {
 		s.head.RemindAt = s.remind()
-		s.out.Writes = append(s.out.Writes, domain.Put{Row: kernel.HeadRow(), Value: &s.head})
+		s.mustWrite = true
 	}
 	s.next = domain.Earlier(s.next, s.head.RemindAt)
 }

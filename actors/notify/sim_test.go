@@ -24,6 +24,10 @@ const (
 	onTheWay = 600    // the longest delay of actor messages, in ms
 	deleting = 5000   // until a deletion has reached all pushes
 	overdue  = 56_000 // until an absent user has a push: two rounds, 30 s between pushes, and late timers
+	lag      = 25_000 // the age of a push's count: two rounds and late timers
+
+	// A crowded room can hold a message back for this much longer, if the user has not received the previous one.
+	heldByRoom = PushEvery
 )
 
 var (
@@ -72,6 +76,7 @@ type pushSim struct {
 	blocked map[string]int64  // when each user's pushes last had to be deferred
 	gone    map[*owed]bool    // deleted
 	badges  map[string]uint64 // the badge in each user's last event
+	holding int64             // heldByRoom if the rooms are crowded
 	said    string
 	events  int
 }
@@ -123,7 +128,7 @@ func (s *pushSim) hear(user string, e *wire.PushEvent) {
 		s.fail(b, "a push too soon after the last")
 	case m.void != 0 && m.void < s.now:
 		s.fail(b, "%d is pushed, and is stale", e.Offset)
-	case !b.counted(e.Unread, s.now-2*ReadGrace-5000):
+	case !b.counted(e.Unread, s.now-lag-s.holding):
 		s.fail(b, "a count of %d is stale: %v", e.Unread, b.counts)
 	}
 	b.last, b.shown, b.pushedAt = max(b.last, e.Offset), e.Offset, s.now
@@ -163,7 +168,11 @@ func (s *pushSim) check() {
 		for _, m := range b.messages {
 			outbox := b.about == wire.OutboxKey
 			m.excused = m.excused || r.DND && !(outbox && m.urgent) || s.now < b.muted && !m.urgent
-			if m.void == 0 && !m.excused && !m.covered && s.now > max(m.at, s.blocked[b.user])+overdue {
+			due := max(m.at, s.blocked[b.user]) + overdue
+			if !m.urgent && !m.toAll && !outbox {
+				due += s.holding
+			}
+			if m.void == 0 && !m.excused && !m.covered && s.now > due {
 				s.fail(b, "a push is missing for %d", m.offset)
 			}
 			if m.offset == b.shown && m.void != 0 && s.now > m.void {
@@ -321,19 +330,24 @@ func (s *pushSim) tidy() {
 	}
 }
 
-func simulatePush(seed uint64, bug pushBug) *pushSim {
+// simulatePush runs a seed. With bystanders, who are further members and get no push, the rooms are crowded.
+func simulatePush(seed uint64, bug pushBug, bystanders ...string) *pushSim {
 	s := &pushSim{
 		rnd: rand.New(rand.NewPCG(seed, 0)), heads: map[string]uint64{}, blocked: map[string]int64{},
 		gone: map[*owed]bool{}, badges: map[string]uint64{},
 	}
 	s.town = newTown(s.hear)
 	s.bug, s.delay = bug, func() int64 { return s.rnd.Int64N(onTheWay - townTick) }
+	for _, user := range bystanders {
+		s.user(user).NeedsToken = true
+		s.holding = heldByRoom
+	}
 	for _, about := range append(simRooms[:2:2], wire.OutboxKey) {
 		for _, user := range simUsers {
 			s.boxes = append(s.boxes, &inbox{user: user, about: about})
 		}
 		if about != wire.OutboxKey {
-			s.create(about, simUsers...)
+			s.create(about, slices.Concat(simUsers, bystanders)...)
 		}
 	}
 	pace := []int{5, 50, 200}[seed%3]
@@ -348,10 +362,14 @@ func simulatePush(seed uint64, bug pushBug) *pushSim {
 
 const simSeeds = 150
 
-func TestSimOfPush(t *testing.T) {
+func TestSimOfPush(t *testing.T) { runPushSim(t, simSeeds) }
+
+func TestSimOfPushInCrowdedRooms(t *testing.T) { runPushSim(t, simSeeds/3, members(8)...) }
+
+func runPushSim(t *testing.T, count uint64, bystanders ...string) {
 	events := 0
-	seeds := simtest.Run(t, simtest.Options{Seeds: simSeeds}, func(_ *testing.T, seed uint64) (trace, failure string) {
-		s := simulatePush(seed, pushBug{})
+	seeds := simtest.Run(t, simtest.Options{Seeds: count}, func(_ *testing.T, seed uint64) (trace, failure string) {
+		s := simulatePush(seed, pushBug{}, bystanders...)
 		events += s.events
 		return fmt.Sprint(s.rnd.Uint64(), s.now, s.events, s.heads, s.badges), s.said
 	})

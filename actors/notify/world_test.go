@@ -9,6 +9,7 @@ import (
 	"muster/actors/actorstest"
 	"muster/actors/chat"
 	"muster/actors/chat/receipts"
+	"muster/actors/chat/schema"
 	"muster/actors/conversations"
 	"muster/actors/domain"
 	"muster/actors/kernel"
@@ -76,6 +77,7 @@ func (w *town) user(id string) *Reach {
 		w.reach[id] = &Reach{Outbox: &Unread{}, Conversation: func(room string) *wire.ConversationSettings {
 			return conversations.Find(list, room)
 		}}
+		w.reach[id].Rooms = func(from string, n int) []string { return conversations.Rooms(list, from, n) }
 		w.reach[id].Closed = func(room string) *wire.ConversationSettings {
 			return conversations.FindClosed(list, room)
 		}
@@ -101,7 +103,9 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	case chat.ListKind:
 		in.Env = &conversations.Env{Quotas: quotas, IsContact: func(string) bool { return false }}
 	case NotifierKind:
-		in.Env = new(*w.user(r.name.ID))
+		reach := *w.user(r.name.ID)
+		reach.ReportedAt = w.now
+		in.Env = &reach
 	}
 	if w.bug.kind == r.name.Kind && w.bug.in != nil {
 		w.bug.in(in)
@@ -119,6 +123,12 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 			w.told++
 		}
 		w.mail = append(w.mail, letter{w.now + w.delay(), r.name.ID, t})
+	}
+	if e, _ := out.Effects.(*Effects); e != nil {
+		for _, room := range e.Resend {
+			out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_ResendUnread{ResendUnread: true}})
+			w.mail = append(w.mail, letter{w.now + w.delay(), r.name.ID, out.Messages[len(out.Messages)-1]})
+		}
 	}
 	for _, e := range out.Events {
 		if push, ok := e.Data.(*wire.PushEvent); ok {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"muster/actors/domain"
 	"muster/clients/wire"
 )
 
@@ -118,6 +119,17 @@ func (u *User) loseToken(key string, since int64, out *Output) {
 	if has == nil {
 		out.Records = append(out.Records, TokenHeld{Key: key})
 	}
+}
+
+// PushTokenSince returns when the user's oldest push token was last registered, in Unix ms, or 0 if they have none.
+// Unlike PushDevices, it includes expired tokens and those of a banned user.
+func (u *User) PushTokenSince() (since int64) {
+	if o := u.outbox(); o != nil {
+		for i := range o.devices {
+			since = domain.Earlier(since, o.devices[i].tokenSince)
+		}
+	}
+	return since
 }
 
 // PushDevices returns the devices that receive push notifications, the most recently registered first.

@@ -29,6 +29,7 @@
 //	paced.go                            fan-outs that nobody waits for, which yield to other work
 //	lazytransfers.go, transfergroup.go  how those share proposals and rows
 //	postponed.go                        transfers that arrive before they can be applied
+//	ignored.go                          acknowledging transfers that change nothing, without a write
 //	heldreply.go                        replies that wait for transfers
 //	term.go, handover.go                opening, closing and moving a shard
 //	supervisor.go                       panics and parking

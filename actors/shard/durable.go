@@ -2,6 +2,7 @@ package shard
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,10 @@ type DurableSpec struct {
 	// Ready reports whether an actor is given another actor's message now. If not, it is asked again shortly, so it
 	// must agree within a second or so. By default, every message is given at once.
 	Ready func(k domain.Key, message proto.Message, now time.Time) bool
+	// Ignores reports whether the committed rows show that another actor's message would change nothing. The message is
+	// then acknowledged without an activation or a write. No record of it remains, so a copy of it can still reach the
+	// actor once Ignores disagrees, even after later messages. It is not asked while the actor has uncommitted writes.
+	Ignores func(k domain.Key, message proto.Message) bool
 	// Limit names, in replies, the limit at which recipients reject this kind's messages.
 	Limit string
 	// Events reports whether the Output.Events of an actor are stored. By default only the essential ones are.
@@ -201,6 +206,10 @@ func (k *DurableKind) decodeTransfer(m *link.Up, _ uint64) func(time.Time) {
 	}
 	return func(now time.Time) {
 		key := domain.Key{App: t.App, ID: t.User}
+		if k.spec.Ignores != nil && k.shard.Storage.Queue(k.Actor(key)) == nil && k.spec.Ignores(key, body) {
+			k.shard.transfers.ignore(m, now)
+			return
+		}
 		if k.spec.Ready != nil && !k.spec.Ready(key, body, now) {
 			k.shard.transfers.postponed.add(m, now)
 			return
@@ -267,10 +276,11 @@ func (step *DurableStep) Pushes() []*link.RoomEntries {
 // urgency returns how soon the step must be committed, given who waits for its output.
 func (step *DurableStep) urgency() kernel.Urgency {
 	out, t := &step.Out, step.Cause.GetTransfer()
+	isAwaited := func(e kernel.Event) bool { return !e.Lazy }
 	switch {
 	case t != nil && !t.Lazy:
 		return kernel.Immediate
-	case step.Cause.GetAct().GetCall() != 0 || len(out.Publishes)+len(out.Events) > 0:
+	case step.Cause.GetAct().GetCall() != 0 || len(out.Publishes) > 0 || slices.ContainsFunc(out.Events, isAwaited):
 		return min(out.Urgency, kernel.Soon)
 	}
 	return out.Urgency

@@ -49,12 +49,12 @@ func (ts *transfers) hurryLine(later *Transfer, now time.Time) {
 // release puts the transfers of a committed proposal on their lines, and sends or queues those that are first.
 func (ts *transfers) release(committed []*Transfer, now time.Time) {
 	f := &ts.fanOut
-	earlier, lazily := len(f.unsent), ts.canSendLazily(len(committed))
+	earlier := len(f.unsent)
 	for _, t := range committed {
 		switch {
 		case !ts.appendToLine(t):
 			ts.hurryLine(t, now)
-		case len(committed) <= maxGroup || t.urgent || t.patient && lazily:
+		case len(committed) <= maxGroup || t.urgent:
 			ts.sendFirst(t, now)
 		case t.patient:
 			ts.paced.add(t)

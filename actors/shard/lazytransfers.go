@@ -3,18 +3,15 @@ package shard
 import "time"
 
 // A lazy transfer allows its target to delay the commit, and so the outcome, until its next flush. The reports of many
-// small rooms then share one proposal in each shard. Only patient and unhurried transfers are lazy, and only while
+// rooms then share one proposal in each shard. Only patient and unhurried transfers are lazy, and only while
 // nothing waits behind them on their line.
-const (
-	// maxLazyGroup is the number of one proposal's transfers up to which they leave at once. More are paced.
-	maxLazyGroup = 64
-	// maxLazy bounds a node's lazy transfers without an outcome, and so the work that they can queue at their targets.
-	maxLazy = 512
-)
 
-// canSendLazily reports whether a committed proposal's patient transfers can skip the pacing.
+// maxLazy bounds a node's lazy transfers without an outcome, and so the work that they can queue at their targets.
+const maxLazy = 2048
+
+// canSendLazily reports whether the node can have a number of further lazy transfers.
 func (ts *transfers) canSendLazily(count int) bool {
-	return count <= maxLazyGroup && ts.shard.node.lazyTransfers.Load()+int64(count) <= maxLazy
+	return ts.shard.node.lazyTransfers.Load()+int64(count) <= maxLazy
 }
 
 // sendFirst sends a transfer for the first time, as a lazy one if nobody waits for it.

@@ -240,32 +240,36 @@ func (n *Node) run() {
 		tick.Reset(aligned.Wait(step))
 		n.expireLeases()
 		n.watchForStorm()
-		if ticks%leasesPerTurn != 0 {
-			continue
+		if ticks%leasesPerTurn == 0 {
+			n.runTurn(ticks / leasesPerTurn)
 		}
-		if by := n.clock.turn(n.isIdle()); by != 0 {
-			n.shiftTimes(by)
-		}
-		n.postPeriodic(second{})
-		if ticks%(leasesPerTurn*flushEvery) == 0 {
-			n.postPeriodic(flush{})
-		}
-		if ticks%(leasesPerTurn*awaitEvery) == 0 {
-			n.holdGraceWithoutService()
-		}
-		for _, down := range *n.downlinks.Load() {
-			down.Beat(n.beat())
+		// The shards flush in groups. Together they would release two seconds' worth of lazy work at once, and messages
+		// would wait behind it.
+		const groups = leasesPerTurn * flushEvery
+		for id := ticks % groups; id < len(n.shards); id += groups {
+			n.postIfAwake(n.shards[id], flush{})
 		}
 	}
 }
 
-// postPeriodic posts a message to the shards that are awake.
-func (n *Node) postPeriodic(msg any) {
-	now := n.clock.Now().UnixMilli()
+func (n *Node) runTurn(count int) {
+	if by := n.clock.turn(n.isIdle()); by != 0 {
+		n.shiftTimes(by)
+	}
 	for _, s := range n.shards {
-		if now >= s.wakeAt.Load() {
-			n.post(s.ID, msg)
-		}
+		n.postIfAwake(s, second{})
+	}
+	if count%awaitEvery == 0 {
+		n.holdGraceWithoutService()
+	}
+	for _, down := range *n.downlinks.Load() {
+		down.Beat(n.beat())
+	}
+}
+
+func (n *Node) postIfAwake(s *Shard, periodic any) {
+	if n.clock.Now().UnixMilli() >= s.wakeAt.Load() {
+		n.post(s.ID, periodic)
 	}
 }
 

@@ -12,20 +12,23 @@ import (
 // paced is the flow control for large fan-outs to a KindSpec.Patient kind. Unlike fanOut, it has no deadline, so the
 // backlog of a burst stays in this queue and not in the mailboxes, where every other transfer would wait behind it.
 //
-// A node's shards take turns. In its turn a shard sends a batch, and the turn ends when that is answered. A queued
-// transfer is already the first of its line, so this never changes the order.
+// A node's shards take turns, and send one batch in each. A short queue leaves as lazy transfers, in turns of
+// lazyTurn, which leaves the processors to others in between. Otherwise it ends when the batch is answered.
+// A queued transfer is already the first of its line, so this never changes the order.
 type paced struct {
 	unsent [link.Shards][]*Transfer // by target, because the transfers for one target share a log entry
 	count  int
-	target int // where the next batch begins
-	batch  []*Transfer
-	until  time.Time // when the turn ends at the latest; zero between turns
+	target int         // where the next batch begins
+	batch  []*Transfer // whose outcomes end the turn; nil if it lasts lazyTurn
+	until  time.Time   // when the turn ends at the latest; zero between turns
 }
 
 const (
 	pacedBatch   = 2 * maxGroup
 	turnsPerCore = 2
 	maxTurn      = 250 * time.Millisecond // bounds the wait for a slow or unreachable target
+	lazyTurn     = 20 * time.Millisecond
+	maxSpread    = 16 * pacedBatch // a longer queue would take too long in lazy turns
 )
 
 func (p *paced) add(t *Transfer) {
@@ -38,7 +41,8 @@ func (p *paced) step(ts *transfers, now time.Time) {
 	node, id := ts.shard.node, ts.shard.ID
 	for {
 		if !p.until.IsZero() {
-			if now.Before(p.until) && slices.ContainsFunc(p.batch, ts.inFlight) {
+			isAnswered := p.batch != nil && !slices.ContainsFunc(p.batch, ts.inFlight)
+			if now.Before(p.until) && !isAnswered {
 				return
 			}
 			p.batch, p.until = nil, time.Time{}
@@ -47,15 +51,29 @@ func (p *paced) step(ts *transfers, now time.Time) {
 		if p.count == 0 || !node.turns.request(id) {
 			return
 		}
-		p.batch, p.until = p.takeBatch(), now.Add(maxTurn)
-		p.batch = slices.DeleteFunc(p.batch, func(t *Transfer) bool {
-			return !t.queued || ts.open[t.seq] != t // it was hurried, or a copy from an earlier term was answered
-		})
-		for i, t := range p.batch {
-			// The last transfer to a target makes that commit those before it, all in one proposal.
-			ts.setLazy(t, i+1 < len(p.batch) && p.batch[i+1].target == t.target)
-			ts.transmit(t, now)
+		p.sendBatch(ts, now)
+	}
+}
+
+// sendBatch begins a turn.
+func (p *paced) sendBatch(ts *transfers, now time.Time) {
+	allLazy := p.count <= maxSpread && ts.canSendLazily(p.count)
+	batch := slices.DeleteFunc(p.takeBatch(), func(t *Transfer) bool {
+		return !t.queued || ts.open[t.seq] != t // it was hurried, or a copy from an earlier term was answered
+	})
+	if allLazy {
+		p.until = now.Add(lazyTurn)
+		for _, t := range batch {
+			ts.sendFirst(t, now)
 		}
+		return
+	}
+	p.batch = batch
+	p.until = now.Add(maxTurn)
+	for i, t := range batch {
+		// The last transfer to a target makes that commit those before it, all in one proposal.
+		ts.setLazy(t, i+1 < len(batch) && batch[i+1].target == t.target)
+		ts.transmit(t, now)
 	}
 }
 

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -41,6 +42,13 @@ func (p *postponed) add(m *link.Up, now time.Time) {
 	}
 	p.queue, p.known[id] = append(p.queue, m), true
 	p.bytes += proto.Size(m)
+}
+
+// hasLazyFrom reports whether a lazy transfer from a shard is queued.
+func (p *postponed) hasLazyFrom(source uint32) bool {
+	return slices.ContainsFunc(p.queue, func(m *link.Up) bool {
+		return m.GetTransfer().Lazy && m.GetTransfer().Source == source
+	})
 }
 
 // RetryPostponed offers the postponed transfers to their actors again. Call it when DurableSpec.Ready may agree now, so

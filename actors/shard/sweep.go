@@ -15,6 +15,7 @@ func (s *Shard) sweep(now time.Time) {
 	s.fireStoredTimers(now)
 	s.runPeriodic(s.On.Flush, now)
 	s.transfers.retry(now, true)
+	s.transfers.confirmIgnored()
 	s.events.answerLongPolls(now, false)
 	if now.Sub(s.tidied) < time.Minute {
 		return
@@ -78,7 +79,7 @@ func (s *Shard) sleepIfIdle(now time.Time) {
 func (s *Shard) hasPendingWork() bool {
 	st := &s.Storage
 	return len(s.transfers.held) > 0 || len(s.transfers.lines) > 0 || len(s.events.longPolls) > 0 ||
-		len(s.edges.lostAt) > 0 || len(s.faults.failures) > 0 || s.hasWaiters ||
+		len(s.transfers.ignored.waiting) > 0 || len(s.edges.lostAt) > 0 || len(s.faults.failures) > 0 || s.hasWaiters ||
 		len(st.inFlight) > 0 || len(st.deferred) > 0 || st.full ||
 		slices.ContainsFunc(s.On.Lazy, LazyWriter.HasLazyWrites)
 }

@@ -31,6 +31,7 @@ type transfers struct {
 	heard  map[uint32]row.Floor // higher floors that are not stored yet
 
 	postponed postponed
+	ignored   ignored
 }
 
 // line identifies a sequence of transfers that keep their order.

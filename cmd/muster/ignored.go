@@ -126,7 +126,8 @@ func ignoreUnusedSettings(cmd *cobra.Command) {
 	}, "webhook-secret", "webhook-allow-http")
 	ignore("without --webpush-subject", func(c Config) bool { return c.WebPushSubject == "" },
 		"webpush-hosts", "webpush-ca", "webpush-ttl")
-	ignore("without push notifications", func(c Config) bool { return !c.Push }, "push-hide-previews")
+	ignore("without push notifications", func(c Config) bool { return !c.Push }, "push-hide-previews",
+		"push-without-token")
 	ignore("without --trace-endpoint", func(c Config) bool { return c.TraceEndpoint == "" },
 		"trace-share", "trace-users")
 	ignore("without a bucket in --file-store", func(c Config) bool { return c.FileStore == "" || c.FileStore == "off" },

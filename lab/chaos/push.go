@@ -60,6 +60,8 @@ func (r *pushReceiver) run(work, ctx context.Context) {
 	var made struct{}
 	sleep(work, time.Duration(r.rnd.Int64N(int64(pushVisit))))
 	r.l.retryCall(ctx, http.MethodPost, "/v1/rooms", fmt.Sprintf(`{"room":%q,"members":[%q]}`, r.about, r.user), &made)
+	device := fmt.Sprintf(`{"provider":"fcm","token":%q}`, r.user)
+	r.l.retryCall(ctx, http.MethodPost, "/v1/users/"+r.user+"/devices/phone", device, &made)
 	for work.Err() == nil {
 		var unread uint64
 		if r.rnd.IntN(3) == 0 {

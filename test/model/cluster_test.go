@@ -49,6 +49,7 @@ func startCluster(t *testing.T) *cluster {
 	flags := []string{
 		"--room-defaults", strings.Join(defaults, ","), "--pools", "duel:matcher=outside", "--launch-hook", hook.URL,
 		"--room-events", "*", "--webpush-subject", "mailto:ops@example.com", "--user-rate", "100000",
+		"--push-without-token", // so that the rules apply to the notifications of all users
 		"--ping", "4m", "--pong", "1m", "--listed-rooms", "*", "--search", "*", "--bots", botID,
 		"--max-user-message-bytes", fmt.Sprint(storedLimit>>20, "MiB"),
 	}

@@ -51,7 +51,7 @@ func testSuite(t *testing.T, tr *tree, clients clients, s suite, expected differ
 	switch s.kind {
 	case guides, stories:
 		if s.kind == stories && clients == newClients {
-			tr.upgradeStories(t)
+			tr.takeSteps(t, storyUpgrades)
 		}
 		tr.buildRunner(t, s) // first, because it links the release's server, which needs its own clients/wire
 		tr.install(t, clients)
@@ -59,6 +59,7 @@ func testSuite(t *testing.T, tr *tree, clients clients, s suite, expected differ
 	case serverTests:
 		tr.install(t, clients)
 		tr.upgradeServer(t)
+		tr.takeSteps(t, serverUpgrades)
 		tr.buildRunner(t, s)
 		report(t, s, expected, tr.runGoTests(t, s))
 	case scripts:

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// upgradeStep is a step from the changelog that a released test must take, like any program, to use this checkout's
-// SDKs. It is for a rule that many tests check, and whose old form would fail them only now and then.
+// upgradeStep is a step from the changelog that a released test must take, like any program, to use this checkout.
+// It is for a rule that many tests rely on, and whose old form would fail them only now and then, or after a timeout.
 type upgradeStep struct{ file, old, new string }
 
 var storyUpgrades = []upgradeStep{{
@@ -23,8 +23,13 @@ var storyUpgrades = []upgradeStep{{
 		}`,
 }}
 
-func (tr *tree) upgradeStories(t *testing.T) {
-	for _, step := range storyUpgrades {
+var serverUpgrades = []upgradeStep{{
+	// "If your backend acts on `push.request` events without `devices` …, set `--push-without-token`."
+	file: "node/push_test.go", old: "Push: true,", new: "Push: true, PushWithoutToken: true,",
+}}
+
+func (tr *tree) takeSteps(t *testing.T, steps []upgradeStep) {
+	for _, step := range steps {
 		source, err := os.ReadFile(tr.path(step.file))
 		check(t, err)
 		if strings.Count(string(source), step.old) != 1 {

@@ -234,6 +234,8 @@ type Head struct {
 	RoundAt int64 `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`
 	// Round.through of the last push round that has ended
 	ReportedThrough uint64 `protobuf:"varint,34,opt,name=reported_through,json=reportedThrough,proto3" json:"reported_through,omitempty"`
+	// in a crowded room: when the last round that has raised reported_through began
+	ReportedAt int64 `protobuf:"varint,1170,opt,name=reported_at,json=reportedAt,proto3" json:"reported_at,omitempty"`
 	// the unfinished work of delete_all, in the order of its next steps
 	Deletions []*Deletion `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`
 	// when that continues
@@ -654,6 +656,13 @@ func (x *Head) GetRoundAt() int64 {
 func (x *Head) GetReportedThrough() uint64 {
 	if x != nil {
 		return x.ReportedThrough
+	}
+	return 0
+}
+
+func (x *Head) GetReportedAt() int64 {
+	if x != nil {
+		return x.ReportedAt
 	}
 	return 0
 }
@@ -4488,6 +4497,7 @@ type Round struct {
 	CorrectsOnly  bool                   `protobuf:"varint,227,opt,name=corrects_only,json=correctsOnly,proto3" json:"corrects_only,omitempty"` // the round reports only deleted and edited
 	Through       uint64                 `protobuf:"varint,5,opt,name=through,proto3" json:"through,omitempty"`                                 // the last message that the round reports to the members who follow rounds
 	Replies       []uint64               `protobuf:"varint,6,rep,packed,name=replies,proto3" json:"replies,omitempty"`                          // the replies with in_room since the previous round
+	HoldsBack     bool                   `protobuf:"varint,7,opt,name=holds_back,json=holdsBack,proto3" json:"holds_back,omitempty"`            // the round reports no ordinary message to the members who are still away
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4592,6 +4602,13 @@ func (x *Round) GetReplies() []uint64 {
 	return nil
 }
 
+func (x *Round) GetHoldsBack() bool {
+	if x != nil {
+		return x.HoldsBack
+	}
+	return false
+}
+
 // Message travels between a room and a user's conversation list. A room also accepts seating.Message, so the two must
 // use different field numbers.
 type Message struct {
@@ -4608,6 +4625,7 @@ type Message struct {
 	//	*Message_MarkedFrom
 	//	*Message_HideReceipt
 	//	*Message_Refused
+	//	*Message_ResendUnread
 	What          isMessage_What `protobuf_oneof:"what"`
 	Peer          string         `protobuf:"bytes,4,opt,name=peer,proto3" json:"peer,omitempty"`                                          // with member, from a direct room: the other user
 	Bodies        bool           `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"`                                     // with erased: also delete the user's messages
@@ -4751,6 +4769,15 @@ func (x *Message) GetRefused() bool {
 	return false
 }
 
+func (x *Message) GetResendUnread() bool {
+	if x != nil {
+		if x, ok := x.What.(*Message_ResendUnread); ok {
+			return x.ResendUnread
+		}
+	}
+	return false
+}
+
 func (x *Message) GetPeer() string {
 	if x != nil {
 		return x.Peer
@@ -4872,6 +4899,10 @@ type Message_Refused struct {
 	Refused bool `protobuf:"varint,512,opt,name=refused,proto3,oneof"` // to a direct room, from level 0.6: the user's rule direct excludes the peer
 }
 
+type Message_ResendUnread struct {
+	ResendUnread bool `protobuf:"varint,1170,opt,name=resend_unread,json=resendUnread,proto3,oneof"` // to the room, from level 0.7: the user's notifier lacks the last reports
+}
+
 func (*Message_Member) isMessage_What() {}
 
 func (*Message_Blocks) isMessage_What() {}
@@ -4891,6 +4922,8 @@ func (*Message_MarkedFrom) isMessage_What() {}
 func (*Message_HideReceipt) isMessage_What() {}
 
 func (*Message_Refused) isMessage_What() {}
+
+func (*Message_ResendUnread) isMessage_What() {}
 
 // Scheduled is a scheduled message. The author's conversation list stores it until it is due.
 type Scheduled struct {
@@ -5029,7 +5062,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\xef\x12\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\x97\x13\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x1f\n" +
@@ -5095,7 +5128,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundB\x04\xa0\xbb\x18\x00R\tnextRound\x12.\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundB\x04\xa0\xbb\x18\x00R\x05round\x12\x1f\n" +
 	"\bround_at\x18  \x01(\x03B\x04\xa0\xbb\x18\x00R\aroundAt\x12/\n" +
-	"\x10reported_through\x18\" \x01(\x04B\x04\xa0\xbb\x18\x00R\x0freportedThrough\x12:\n" +
+	"\x10reported_through\x18\" \x01(\x04B\x04\xa0\xbb\x18\x00R\x0freportedThrough\x12&\n" +
+	"\vreported_at\x18\x92\t \x01(\x03B\x04\xa0\xbb\x18\x00R\n" +
+	"reportedAt\x12:\n" +
 	"\tdeletions\x18\xaf\x01 \x03(\v2\x15.muster.chat.DeletionB\x04\xa0\xbb\x18\x00R\tdeletions\x12&\n" +
 	"\vdeletion_at\x18\xb0\x01 \x01(\x03B\x04\xa0\xbb\x18\x00R\n" +
 	"deletionAt\x129\n" +
@@ -5460,7 +5495,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"StreamTail\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x19\n" +
-	"\bnew_body\x18\x03 \x01(\bR\anewBody\"\x8b\x02\n" +
+	"\bnew_body\x18\x03 \x01(\bR\anewBody\"\xaa\x02\n" +
 	"\x05Round\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05fresh\x18\x02 \x01(\x04R\x05fresh\x12\x18\n" +
@@ -5472,7 +5507,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"correct_at\x18\xe2\x01 \x01(\x03R\tcorrectAt\x12$\n" +
 	"\rcorrects_only\x18\xe3\x01 \x01(\bR\fcorrectsOnly\x12\x18\n" +
 	"\athrough\x18\x05 \x01(\x04R\athrough\x12\x18\n" +
-	"\areplies\x18\x06 \x03(\x04R\areplies\"\xb1\x05\n" +
+	"\areplies\x18\x06 \x03(\x04R\areplies\x12\x1d\n" +
+	"\n" +
+	"holds_back\x18\a \x01(\bR\tholdsBack\"\xd9\x05\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -5484,7 +5521,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\vmarked_from\x18\xc8\x01 \x01(\x04H\x00R\n" +
 	"markedFrom\x12$\n" +
 	"\fhide_receipt\x18\xf4\x03 \x01(\bH\x00R\vhideReceipt\x12\x1b\n" +
-	"\arefused\x18\x80\x04 \x01(\bH\x00R\arefused\x12\x12\n" +
+	"\arefused\x18\x80\x04 \x01(\bH\x00R\arefused\x12&\n" +
+	"\rresend_unread\x18\x92\t \x01(\bH\x00R\fresendUnread\x12\x12\n" +
 	"\x04peer\x18\x04 \x01(\tR\x04peer\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
 	"\x05ended\x18\x06 \x01(\bR\x05ended\x12\x19\n" +
@@ -5647,6 +5685,7 @@ func file_actors_chat_schema_schema_proto_init() {
 		(*Message_MarkedFrom)(nil),
 		(*Message_HideReceipt)(nil),
 		(*Message_Refused)(nil),
+		(*Message_ResendUnread)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

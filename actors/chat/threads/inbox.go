@@ -56,6 +56,13 @@ func (b Inbox) Retract() {
 	b.member.RepliesNotified, b.member.RepliesUnreported = false, false
 }
 
+// Resend reports the unread replies again, if any have been reported.
+func (b Inbox) Resend() {
+	if b.member.RepliesNotified {
+		b.report(&notify.Unread{Resent: true})
+	}
+}
+
 // ReadWithRoom lets the command read clear unread replies once the setting threads is off, because the room then shows
 // them, and its clients may have no other way.
 func (b Inbox) ReadWithRoom(to uint64) {

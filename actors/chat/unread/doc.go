@@ -14,6 +14,7 @@
 //	silenced.go  the messages of authors whom a member has blocked
 //	addressed.go private messages, and mentions that an edit adds
 //	rounds.go    push rounds
+//	holding.go   messages that a crowded room holds back
 //	followed.go  replies that are also shown in the room
 //	reported.go  what has been reported to absent members
 package unread

@@ -91,7 +91,7 @@ func StartRound(head *schema.Head, now int64) {
 	next := head.NextRound
 	if now >= next.At {
 		head.Round, head.NextRound, head.RoundAt = next, nil, now
-		next.Through = max(head.ReportedThrough, head.LastInRoom().Offset)
+		chooseExtent(head, next, now)
 		return
 	}
 	head.Round = &schema.Round{
@@ -145,6 +145,9 @@ func (s *Scanner) NeedsReport(round *schema.Round, user string, m *schema.Member
 	if hasNone || s.lastMessage(user, m, known, LastOffset(s.Head, m)) == nil {
 		return false
 	}
+	if round.HoldsBack && s.holdBack(user, m, delivered) {
+		return false
+	}
 	if round.Fresh != 0 && delivered >= round.Fresh && s.lastMessage(user, m, known, round.Fresh-1) == nil {
 		planRound(s.Head, s.Now)
 		return false
@@ -191,6 +194,7 @@ func (s *Scanner) Report(user string, m *schema.Member, upTo uint64, round *sche
 		return u
 	}
 	u.Count, u.Named, u.Title = tally.Messages, tally.Named, s.Title
+	u.Crowded = isCrowded(s.Head)
 	u.Finished = s.lastFinished(user, m, round)
 	// Each kind has its own message, so that a mute or a level cannot drop one together with a lower kind.
 	everyone := s.lastOfEveryone(user, m, m.Read, upTo)

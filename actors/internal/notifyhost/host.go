@@ -27,8 +27,9 @@ import (
 
 // Config is shared by the hosts of all shards of a node.
 type Config struct {
-	Enabled     bool
-	UnreadAfter time.Duration // see actors.Config
+	Enabled      bool
+	WithoutToken bool          // see actors.Config.PushWithoutToken
+	UnreadAfter  time.Duration // see actors.Config
 	// SendTest is actors.Config.SendTestPush. It may be nil.
 	SendTest func(app, user string, devices []wire.PushDevice, badge uint64, done func([]link.PushDelivery))
 }
@@ -53,9 +54,13 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host, profiles *profil
 		Kind:    notify.Notifiers,
 		Patient: true,
 		Ready:   h.knowsAuthor,
-		Prepare: func(step *shard.DurableStep, now time.Time) { step.In.Env = h.reachOf(step.Key, now) },
-		Propose: h.retractPreviews,
-		Events:  func(string) bool { return cfg.Enabled }, // decisions may be left from when it was enabled
+		Ignores: h.ignoresReport,
+		Prepare: h.prepare,
+		Propose: func(step *shard.DurableStep, p *shard.Proposal, now time.Time) {
+			h.retractPreviews(step, now)
+			h.requestReports(step, p, now)
+		},
+		Events: func(string) bool { return cfg.Enabled }, // decisions may be left from when it was enabled
 	})
 	h.tokens = shard.RegisterDurable(s, shard.DurableSpec{Kind: notify.Tokens})
 	s.On.Query.Add(h.answerQuery)
@@ -91,6 +96,14 @@ func (h *Host) knowsAuthor(k domain.Key, message proto.Message, now time.Time) b
 	return h.profiles.Prefetch(domain.Key{App: k.App, ID: author}, k.ID, now)
 }
 
+func (h *Host) prepare(step *shard.DurableStep, now time.Time) {
+	reach := h.reachOf(step.Key, now)
+	if reach != nil {
+		reach.ReportedAt = step.Cause.GetTransfer().GetAt()
+	}
+	step.In.Env = reach
+}
+
 // reachOf returns what a notifier needs to know about its user, or nil while the user is being erased.
 func (h *Host) reachOf(k domain.Key, now time.Time) *notify.Reach {
 	if h.users.Erasing(k) {
@@ -105,6 +118,11 @@ func (h *Host) reachOf(k domain.Key, now time.Time) *notify.Reach {
 		Unknown: h.users.State().Settling() || !committed, ActiveUntil: u.ActiveUntil(), DND: u.DND(ms),
 		Devices: u.PushDevices(ms), Outbox: outbox, Reading: o.Reading, Blocks: u.Blocks, Banned: u.IsBanned(ms),
 		RemindAfter: h.cfg.UnreadAfter.Milliseconds(),
+		NeedsToken:  h.needsToken(),
+		TokenSince:  u.PushTokenSince(),
+		Rooms: func(from string, n int) []string {
+			return conversations.Rooms(h.shard.Storage.Rows(conversationshost.List(k)), from, n)
+		},
 		Erased: func(author string, at int64) (erased, message bool) {
 			t := h.users.Erasures().Tombstones.Find(domain.Key{App: k.App, ID: author})
 			return t.Covers(at) || author == wire.ErasedUser, t.CoversContent(at)
@@ -183,6 +201,9 @@ func (h *Host) forwardRecord(p *shard.Proposal, k domain.Key, r presence.Record,
 	case presence.TokenHeld:
 		token := h.tokens.Actor(domain.Key{App: k.App, ID: r.Key})
 		p.AddMessage(user, token, &notify.Message{What: &notify.Message_Holds{Holds: r.Since}}, now)
+		if r.Since != 0 && h.needsToken() && notify.IgnoresRooms(h.notifiers.Rows(k)) {
+			p.AddMessage(user, h.notifiers.Actor(k), checkOutbox, now) // any step makes it catch up with the rooms
+		}
 	}
 }
 
@@ -229,7 +250,7 @@ func (h *Host) sweepNote(_ *shard.Proposal, r inventory.Row, now time.Time) {
 }
 
 // retractPreviews removes the previews of deleted and edited messages from the events that earlier steps have stored.
-func (h *Host) retractPreviews(step *shard.DurableStep, _ *shard.Proposal, now time.Time) {
+func (h *Host) retractPreviews(step *shard.DurableStep, now time.Time) {
 	m, _ := step.In.Message.(*notify.Message)
 	room := domain.Key{App: step.Key.App, ID: step.In.From}
 	for _, offset := range slices.Concat(m.GetUnread().GetDeleted(), m.GetReplies().GetDeleted()) {

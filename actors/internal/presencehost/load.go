@@ -220,6 +220,28 @@ func (h *Host) ActiveUntil(k domain.Key) int64 {
 	return 0
 }
 
+// LacksPushToken reports whether a user certainly has no push token, whichever of the shard's proposals are committed.
+// It reads only their devices.
+func (h *Host) LacksPushToken(k domain.Key) bool {
+	for r := range h.uncommittedRecords(k) {
+		if r.Row().Kind == presence.OfDevice || is[presence.Erased](r) {
+			return false
+		}
+	}
+	if u := h.users.Get(k); u != nil {
+		return u.state.PushTokenSince() == 0
+	}
+	lacks := true
+	devices := row.Range{From: row.UserRow(k, presence.OfDevice), To: row.UserRow(k, presence.OfDevice+1)}
+	h.shard.Must(h.storage.Cached().Scan(devices, func(key, v []byte) bool {
+		r, _ := userrow.Decode(key, v) // whoever loads the user reports a damaged row
+		device, ok := r.(presence.DeviceSet)
+		lacks = ok && device.Since == 0
+		return lacks
+	}))
+	return lacks
+}
+
 // park suspends a user whose rows cannot be read.
 func (h *Host) park(k domain.Key, why error, now time.Time) {
 	h.shard.Config.Logger.Error("user cannot be loaded", "shard", h.shard.ID, "app", k.App, "id", k.ID, "error", why,

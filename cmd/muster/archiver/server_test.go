@@ -37,6 +37,7 @@ func TestImportedRoomBehavesLikeAnyOther(t *testing.T) {
 	expectParts(t, s.call("GET", "rooms/team:general/messages?user=cat", ""), "second reply", "!streamed")
 	expectParts(t, s.call("GET", "rooms/team:general/search?query=second", ""), "second reply")
 
+	s.call("POST", "users/bob/devices/phone", `{"provider":"fcm","token":"b0b"}`)
 	// Old events and pushes would expire in any case, so this message is new. Its push would precede the next one.
 	s.mustImport(fmt.Sprintf(`{"type":"room","id":"team:new","created_at":%d}
 {"type":"member","room":"team:new","user":"bob","role":"member","read":0}
