@@ -2,6 +2,7 @@ package edge_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -201,5 +202,41 @@ func TestSyncWaitsTwiceForAnUnavailableShard(t *testing.T) {
 		next("!conversations")
 		next("!conversations")
 		next("conversations")
+	})
+}
+
+func TestFirstReturnAfterAnImportIsSmall(t *testing.T) {
+	talking(t, func(t *testing.T, w *world) {
+		const rooms = 200
+		const batch = `{"room":{"type":"room","id":%[1]q,"created_at":946684000000},
+			"messages":[{"type":"message","room":%[1]q,"id":1,"at":946684001000,"from":"ann","body":1}],
+			"members":[{"type":"member","room":%[1]q,"user":"ann","role":"member"},
+				{"type":"member","room":%[1]q,"user":"bob","role":"member"}]}`
+		call := w.calls()
+		var acks []string
+		for i := range rooms {
+			room := fmt.Sprint("team:", i)
+			_, result := call("POST", "/v1/archive/import?room="+room, fmt.Sprintf(batch, room))
+			has(t, result, `"members":2`, `"messages":1`)
+			acks = append(acks, fmt.Sprintf(`{"room":%q,"offset":2}`, room))
+		}
+		time.Sleep(time.Second)
+		ann, page := syncing(w, "ann", "")
+		for page.More {
+			page = ann.asks(fmt.Sprintf(`"sync":{"conversations":true,"token":%q}`, page.Token)).GetSync()
+		}
+		for frame := range slices.Chunk(acks, 100) {
+			ann.asks(`"ack":{"rooms":[` + strings.Join(frame, ",") + `]}`)
+		}
+		ann.heard(5*time.Second, `!"ticks"`) // a client would name the row in its next sync
+		ann, again := syncing(w, "ann", page.Token)
+		if syncText(again) != `{"unread":0}` {
+			t.Errorf("the next sync returns %d conversations, and more is %t", len(again.Conversations), again.More)
+		}
+
+		user(w, "bob").asks(`"ack":{"rooms":[` + acks[0] + `]}`)
+		ann.heard(5*time.Second, `"ticks":[{"room":"team:0","delivered":2`)
+		_, later := syncing(w, "ann", page.Token)
+		has(t, syncText(later), `"ticks":{"delivered":2`)
 	})
 }

@@ -54,8 +54,8 @@ func (r *Room) ticks(user string, rows domain.Rows) *wire.Ticks {
 	if !r.offersReceipts() {
 		return nil
 	}
-	receipt := r.receiptOf(user, rows)
-	return &wire.Ticks{Delivered: receipt.GetTicksDelivered(), Read: receipt.GetTicksRead()}
+	delivered, read := r.receiptOf(user, rows).Ticks()
+	return &wire.Ticks{Delivered: delivered, Read: read}
 }
 
 // recordReceipt updates the caller's receipt with the offsets that they have reported as delivered or read. In a direct

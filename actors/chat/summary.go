@@ -71,7 +71,7 @@ func (r *Room) positionOf(user string, m *schema.Member, rows domain.Rows) posit
 	}
 	// If the receipt lags behind the read position, acked stays 0, so the client sends an ack that updates it.
 	receipt := r.receiptOf(user, rows)
-	p.ticksDelivered, p.ticksRead = receipt.GetTicksDelivered(), receipt.GetTicksRead()
+	p.ticksDelivered, p.ticksRead = receipt.Ticks()
 	if receipt.GetRead() == m.Read {
 		p.acked = receipt.GetDelivered()
 	} else if receipt == nil && m.Read == m.Since && r.offersReceipts() {

@@ -41,9 +41,6 @@ func (r *run) openPhones() {
 	for _, c := range r.conversations("ann") {
 		r.as("ann", "ack", object{"rooms": []object{{"room": c["room"], "offset": c["head"]}}})
 	}
-	r.await("the ticks", func() string {
-		return when(find(r.conversations("ann"), "ticks", object{}) != nil, "a room has none yet")
-	})
 	r.awaitAcknowledged("ann")
 	r.open("ann")
 	if r.adapter.cache {

@@ -18,6 +18,9 @@ import (
 // flushEvery is the minimum time between two flushes, in ms.
 const flushEvery = 1000
 
+// firstEntry creates the room, so it needs no confirmation. Ticks start there.
+const firstEntry = 1
+
 // Viewers describes who may see a user's receipts, according to the user's shard.
 type Viewers struct {
 	Everyone  bool     // the default: everyone or nobody
@@ -127,13 +130,16 @@ func (t *Tracker) Flush(room string, now int64) (pushes []kernel.Publish) {
 	t.flushedAt = now
 	index := map[[2]uint64]int{}
 	for _, r := range t.all.Members {
-		if !r.advanceTicks(t.all.Members) {
+		oldDelivered, oldRead := r.Ticks()
+		r.advanceTicks(t.all.Members)
+		delivered, read := r.Ticks()
+		if delivered == oldDelivered && read == oldRead {
 			continue
 		}
-		key := [2]uint64{r.TicksDelivered, r.TicksRead}
+		key := [2]uint64{delivered, read}
 		if _, known := index[key]; !known {
 			index[key] = len(pushes)
-			ticks := &wire.Ticks{Room: room, Delivered: r.TicksDelivered, Read: r.TicksRead}
+			ticks := &wire.Ticks{Room: room, Delivered: delivered, Read: read}
 			pushes = append(pushes, kernel.Publish{Push: &wire.Push{Ticks: []*wire.Ticks{ticks}}})
 		}
 		p := &pushes[index[key]]
@@ -150,10 +156,16 @@ func (r *Receipt) sees(other *Receipt) bool {
 	return r.User != other.User && !slices.Contains(other.HiddenFrom, r.Number)
 }
 
-// advanceTicks moves a member's ticks to the lowest receipt that they see, and reports whether that is an advance.
-func (r *Receipt) advanceTicks(all []*Receipt) bool {
+// Ticks returns a member's ticks. r may be nil. They are the same before and after the room's first flush, so a
+// member's own ack does not change their conversation.
+func (r *Receipt) Ticks() (delivered, read uint64) {
+	return max(r.GetTicksDelivered(), firstEntry), max(r.GetTicksRead(), firstEntry)
+}
+
+// advanceTicks moves a member's ticks to the lowest receipt that they see.
+func (r *Receipt) advanceTicks(all []*Receipt) {
 	delivered, read := uint64(math.MaxUint64), uint64(math.MaxUint64)
-	anyDelivered, anyRead := uint64(1), uint64(1) // the first entry creates the room, so it needs no confirmation
+	anyDelivered, anyRead := uint64(firstEntry), uint64(firstEntry)
 	for _, other := range all {
 		if r.sees(other) {
 			delivered, read = min(delivered, other.Delivered), min(read, other.Read)
@@ -162,14 +174,10 @@ func (r *Receipt) advanceTicks(all []*Receipt) bool {
 		}
 	}
 	if read == math.MaxUint64 {
-		return false
+		return
 	}
-	delivered, read = min(delivered, anyDelivered), min(read, anyRead)
-	if delivered <= r.TicksDelivered && read <= r.TicksRead {
-		return false
-	}
-	r.TicksDelivered, r.TicksRead = max(r.TicksDelivered, delivered), max(r.TicksRead, read)
-	return true
+	r.TicksDelivered = max(r.TicksDelivered, min(delivered, anyDelivered))
+	r.TicksRead = max(r.TicksRead, min(read, anyRead))
 }
 
 // List returns who has received or read a message, as a user may see it. It uses only stored receipts. If only a

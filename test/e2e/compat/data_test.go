@@ -89,6 +89,7 @@ func (was oldAnswers) serve(t *testing.T, dir string, but ...string) (url, api s
 			}
 		}
 		fetch()
+		startTicksAtFirstEntry(want)
 		but := but
 		if strings.HasSuffix(path, "/conversations") { // earlier releases do not return these fields
 			but = append(slices.Clip(but), "public", "unread_visible", "named_mentions")
@@ -103,6 +104,17 @@ func (was oldAnswers) serve(t *testing.T, dir string, but ...string) (url, api s
 		}
 	}
 	return url, api
+}
+
+// startTicksAtFirstEntry updates a recorded answer, because the ticks of releases up to 0.6 start at 0.
+func startTicksAtFirstEntry(answer map[string]any) {
+	list, _ := answer["conversations"].([]any)
+	for _, item := range append(slices.Clip(list), answer) {
+		if ticks, ok := item.(map[string]any)["ticks"].(map[string]any); ok && len(ticks) == 0 {
+			ticks["delivered"] = 1.0
+			ticks["read"] = 1.0
+		}
+	}
 }
 
 // withoutDeleted returns a recorded list without the deleted messages that earlier releases have counted as unread. In
