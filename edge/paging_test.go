@@ -84,13 +84,13 @@ func TestCursorPagesThroughEqualTimes(t *testing.T) {
 		want := createTiedRooms(w, 25)
 		ann := user(w, "ann")
 		list := func(filter string) (got []string) {
-			for next := `"exact":true`; next != `"after":""`; {
-				page := ann.asks(`"conversations":{"limit":10,` + filter + next + `}`).GetConversations()
+			for next := ""; next != `,"after":""`; {
+				page := ann.asks(`"conversations":{` + filter + `"limit":10` + next + `}`).GetConversations()
 				if n := len(page.Conversations); n > 10 || page.More != (page.Next != "") || (page.More && n != 10) {
 					t.Fatalf("a page has %d conversations, more %t and the cursor %q", n, page.More, page.Next)
 				}
 				got = append(got, roomsOfPage(page)...)
-				next = fmt.Sprintf(`"after":%q`, page.Next)
+				next = fmt.Sprintf(`,"after":%q`, page.Next)
 			}
 			return got
 		}
@@ -101,10 +101,6 @@ func TestCursorPagesThroughEqualTimes(t *testing.T) {
 		if got := list(`"hidden":false,`); !slices.Equal(got, slices.Concat(want[:15], want[16:])) {
 			t.Errorf("without the hidden one, got %v", got)
 		}
-		// A client that pages by time would skip the rest of a page's last millisecond.
-		if got := roomsOfPage(ann.asks(`"conversations":{"limit":10}`).GetConversations()); !slices.Equal(got, want) {
-			t.Errorf("without exact, got %v", got)
-		}
 		ann.asks(`"conversations":{"after":"team:001"}`, "BAD_REQUEST", "conversations.after")
 		for _, room := range want {
 			w.backend(`"room.set":{"room":%q,"settings":{"closed":true}}`, room)
@@ -112,6 +108,36 @@ func TestCursorPagesThroughEqualTimes(t *testing.T) {
 		time.Sleep(time.Second)
 		if got := list(`"closed":true,`); !slices.Equal(got, want) {
 			t.Errorf("of the closed rooms, got %v", got)
+		}
+	})
+}
+
+func TestBeforePagesThroughEqualTimes(t *testing.T) {
+	talking(t, func(t *testing.T, w *world) {
+		want := createTiedRooms(w, 25)
+		current := newCountingAPI(w, release.Current)
+		list := func(api *countingAPI, betweenPages func()) (got []string, sizes []int) {
+			var before uint64
+			for more := true; more; betweenPages() {
+				page := &wire.ConversationsReply{}
+				api.get(fmt.Sprintf("/v1/users/ann/conversations?limit=10&before=%d", before), page)
+				got = append(got, roomsOfPage(page)...)
+				sizes = append(sizes, len(page.Conversations))
+				before = page.Conversations[len(page.Conversations)-1].At
+				more = page.More
+			}
+			return got, sizes
+		}
+		if got, sizes := list(current, func() {}); !slices.Equal(got, want) || !slices.Equal(sizes, []int{10, 10, 5}) {
+			t.Errorf("got %v in pages of %v", got, sizes)
+		}
+		// The next page could come from a node of the previous release, which cannot continue among equal times.
+		if _, sizes := list(newCountingAPI(w, release.Previous), func() {}); !slices.Equal(sizes, []int{25}) {
+			t.Errorf("during an upgrade, got pages of %v", sizes)
+		}
+		got, _ := list(current, func() { w.backend(`"send":{"room":"team:003",$id,"body":1}`) })
+		if !slices.Equal(got, want) {
+			t.Errorf("while a conversation of the first page is active, got %v", got)
 		}
 	})
 }
@@ -125,7 +151,7 @@ func TestLaterPagesAreCurrent(t *testing.T) {
 		after := func(page *wire.Reply) string {
 			return fmt.Sprintf(`"conversations":{"limit":3,"after":%q}`, page.GetConversations().Next)
 		}
-		first := ann.asks(`"conversations":{"limit":1,"exact":true}`)
+		first := ann.asks(`"conversations":{"limit":1}`)
 		restricted.asks(after(first), "team:005", "!team:001", `!"next"`) // it caches the order
 		third := after(ann.asks(after(first), "team:001", "team:003"))
 		w.backend(`"room.end":{"room":"team:004"}`)
@@ -134,7 +160,7 @@ func TestLaterPagesAreCurrent(t *testing.T) {
 		ann.asks(third, "!team:004", `"unread":1`, `"level":"none"`, `"next"`)
 
 		createTiedRooms(w, 10) // a new listing must not use the order that lacks these
-		first = ann.asks(`"conversations":{"limit":1,"exact":true}`, "team:008")
+		first = ann.asks(`"conversations":{"limit":1}`, "team:008")
 		ann.asks(after(first), "team:009")
 	})
 }
@@ -146,7 +172,7 @@ func TestPagingThroughConversationsIsLinear(t *testing.T) {
 		var got []string
 		page := &wire.ConversationsReply{More: true}
 		for n := 0; page.More; n++ {
-			path := "/v1/users/ann/conversations?limit=10&exact=true&after=" + page.Next
+			path := "/v1/users/ann/conversations?limit=10&after=" + page.Next
 			proto.Reset(page)
 			nodes[n%2].get(path, page)
 			got = append(got, roomsOfPage(page)...)

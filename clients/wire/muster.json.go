@@ -9197,7 +9197,6 @@ func (x *Conversations) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"closed":`, x.Closed)
 	b = putString(b, start, `"kind":`, x.Kind)
 	b = putString(b, start, `"after":`, x.After)
-	b = putBool(b, start, `"exact":`, x.Exact)
 	return append(b, '}')
 }
 
@@ -9219,8 +9218,6 @@ func (x *Conversations) decodeJSON(d *decoder) error {
 			f.str(5, "kind", &x.Kind)
 		case "after":
 			f.str(6, "after", &x.After)
-		case "exact":
-			f.boolean(7, "exact", &x.Exact)
 		default:
 			f.unknown()
 		}

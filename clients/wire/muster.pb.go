@@ -21645,10 +21645,11 @@ func (x *Read) GetClientId() string {
 // Conversations lists the persistent rooms that the user is a member of, most recently active first.
 type Conversations struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Return only conversations whose last activity was before this time, in Unix milliseconds.
+	// Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count as
+	// 1 ms apart, upward from the last of them. If a page without `after` ends among them, its `at` values are raised
+	// likewise, so that the last one works as `before`.
 	Before uint64 `protobuf:"varint,1,opt,name=before,proto3" json:"before,omitempty"`
-	// The number of conversations in a page. The default and the maximum are 100. Without `exact` or `after`, a page
-	// also has all others with the same `at` as its last one, so that you can continue with `before`.
+	// The page size. The default and the maximum are 100. Such a page grows up to 500 rather than end among equal times.
 	Limit uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
 	// If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.
 	Hidden *bool `protobuf:"varint,155,opt,name=hidden,proto3,oneof" json:"hidden,omitempty"`
@@ -21663,9 +21664,7 @@ type Conversations struct {
 	Kind string `protobuf:"bytes,1150,opt,name=kind,proto3" json:"kind,omitempty"`
 	// The pagination cursor: the `next` value of the previous page. Only the first page subscribes. A conversation that
 	// becomes active while you page moves to the top, so later pages may lack it.
-	After string `protobuf:"bytes,1190,opt,name=after,proto3" json:"after,omitempty"`
-	// If true, the page has at most `limit` conversations. Continue with `after`, because `before` could skip some.
-	Exact         bool `protobuf:"varint,1191,opt,name=exact,proto3" json:"exact,omitempty"`
+	After         string `protobuf:"bytes,1190,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -21747,13 +21746,6 @@ func (x *Conversations) GetAfter() string {
 		return x.After
 	}
 	return ""
-}
-
-func (x *Conversations) GetExact() bool {
-	if x != nil {
-		return x.Exact
-	}
-	return false
 }
 
 // ConversationsReply is one page of a user's conversation list.
@@ -28686,7 +28678,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\xef\x01\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\xd2\x01\n" +
 	"\rConversations\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x04R\x06before\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x1c\n" +
@@ -28694,8 +28686,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\apartial\x18\x8f\x01 \x01(\bR\apartial\x12\x17\n" +
 	"\x06closed\x18\xa8\x01 \x01(\bR\x06closed\x12\x19\n" +
 	"\x04kind\x18\xfe\b \x01(\tB\x04\xf0\xb6\x18\x06R\x04kind\x12\x1b\n" +
-	"\x05after\x18\xa6\t \x01(\tB\x04\xf0\xb6\x18\x06R\x05after\x12\x1b\n" +
-	"\x05exact\x18\xa7\t \x01(\bB\x04\xf0\xb6\x18\x06R\x05exactB\t\n" +
+	"\x05after\x18\xa6\t \x01(\tB\x04\xf0\xb6\x18\x06R\x05afterB\t\n" +
 	"\a_hidden\"\xf2\x01\n" +
 	"\x12ConversationsReply\x12=\n" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +

@@ -67,10 +67,9 @@ func (a *API) listScheduled(
 
 type conversationsRequest struct {
 	UserPath
-	Before  uint64 `query:"before" doc:"Return only conversations whose last activity was before this time, in Unix milliseconds."`
+	Before  uint64 `query:"before" doc:"Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count as 1 ms apart, upward from the last of them."`
 	After   string `query:"after" doc:"The pagination cursor: the next value of the previous page."`
-	Exact   bool   `query:"exact" doc:"Return at most limit conversations. Continue with after, because before could skip some."`
-	Limit   uint32 `query:"limit" maximum:"100" default:"100" doc:"The number of conversations in a page. Without exact or after, a page also has all others with the same at as its last one."`
+	Limit   uint32 `query:"limit" maximum:"100" default:"100" doc:"The number of conversations in a page."`
 	Hidden  string `query:"hidden" enum:"true,false" doc:"Return only hidden (archived) conversations, or only others."`
 	Partial bool   `query:"partial" doc:"Leave out the conversations whose shards do not answer promptly, instead of failing. The reply then has partial."`
 	Closed  bool   `query:"closed" doc:"Return the closed rooms of which the user is a member instead."`
@@ -81,8 +80,7 @@ func (a *API) conversations(
 	ctx context.Context, in *conversationsRequest,
 ) (out reply[wire.ConversationsReply, *wire.ConversationsReply], err error) {
 	m := &wire.Conversations{
-		Before: in.Before, After: in.After, Exact: in.Exact, Limit: in.Limit, Partial: in.Partial, Closed: in.Closed,
-		Kind: in.Kind,
+		Before: in.Before, After: in.After, Limit: in.Limit, Partial: in.Partial, Closed: in.Closed, Kind: in.Kind,
 	}
 	if in.Hidden != "" {
 		m.Hidden = new(in.Hidden == "true")

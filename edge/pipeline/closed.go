@@ -25,8 +25,7 @@ func (x *Execution) listClosed() {
 				}
 				request.Stand(confirmed, d.GetAnswer().GetClosedRooms())
 			}
-			page := request.Page(x.Command.GetConversations(), confirmed)
-			request.AddNext(page, x.From.Level, x.pipeline.Now())
+			page := request.Page(x.Command.GetConversations(), confirmed, x.From.Level, x.pipeline.Now())
 			reply := &wire.Reply{Id: x.Command.Id, Body: &wire.Reply_Conversations{Conversations: page}}
 			x.Transport.Finish(reply, nil)
 		})

@@ -83,8 +83,7 @@ func (x *Execution) listConversations() {
 		listed := request.Listed(responses[0])
 		listed = slices.DeleteFunc(listed, func(c *wire.Conversation) bool { return !x.From.Grants.Covers(c.Room) })
 		x.gatherConversations(listed, func(byRoom map[string]*wire.Conversation, partial bool) {
-			page := request.Page(x.Command.GetConversations(), byRoom)
-			request.AddNext(page, x.From.Level, x.pipeline.Now())
+			page := request.Page(x.Command.GetConversations(), byRoom, x.From.Level, x.pipeline.Now())
 			if page.Partial = partial; !partial {
 				page.Unread = request.TotalOfKind(x.Command.GetConversations(), byRoom, x.pipeline.Now())
 			}

@@ -7254,9 +7254,9 @@ namespace Muster {
 
 	/// <summary>Conversations lists the persistent rooms that the user is a member of, most recently active first.</summary>
 	public sealed class Conversations : Request<ConversationsReply> {
-		/// <summary>Return only conversations whose last activity was before this time, in Unix milliseconds.</summary>
+		/// <summary>Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count as 1 ms apart, upward from the last of them. If a page without `after` ends among them, its `at` values are raised likewise, so that the last one works as `before`.</summary>
 		public ulong Before;
-		/// <summary>The number of conversations in a page. The default and the maximum are 100. Without `exact` or `after`, a page also has all others with the same `at` as its last one, so that you can continue with `before`.</summary>
+		/// <summary>The page size. The default and the maximum are 100. Such a page grows up to 500 rather than end among equal times.</summary>
 		public uint Limit;
 		/// <summary>If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.</summary>
 		public bool? Hidden;
@@ -7268,8 +7268,6 @@ namespace Muster {
 		public string Kind = "";
 		/// <summary>The pagination cursor: the `next` value of the previous page. Only the first page subscribes. A conversation that becomes active while you page moves to the top, so later pages may lack it.</summary>
 		public string After = "";
-		/// <summary>If true, the page has at most `limit` conversations. Continue with `after`, because `before` could skip some.</summary>
-		public bool Exact;
 
 		internal override string Method => "conversations";
 		internal override Repeat Repeat => Repeat.Never;
@@ -7282,7 +7280,6 @@ namespace Muster {
 			Closed = Codec.Bool(json["closed"]),
 			Kind = Codec.String(json["kind"]),
 			After = Codec.String(json["after"]),
-			Exact = Codec.Bool(json["exact"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -7293,7 +7290,6 @@ namespace Muster {
 			Codec.Put(json, "closed", Closed);
 			Codec.Put(json, "kind", Kind);
 			Codec.Put(json, "after", After);
-			Codec.Put(json, "exact", Exact);
 			return json;
 		}
 	}

@@ -1220,7 +1220,7 @@ func (c *Client) Conversations(ctx context.Context, user string, r Conversations
 	return ask[ConversationsReply](ctx, c, call{
 		method: "GET", path: "/v1/users/{id}/conversations",
 		args:  []any{user},
-		query: map[string]any{"before": r.Before, "after": r.After, "exact": r.Exact, "limit": r.Limit, "hidden": r.Hidden, "partial": r.Partial, "closed": r.Closed, "kind": r.Kind},
+		query: map[string]any{"before": r.Before, "after": r.After, "limit": r.Limit, "hidden": r.Hidden, "partial": r.Partial, "closed": r.Closed, "kind": r.Kind},
 	})
 }
 
@@ -2115,14 +2115,12 @@ type ConversationsReply struct {
 
 // ConversationsRequest holds the parameters of Conversations.
 type ConversationsRequest struct {
-	// Return only conversations whose last activity was before this time, in Unix milliseconds.
+	// Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count
+	// as 1 ms apart, upward from the last of them.
 	Before int64 `json:"-"`
 	// The pagination cursor: the next value of the previous page.
 	After string `json:"-"`
-	// Return at most limit conversations. Continue with after, because before could skip some.
-	Exact bool `json:"-"`
-	// The number of conversations in a page. Without exact or after, a page also has all others with the same at
-	// as its last one.
+	// The number of conversations in a page.
 	Limit int64 `json:"-"`
 	// Return only hidden (archived) conversations, or only others. One of true, false.
 	Hidden string `json:"-"`

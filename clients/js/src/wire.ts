@@ -3104,9 +3104,9 @@ export interface Read {
 
 /** Conversations lists the persistent rooms that the user is a member of, most recently active first. */
 export interface Conversations {
-  /** Return only conversations whose last activity was before this time, in Unix milliseconds. */
+  /** Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count as 1 ms apart, upward from the last of them. If a page without `after` ends among them, its `at` values are raised likewise, so that the last one works as `before`. */
   before?: number;
-  /** The number of conversations in a page. The default and the maximum are 100. Without `exact` or `after`, a page also has all others with the same `at` as its last one, so that you can continue with `before`. */
+  /** The page size. The default and the maximum are 100. Such a page grows up to 500 rather than end among equal times. */
   limit?: number;
   /** If true, return only hidden (archived) conversations. If false, leave them out. By default, return both. */
   hidden?: boolean;
@@ -3118,8 +3118,6 @@ export interface Conversations {
   kind?: string;
   /** The pagination cursor: the `next` value of the previous page. Only the first page subscribes. A conversation that becomes active while you page moves to the top, so later pages may lack it. */
   after?: string;
-  /** If true, the page has at most `limit` conversations. Continue with `after`, because `before` could skip some. */
-  exact?: boolean;
 }
 
 /** ConversationsReply is one page of a user's conversation list. */

@@ -2110,7 +2110,6 @@ class Operations(ABC):
         *,
         before: int | None = None,
         after: str | None = None,
-        exact: bool | None = None,
         limit: int | None = None,
         hidden: Literal["true", "false"] | None = None,
         partial: bool | None = None,
@@ -2121,17 +2120,16 @@ class Operations(ABC):
         List a user's conversations. Returns the persistent rooms that the user is a member of, with unread counts,
         most recently active first.
         :param before: Return only conversations whose last activity was before this time, in Unix milliseconds.
+        Equal times count as 1 ms apart, upward from the last of them.
         :param after: The pagination cursor: the next value of the previous page.
-        :param exact: Return at most limit conversations. Continue with after, because before could skip some.
-        :param limit: The number of conversations in a page. Without exact or after, a page also has all others with
-        the same at as its last one.
+        :param limit: The number of conversations in a page.
         :param hidden: Return only hidden (archived) conversations, or only others.
         :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
         reply then has partial.
         :param closed: Return the closed rooms of which the user is a member instead.
         :param kind: Return only the conversations of this room kind, and their total in unread.
         """
-        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "after": after, "exact": exact, "limit": limit, "hidden": hidden, "partial": partial, "closed": closed, "kind": kind}, reply="ConversationsReply")))
+        return typing.cast("t.ConversationsReply", self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "after": after, "limit": limit, "hidden": hidden, "partial": partial, "closed": closed, "kind": kind}, reply="ConversationsReply")))
 
     def conversation(
         self,
@@ -4683,7 +4681,6 @@ class AsyncOperations(ABC):
         *,
         before: int | None = None,
         after: str | None = None,
-        exact: bool | None = None,
         limit: int | None = None,
         hidden: Literal["true", "false"] | None = None,
         partial: bool | None = None,
@@ -4694,17 +4691,16 @@ class AsyncOperations(ABC):
         List a user's conversations. Returns the persistent rooms that the user is a member of, with unread counts,
         most recently active first.
         :param before: Return only conversations whose last activity was before this time, in Unix milliseconds.
+        Equal times count as 1 ms apart, upward from the last of them.
         :param after: The pagination cursor: the next value of the previous page.
-        :param exact: Return at most limit conversations. Continue with after, because before could skip some.
-        :param limit: The number of conversations in a page. Without exact or after, a page also has all others with
-        the same at as its last one.
+        :param limit: The number of conversations in a page.
         :param hidden: Return only hidden (archived) conversations, or only others.
         :param partial: Leave out the conversations whose shards do not answer promptly, instead of failing. The
         reply then has partial.
         :param closed: Return the closed rooms of which the user is a member instead.
         :param kind: Return only the conversations of this room kind, and their total in unread.
         """
-        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "after": after, "exact": exact, "limit": limit, "hidden": hidden, "partial": partial, "closed": closed, "kind": kind}, reply="ConversationsReply")))
+        return typing.cast("t.ConversationsReply", await self._run(Call("GET", "/v1/users/{id}/conversations", [user], {"before": before, "after": after, "limit": limit, "hidden": hidden, "partial": partial, "closed": closed, "kind": kind}, reply="ConversationsReply")))
 
     async def conversation(
         self,

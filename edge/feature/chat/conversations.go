@@ -50,8 +50,7 @@ func (c *Conversations) Page(m *wire.Conversations, level func() release.Level) 
 	for _, row := range list.Rows {
 		byRoom[row.Room] = row.Conversation()
 	}
-	page := request.Page(m, byRoom)
-	request.AddNext(page, level, c.startedAt)
+	page := request.Page(m, byRoom, level, c.startedAt)
 	if page.Partial = list.Missing != 0; !page.Partial {
 		page.Unread = request.TotalOfKind(m, byRoom, c.startedAt)
 	}

@@ -12319,7 +12319,6 @@ final class Conversations extends Request<ConversationsReply> {
     this.closed = false,
     this.kind = '',
     this.after = '',
-    this.exact = false,
   });
 
   factory Conversations.fromJson(Json json) => Conversations(
@@ -12330,13 +12329,12 @@ final class Conversations extends Request<ConversationsReply> {
     closed: readBool(json['closed']),
     kind: readString(json['kind']),
     after: readString(json['after']),
-    exact: readBool(json['exact']),
   );
 
-  /// Return only conversations whose last activity was before this time, in Unix milliseconds.
+  /// Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count as 1 ms apart, upward from the last of them. If a page without `after` ends among them, its `at` values are raised likewise, so that the last one works as `before`.
   final int before;
 
-  /// The number of conversations in a page. The default and the maximum are 100. Without `exact` or `after`, a page also has all others with the same `at` as its last one, so that you can continue with `before`.
+  /// The page size. The default and the maximum are 100. Such a page grows up to 500 rather than end among equal times.
   final int limit;
 
   /// If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.
@@ -12354,9 +12352,6 @@ final class Conversations extends Request<ConversationsReply> {
   /// The pagination cursor: the `next` value of the previous page. Only the first page subscribes. A conversation that becomes active while you page moves to the top, so later pages may lack it.
   final String after;
 
-  /// If true, the page has at most `limit` conversations. Continue with `after`, because `before` could skip some.
-  final bool exact;
-
   @override
   RequestSpec<ConversationsReply> get spec => const RequestSpec('conversations', ConversationsReply.fromJson, Retry.never);
 
@@ -12369,7 +12364,6 @@ final class Conversations extends Request<ConversationsReply> {
     bool? closed,
     String? kind,
     String? after,
-    bool? exact,
   }) => Conversations(
     before: before ?? this.before,
     limit: limit ?? this.limit,
@@ -12378,7 +12372,6 @@ final class Conversations extends Request<ConversationsReply> {
     closed: closed ?? this.closed,
     kind: kind ?? this.kind,
     after: after ?? this.after,
-    exact: exact ?? this.exact,
   );
 
   @override
@@ -12390,7 +12383,6 @@ final class Conversations extends Request<ConversationsReply> {
     if (closed != false) 'closed': closed,
     if (kind != '') 'kind': kind,
     if (after != '') 'after': after,
-    if (exact != false) 'exact': exact,
   };
 }
 

@@ -822,7 +822,7 @@ export abstract class Operations {
    * most recently active first.
    */
   conversations(user: string, request?: ConversationsRequest, options?: CallOptions): Promise<ConversationsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "after", "exact", "limit", "hidden", "partial", "closed", "kind"], reply: "ConversationsReply" }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "after", "limit", "hidden", "partial", "closed", "kind"], reply: "ConversationsReply" }, request, options);
   }
 
   /** Change a user's settings for a conversation. */
@@ -1750,16 +1750,14 @@ export interface ConversationsReply {
 
 /** ConversationsRequest holds the parameters of Conversations. */
 export interface ConversationsRequest {
-  /** Return only conversations whose last activity was before this time, in Unix milliseconds. */
+  /**
+   * Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count
+   * as 1 ms apart, upward from the last of them.
+   */
   before?: number;
   /** The pagination cursor: the next value of the previous page. */
   after?: string;
-  /** Return at most limit conversations. Continue with after, because before could skip some. */
-  exact?: boolean;
-  /**
-   * The number of conversations in a page. Without exact or after, a page also has all others with the same at
-   * as its last one.
-   */
+  /** The number of conversations in a page. */
   limit?: number;
   /** Return only hidden (archived) conversations, or only others. */
   hidden?: "true" | "false";

@@ -5862,8 +5862,7 @@ public struct ConversationsRequest: Request {
     partial: Bool = false,
     closed: Bool = false,
     kind: String = "",
-    after: String = "",
-    exact: Bool = false
+    after: String = ""
   ) {
     json = .object([:])
     self.before = before
@@ -5873,11 +5872,10 @@ public struct ConversationsRequest: Request {
     self.closed = closed
     self.kind = kind
     self.after = after
-    self.exact = exact
   }
-  /// Return only conversations whose last activity was before this time, in Unix milliseconds.
+  /// Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count as 1 ms apart, upward from the last of them. If a page without `after` ends among them, its `at` values are raised likewise, so that the last one works as `before`.
   public var before: Int { get { json.read("before") } set { json.write("before", newValue) } }
-  /// The number of conversations in a page. The default and the maximum are 100. Without `exact` or `after`, a page also has all others with the same `at` as its last one, so that you can continue with `before`.
+  /// The page size. The default and the maximum are 100. Such a page grows up to 500 rather than end among equal times.
   public var limit: Int { get { json.read("limit") } set { json.write("limit", newValue) } }
   /// If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.
   public var hidden: Bool? { get { json.readOptional("hidden") } set { json.writeOptional("hidden", newValue) } }
@@ -5889,8 +5887,6 @@ public struct ConversationsRequest: Request {
   public var kind: String { get { json.read("kind") } set { json.write("kind", newValue) } }
   /// The pagination cursor: the `next` value of the previous page. Only the first page subscribes. A conversation that becomes active while you page moves to the top, so later pages may lack it.
   public var after: String { get { json.read("after") } set { json.write("after", newValue) } }
-  /// If true, the page has at most `limit` conversations. Continue with `after`, because `before` could skip some.
-  public var exact: Bool { get { json.read("exact") } set { json.write("exact", newValue) } }
 }
 
 /// One page of a user's conversation list.

@@ -6352,9 +6352,9 @@ public data class Read(
 
 /** Lists the persistent rooms that the user is a member of, most recently active first. */
 public data class Conversations(
-    /** Return only conversations whose last activity was before this time, in Unix milliseconds. */
+    /** Return only conversations whose last activity was before this time, in Unix milliseconds. Equal times count as 1 ms apart, upward from the last of them. If a page without `after` ends among them, its `at` values are raised likewise, so that the last one works as `before`. */
     public val before: Long = 0,
-    /** The number of conversations in a page. The default and the maximum are 100. Without `exact` or `after`, a page also has all others with the same `at` as its last one, so that you can continue with `before`. */
+    /** The page size. The default and the maximum are 100. Such a page grows up to 500 rather than end among equal times. */
     public val limit: Int = 0,
     /** If true, return only hidden (archived) conversations. If false, leave them out. By default, return both. */
     public val hidden: Boolean? = null,
@@ -6366,8 +6366,6 @@ public data class Conversations(
     public val kind: String = "",
     /** The pagination cursor: the `next` value of the previous page. Only the first page subscribes. A conversation that becomes active while you page moves to the top, so later pages may lack it. */
     public val after: String = "",
-    /** If true, the page has at most `limit` conversations. Continue with `after`, because `before` could skip some. */
-    public val exact: Boolean = false,
 ) : Request<ConversationsReply>() {
     override val spec: Spec<ConversationsReply> get() = SPEC
 
@@ -6379,7 +6377,6 @@ public data class Conversations(
         .flag("closed", closed)
         .string("kind", kind)
         .string("after", after)
-        .flag("exact", exact)
         .build()
 
     /** Decodes the JSON form. */
@@ -6394,7 +6391,6 @@ public data class Conversations(
             json.flag("closed"),
             json.string("kind"),
             json.string("after"),
-            json.flag("exact"),
         )
     }
 }
