@@ -6,7 +6,7 @@ import { CACHED_ROOMS } from "./account.js";
 const ROWS_ON_SCREEN = 12;
 const QUIET_MS = 2_500; // longer than the pause between two frames of acknowledgements
 
-class Store {
+export class Store {
   /** @type {Map<string, string>} */
   items = new Map();
   written = 0;

@@ -1246,9 +1246,9 @@ var SafeStore = class {
 const DUPLICATE_MS = 300;
 /** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
 function newId() {
-	const bytes = /* @__PURE__ */ new Uint8Array(16);
-	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
-	return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
+	const words = /* @__PURE__ */ new Uint32Array(4);
+	const random = globalThis.crypto?.getRandomValues(words) ?? words.map(() => Math.random() * 2 ** 32);
+	return Array.from(random, (word) => word.toString(16).padStart(8, "0")).join("");
 }
 /** Returns a new UUIDv7 for a time in Unix milliseconds. */
 function messageId(ms) {
@@ -5636,7 +5636,7 @@ var AccountClient = class extends Client {
 	connect() {
 		const starts = !this.session.begun;
 		const up = super.connect();
-		const connected = this.#options.conversations ? up.then(() => this.chat.conversations.firstRows) : up;
+		const connected = this.#options.conversations ? up.then(() => this.chat.conversations.loader.running?.firstRows) : up;
 		const named = starts ? this.#named : NOBODY;
 		if (!named.user) return connected;
 		this.leaveIdentity(this.writes.identity, named);
@@ -5811,38 +5811,49 @@ function reuse(owner, inputs, compute) {
 // src/cacheformat.ts
 const FORMAT = 2;
 const DRAFTS = "drafts";
-/** @internal Returns the users whose profiles are kept with a room. */
-function usersOf(conversation, window) {
-	const users = [
-		conversation?.user,
-		conversation?.last?.from,
-		...(window?.messages ?? []).map(({ from }) => from)
-	];
-	return users.filter((user, i) => !!user && users.indexOf(user) === i);
-}
+/** @internal */
+const authorsOf = (window) => window?.messages.flatMap(({ from }) => from ?? []) ?? [];
 /** Removes what the client can add again. */
 const compact = ({ room, ...entry }) => entry;
 /** @internal Returns the index, and the text of each part by name. */
 function split(cached) {
 	const { conversations, windows, unopened, drafts, sync, blocked, claims, retention } = cached;
-	const profiles = new Map(cached.profiles.map((profile) => [profile.user, profile]));
-	const parts = new Map(conversations?.map((c) => [c.room, {
-		name: c.room,
-		conversation: c
-	}]));
-	for (const [name, window] of windows) parts.set(name, {
-		name,
-		...parts.get(name),
-		window: {
-			...window,
-			messages: window.messages.map(compact)
-		}
-	});
-	for (const part of parts.values()) part.profiles = usersOf(part.conversation, part.window).map((user) => profiles.get(user)).filter((profile) => !!profile);
-	if (drafts) parts.set(DRAFTS, {
+	const profiles = /* @__PURE__ */ new Map();
+	for (const profile of cached.profiles) profiles.set(profile.user, profile);
+	const textOf = (name, conversation, saved) => {
+		const users = /* @__PURE__ */ new Set([
+			conversation?.user,
+			conversation?.last?.from,
+			...authorsOf(saved)
+		]);
+		const window = saved && {
+			...saved,
+			messages: saved.messages.map(compact)
+		};
+		const named = [...users].flatMap((user) => profiles.get(user) ?? []);
+		return JSON.stringify({
+			name,
+			conversation,
+			window,
+			profiles: named
+		});
+	};
+	const byRoom = new Map(windows);
+	const parts = /* @__PURE__ */ new Map();
+	for (const c of conversations ?? []) {
+		const window = byRoom.get(c.room);
+		const text = reuse(c, [
+			window,
+			profiles.get(c.user),
+			profiles.get(c.last?.from)
+		], () => textOf(c.room, c, window));
+		parts.set(c.room, text);
+	}
+	for (const [room, window] of windows) if (!parts.has(room)) parts.set(room, textOf(room, void 0, window));
+	if (drafts) parts.set(DRAFTS, JSON.stringify({
 		name: DRAFTS,
 		drafts
-	});
+	}));
 	const opened = windows.map(([room]) => room).filter((room) => !unopened.includes(room));
 	return [{
 		format: FORMAT,
@@ -5852,10 +5863,8 @@ function split(cached) {
 		blocked,
 		claims,
 		retention
-	}, new Map([...parts].map(([name, part]) => [name, textOf(part)]))];
+	}, parts];
 }
-/** Most parts have only a conversation that has not changed. A window is a new object each time. */
-const textOf = (part) => reuse(part.conversation ?? part, [part.window, ...part.profiles ?? []], () => JSON.stringify(part));
 /** @internal Returns the name of a stored part, or undefined if it is damaged. */
 function nameOfPart(text) {
 	try {
@@ -5982,23 +5991,38 @@ var CacheParts = class {
 	/** Starts all writes at once, in an order after any part of which the cache can be read. */
 	async save(cached) {
 		const [index, parts] = split(cached);
-		const before = this.#slots;
-		const after = this.#assignSlots(parts);
-		const used = new Set([...after.values()].map(({ number }) => number));
-		const unused = [...this.#strays, ...[...before.values()].map(({ number }) => number)].filter((n) => !used.has(n));
-		const changed = [...after].filter(([name, slot]) => slot !== before.get(name));
-		const count = Math.max(this.#count, ...changed.map(([, { number }]) => number + 1));
+		const after = /* @__PURE__ */ new Map();
+		const unused = new Set(this.#strays);
+		const taken = [];
+		const changed = [];
+		this.#slots.forEach(({ number }, name) => {
+			if (parts.has(name)) taken[number] = true;
+			else unused.add(number);
+		});
+		let count = this.#count;
+		let free = 0;
+		parts.forEach((text, name) => {
+			let slot = this.#slots.get(name);
+			if (slot?.text !== text) {
+				while (!slot && taken[free]) free++;
+				slot = slotOf(slot?.number ?? free++, text);
+				changed.push(slot);
+				unused.delete(slot.number);
+				count = Math.max(count, slot.number + 1);
+			}
+			after.set(name, slot);
+		});
 		const text = JSON.stringify({
 			checksum: checksumOf(after.values()),
 			...index
 		});
-		if (text === this.#index && !changed.length && !unused.length) return;
+		if (text === this.#index && !changed.length && !unused.size) return;
 		const writes = [
 			this.#item.claim(),
 			count > this.#count && this.#item.saveCount(count),
-			...changed.map(([, slot]) => this.#item.savePart(slot.number, slot.text)),
+			...changed.map((slot) => this.#item.savePart(slot.number, slot.text)),
 			this.#item.save(text),
-			...unused.map((number) => this.#item.savePart(number, ""))
+			...[...unused].map((number) => this.#item.savePart(number, ""))
 		];
 		[this.#index, this.#slots, this.#strays, this.#count] = [
 			text,
@@ -6007,17 +6031,6 @@ var CacheParts = class {
 			count
 		];
 		await Promise.all(writes);
-	}
-	#assignSlots(parts) {
-		const taken = new Set([...parts.keys()].map((name) => this.#slots.get(name)?.number));
-		const slots = /* @__PURE__ */ new Map();
-		let free = 0;
-		for (const [name, text] of parts) {
-			const old = this.#slots.get(name);
-			while (!old && taken.has(free)) free++;
-			slots.set(name, old?.text === text ? old : slotOf(old?.number ?? free++, text));
-		}
-		return slots;
 	}
 	/** Removes the index and the parts that this client knows, without a read. */
 	remove() {
@@ -6931,58 +6944,134 @@ var ListSync = class {
 		for (const [room, edit] of this.#edited) if (edit <= edits) this.#edited.delete(room);
 	}
 };
-// src/conversations.ts
-const UNKNOWN_TARGET$1 = 102;
-const REFETCH_MS = 1e3;
+// src/listloader.ts
+const RELOAD_MS$1 = 1e3;
 const FIRST_ROWS = 100;
-const ALL_READ = {
-	unread: 0,
-	unread_visible: 0,
-	mentions: 0,
-	named_mentions: 0
-};
-const LEGACY_KEY$1 = "read";
-/**
-* @internal
-* The user's conversation list. It is synced on each connection, and then a pushed entry advances its row, and a pushed
-* row replaces it. A row that neither describes is fetched.
-*/
-var Conversations = class {
+/** @internal Updates the conversation list with the pages of a `sync`, and repeats a partial or failed one. */
+var ListLoader = class {
+	/** The sync that has further pages. `unread` is the server's total. */
+	running;
 	#host;
-	#enabled;
-	#rows = /* @__PURE__ */ new Map();
-	#list = Object.freeze([]);
-	#dirty = /* @__PURE__ */ new Set();
-	#notifying = false;
-	#clock = 0;
-	#loadAt = 0;
-	#early = /* @__PURE__ */ new Map();
-	#legacyReads = {};
-	#stale = /* @__PURE__ */ new Set();
-	#loaded = false;
-	#loadedOn;
-	#error;
-	#sync = new ListSync();
-	#syncing;
+	#sync;
+	#rows;
+	#loads = 0;
 	#timer;
-	#reloadTimer;
-	/** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
-	constructor(enabled, host) {
-		this.#enabled = enabled;
+	constructor(host, sync, rows) {
 		this.#host = host;
+		this.#sync = sync;
+		this.#rows = rows;
 	}
-	/** The pinned ones first, and then the most recently active. Every change creates a new array. */
-	get list() {
-		if (!this.#dirty.size) return this.#list;
-		const rows = [...this.#list].filter(({ room }) => !this.#dirty.has(room));
-		for (const room of this.#dirty) {
-			const shown = this.get(room);
-			const listed = shown && this.#host.changes.overlayConversation(this.#hideBlocked(shown));
-			if (listed) rows.push(listed);
+	/** Ignores the pages in flight. */
+	clear() {
+		this.running = void 0;
+		this.#loads++;
+	}
+	stop() {
+		clearTimeout(this.#timer);
+	}
+	/** `first` has the first page, if the reply to `connect` had it. `tries` counts the earlier partial loads. */
+	async load(conn, first, tries = 0) {
+		this.stop();
+		const number = ++this.#loads;
+		const current = () => number === this.#loads && conn === this.#host.session.conn;
+		const reloadLater = () => {
+			this.#timer = setTimeout(() => current() && this.load(conn, void 0, tries + 1), backoff(tries, RELOAD_MS$1));
+		};
+		if (!this.#rows.begin()) return;
+		try {
+			await this.#syncPages(conn, first, current, reloadLater);
+		} catch (error) {
+			this.#rows.fail(asError(error), current());
+			this.#host.retry(conn, asError(error), () => void this.load(conn));
 		}
-		this.#dirty.clear();
-		this.#list = Object.freeze(rows.sort(inListOrder));
+	}
+	/** Applies the changes since the last sync. A sync shows the list as it was at its start, also on later pages. */
+	async #syncPages(conn, first, current, reloadLater) {
+		const sync = this.#sync;
+		const rows = this.#rows;
+		const { names } = rows;
+		const declared = first && sync.requestOf(conn, first);
+		const request = declared ?? sync.request();
+		let release = () => {};
+		const firstRows = new Promise((resolve) => release = resolve);
+		const running = this.running = {
+			conn,
+			firstRows,
+			unread: void 0
+		};
+		try {
+			let page = declared && first || await conn.call("sync", request.params);
+			for (let count = 0; current(); page = await conn.call("sync", sync.next)) {
+				running.unread = page.unread;
+				sync.apply(page);
+				for (const c of page.conversations ?? []) {
+					names.set(c.room, namedBy(c));
+					rows.take(c);
+					if (++count === FIRST_ROWS) release();
+				}
+				this.#host.namesSynced(page.profiles ?? []);
+				if (page.more || !current()) continue;
+				if (page.partial) reloadLater();
+				else sync.complete(request);
+				return rows.finish(!!page.partial);
+			}
+		} finally {
+			release();
+			if (this.running === running) this.running = void 0;
+			const users = [];
+			names.forEach((named, room) => rows.get(room) && users.push(...named));
+			if (current()) this.#host.listSynced(users);
+		}
+	}
+};
+// src/listview.ts
+const MAX_MOVED = 10;
+/** Replaces an item of a sorted list. A new message moves it to the top, so the search usually ends at once. */
+function move(list, old, next) {
+	if (old) list.splice(list.indexOf(old), 1);
+	if (!next) return;
+	const at = list.findIndex((other) => inListOrder(next, other) < 0);
+	list.splice(at < 0 ? list.length : at, 0, next);
+}
+/** @internal The conversations as the application sees them: in order, with unsent changes, without blocked users. */
+var ListView = class {
+	/** The rooms that may have changed since `list` was built. */
+	dirty = /* @__PURE__ */ new Set();
+	#host;
+	#rowOf;
+	#listed = /* @__PURE__ */ new Map();
+	#mutes = /* @__PURE__ */ new Map();
+	#list = Object.freeze([]);
+	constructor(host, rowOf) {
+		this.#host = host;
+		this.#rowOf = rowOf;
+	}
+	get list() {
+		this.#update();
 		return this.#list;
+	}
+	#update() {
+		const { dirty } = this;
+		if (!dirty.size) return;
+		const list = [...this.#list];
+		const sortsAll = dirty.size > MAX_MOVED;
+		for (const room of dirty) {
+			const old = this.#listed.get(room);
+			const row = this.#rowOf(room);
+			const listed = row && this.#host.changes.overlayConversation(this.#hideBlocked(row));
+			if (listed) this.#listed.set(room, listed);
+			else this.#listed.delete(room);
+			if (listed?.muted_until) this.#mutes.set(room, listed.muted_until);
+			else this.#mutes.delete(room);
+			if (!sortsAll) move(list, old, listed);
+		}
+		dirty.clear();
+		this.#list = Object.freeze(sortsAll ? [...this.#listed.values()].sort(inListOrder) : list);
+	}
+	/** The times at which the conversations' mutes end or have ended. */
+	get muteEnds() {
+		this.#update();
+		return this.#mutes.values();
 	}
 	#hideBlocked(c) {
 		if (!this.#host.blocks.hides(c.room, c.last)) return c;
@@ -6993,9 +7082,72 @@ var Conversations = class {
 			...blocked && { last_blocked: true }
 		}));
 	}
+};
+// src/savedreads.ts
+const LEGACY_KEY$1 = "read";
+/** @internal Returns how far this or an earlier page has read a room, if the server may not know that yet. */
+function savedRead(writes, legacy, room, epoch) {
+	const queued = writes.lastRead(room)?.data;
+	const inEpoch = (of, offset = 0) => !of || of === epoch ? offset : 0;
+	const old = legacy.get(room);
+	return Math.max(inEpoch(queued?.epoch, queued?.params.offset), inEpoch(old?.[0], old?.[1]));
+}
+/** @internal Removes a user's positions that an earlier release has saved, and returns them. */
+function takeLegacyReads(store, owner) {
+	let positions = [];
+	try {
+		const { user, rooms = {} } = JSON.parse(store.getItem(LEGACY_KEY$1) ?? "{}");
+		if (user !== owner) return [];
+		positions = Object.entries(rooms).filter(([, position]) => Array.isArray(position));
+	} catch {}
+	store.removeItem(LEGACY_KEY$1);
+	return positions;
+}
+// src/conversations.ts
+const UNKNOWN_TARGET$1 = 102;
+const REFETCH_MS = 1e3;
+const ALL_READ = {
+	unread: 0,
+	unread_visible: 0,
+	mentions: 0,
+	named_mentions: 0
+};
+/**
+* @internal
+* The user's conversation list. It is synced on each connection, and then a pushed entry advances its row, and a pushed
+* row replaces it. A row that neither describes is fetched.
+*/
+var Conversations = class {
+	#host;
+	#enabled;
+	#rows = /* @__PURE__ */ new Map();
+	view;
+	loader;
+	#notifying = false;
+	#clock = 0;
+	#loadAt = 0;
+	#early = /* @__PURE__ */ new Map();
+	#legacyReads = /* @__PURE__ */ new Map();
+	#stale = /* @__PURE__ */ new Set();
+	#loaded = false;
+	#loadedOn;
+	#error;
+	#sync = new ListSync();
+	#timer;
+	/** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
+	constructor(enabled, host) {
+		this.#enabled = enabled;
+		this.#host = host;
+		this.view = new ListView(host, (room) => this.get(room));
+		this.loader = new ListLoader(host, this.#sync, this);
+	}
+	/** The pinned ones first, and then the most recently active. Every change creates a new array. */
+	get list() {
+		return this.view.list;
+	}
 	/** Call it when the queued changes, the blocked users or the mutes that are in effect have changed. */
 	overlayChanged() {
-		for (const room of this.#rows.keys()) this.#dirty.add(room);
+		for (const room of this.#rows.keys()) this.view.dirty.add(room);
 		this.#changed();
 	}
 	/** Removes a last message that has expired. */
@@ -7040,7 +7192,7 @@ var Conversations = class {
 	}
 	/** Without a room, only the list's status has changed. */
 	#changed(room = "") {
-		this.#dirty.add(room);
+		this.view.dirty.add(room);
 		if (this.#notifying || !this.#enabled) return;
 		this.#notifying = true;
 		queueMicrotask(() => {
@@ -7070,30 +7222,35 @@ var Conversations = class {
 	get unread() {
 		const now = this.#host.session.serverTime();
 		const sum = () => this.list.reduce((total, c) => total + toTotal(c, now), 0);
-		return this.#syncing?.unread ?? sum();
+		return this.loader.running?.unread ?? sum();
 	}
 	/** Returns the list to keep on the device, once it is loaded or a sync can complete it. */
 	save() {
 		const sync = this.#sync.state;
 		if (!this.#loaded && !sync.token) return {};
+		const conversations = [];
+		for (const row of this.#rows.values()) {
+			const { shown, first, large } = row;
+			if (!shown) continue;
+			const segment = this.#sync.segmentOf(shown.room);
+			const ticks = this.#host.receipts.get(shown.room);
+			const build = () => ({
+				...shown,
+				first,
+				large,
+				segment,
+				ticks
+			});
+			conversations.push(reuse(row, [
+				shown,
+				first,
+				large,
+				segment,
+				ticks
+			], build));
+		}
 		return {
-			conversations: [...this.#rows].flatMap(([room, row]) => {
-				const { shown, first, large } = row;
-				const [segment, ticks] = [this.#sync.segmentOf(room), this.#host.receipts.get(room)];
-				return reuse(row, [
-					shown,
-					first,
-					large,
-					segment,
-					ticks
-				], () => shown ? {
-					...shown,
-					first,
-					large,
-					segment,
-					ticks
-				} : []);
-			}),
+			conversations,
 			sync
 		};
 	}
@@ -7101,7 +7258,7 @@ var Conversations = class {
 	restore(list, sync) {
 		if (!this.#enabled || !list || this.progress.loaded || this.#error) return;
 		this.#loaded = true;
-		if (sync && !this.#rows.size && !this.#syncing) this.#sync.restore(sync);
+		if (sync && !this.#rows.size && !this.loader.running) this.#sync.restore(sync);
 		for (const { first, large, segment, ticks, ...c } of list) {
 			if (this.#rows.has(c.room)) continue;
 			const settings = {
@@ -7118,7 +7275,7 @@ var Conversations = class {
 				large,
 				cached: true
 			}), complete, false);
-			if (!this.#syncing) this.#sync.setSegment(c.room, segment);
+			if (!this.loader.running) this.#sync.setSegment(c.room, segment);
 			if (ticks) this.#host.receipts.update({
 				room: c.room,
 				epoch: c.epoch,
@@ -7136,14 +7293,14 @@ var Conversations = class {
 			error
 		];
 		this.#sync.reset();
-		this.#syncing = void 0;
+		this.loader.clear();
 		this.#loadAt = ++this.#clock;
 		this.#early = /* @__PURE__ */ new Map();
-		this.#legacyReads = {};
+		this.#legacyReads.clear();
 	}
 	/** Stops the timers of a closed client. */
 	stop() {
-		clearTimeout(this.#reloadTimer);
+		this.loader.stop();
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 	}
@@ -7153,97 +7310,35 @@ var Conversations = class {
 	}
 	/** Whether a sync has further pages. */
 	get syncing() {
-		return !!this.#syncing && this.#syncing.conn === this.#host.session.conn;
-	}
-	/** Resolves when a sync has returned its first 100 conversations. */
-	get firstRows() {
-		return this.#syncing?.firstRows;
+		return this.loader.running?.conn === this.#host.session.conn;
 	}
 	/** The users whose names the list needs. */
 	get users() {
-		return [...this.#rows.values()].flatMap(({ shown }) => shown ? namedBy(shown) : []);
+		return [].concat(...this.names.values());
+	}
+	/** By room, the users whose names the list needs. */
+	get names() {
+		const names = /* @__PURE__ */ new Map();
+		for (const { shown } of this.#rows.values()) if (shown) names.set(shown.room, namedBy(shown));
+		return names;
 	}
 	/** Makes the next sync return the conversations that name a user, whose profile has changed in another way. */
 	profileChanged(user) {
-		for (const [room, { shown }] of this.#rows) if (shown && namedBy(shown).includes(user)) this.#sync.noteEdit(room);
+		for (const [room, users] of this.names) if (users.includes(user)) this.#sync.noteEdit(room);
 	}
-	/**
-	* Brings the list up to date. `first` has the first page, if the reply to `connect` had it. `tries` counts the
-	* earlier loads that were partial.
-	*/
-	async load(conn, first, tries = 0) {
-		clearTimeout(this.#reloadTimer);
-		const began = this.#loadAt = ++this.#clock;
-		const current = () => began === this.#loadAt && conn === this.#host.session.conn;
+	/** Starts a load, and returns whether the list is wanted. */
+	begin() {
+		const { store, writes } = this.#host;
+		this.#loadAt = ++this.#clock;
 		this.#stale.clear();
-		this.#takeLegacyReads();
-		if (!this.#enabled) return;
 		this.#error = void 0;
-		const finish = (partial) => {
-			if (partial) {
-				this.#loadedOn = void 0;
-				const delay = backoff(tries, REFETCH_MS);
-				this.#reloadTimer = setTimeout(() => current() && this.load(conn, void 0, tries + 1), delay);
-				return this.#changed();
-			}
-			for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
-			[this.#loaded, this.#loadedOn, this.#early] = [
-				true,
-				conn,
-				void 0
-			];
-			this.#legacyReads = {};
-			this.#changed();
-			this.#refetchStale();
-		};
-		try {
-			await this.#syncPages({
-				conn,
-				began,
-				current,
-				finish
-			}, first);
-		} catch (error) {
-			if (current() && !asError(error).retryable) this.clear(asError(error));
-			this.#changed();
-			this.#host.retry(conn, asError(error), () => void this.load(conn));
-		}
+		for (const [room, [epoch, offset]] of takeLegacyReads(store, writes.user)) if (this.#enabled) this.#legacyReads.set(room, [epoch, offset]);
+		else writes.read(room, offset, epoch || void 0);
+		return this.#enabled;
 	}
-	/** Applies the changes since the last sync. A sync shows the list as it was at its start, also on later pages. */
-	async #syncPages({ conn, began, current, finish }, first) {
-		const declared = first && this.#sync.requestOf(conn, first);
-		const request = declared ?? this.#sync.request();
-		const names = new Map([...this.#rows].map(([room, { shown }]) => [room, shown ? namedBy(shown) : []]));
-		let release = () => {};
-		const firstRows = new Promise((resolve) => release = resolve);
-		const syncing = this.#syncing = {
-			conn,
-			firstRows,
-			unread: void 0
-		};
-		try {
-			let page = declared && first || await conn.call("sync", request.params);
-			for (let count = 0; current(); page = await conn.call("sync", this.#sync.next)) {
-				syncing.unread = page.unread;
-				this.#sync.apply(page);
-				for (const c of page.conversations ?? []) {
-					names.set(c.room, namedBy(c));
-					this.#applySynced(c, began);
-					if (++count === FIRST_ROWS) release();
-				}
-				this.#host.namesSynced(page.profiles ?? []);
-				if (page.more || !current()) continue;
-				if (!page.partial) this.#sync.complete(request);
-				this.#confirmUnchanged(began, !!page.partial);
-				return finish(page.partial);
-			}
-		} finally {
-			release();
-			if (this.#syncing === syncing) this.#syncing = void 0;
-			if (current()) this.#host.listSynced([...names].flatMap(([room, users]) => this.get(room) ? users : []));
-		}
-	}
-	#applySynced(c, began) {
+	/** Applies a row of a sync. */
+	take(c) {
+		const began = this.#loadAt;
 		const row = this.#row(c.room);
 		const { shown, confirmedAt, settingsAt } = row;
 		const wasPushed = confirmedAt > began;
@@ -7257,21 +7352,38 @@ var Conversations = class {
 		else this.#apply(row, c, "sync");
 		if (wasPushed || settingsAt > began) this.#sync.noteEdit(c.room);
 	}
-	/** Confirms the rows that a sync has not returned. After a partial one, they only go on counting their entries. */
-	#confirmUnchanged(began, partial) {
-		for (const [room, row] of [...this.#rows]) {
+	/** Confirms or removes the rows that a sync has not returned. After a partial one, they go on counting entries. */
+	finish(partial) {
+		for (const row of this.#rows.values()) {
 			const { shown, first, large, cached, confirmedAt } = row;
-			const isKnown = partial ? !cached : !!this.#sync.segmentOf(room);
-			if (!shown || confirmedAt > began || !isKnown) continue;
+			if (!shown || confirmedAt > this.#loadAt) continue;
+			const { room, epoch, head, read } = shown;
+			if (partial ? cached : !this.#sync.segmentOf(room)) continue;
 			const ticks = this.#host.receipts.get(room);
 			this.#apply(row, {
-				...shown,
+				room,
+				epoch,
+				head,
+				read,
 				first,
 				large,
 				ticks,
-				acked: shown.head
+				acked: head
 			}, "confirmation");
 		}
+		this.#loadedOn = partial ? void 0 : this.#host.session.conn;
+		this.#changed();
+		if (partial) return;
+		this.#rows.forEach(({ confirmedAt }, room) => confirmedAt < this.#loadAt && this.#remove(room));
+		this.#loaded = true;
+		this.#early = void 0;
+		this.#legacyReads.clear();
+		this.#refetchStale();
+	}
+	/** A load has failed, for good unless the error is retryable. */
+	fail(error, isCurrent) {
+		if (isCurrent && !error.retryable) this.clear(error);
+		this.#changed();
 	}
 	/** Fetches a conversation again if it has not counted the entries up to an offset. */
 	catchUp(room, epoch, offset) {
@@ -7316,8 +7428,7 @@ var Conversations = class {
 	/** Applies the server's description of a conversation, which may be older than what is shown. */
 	#apply(row, c, source = "reply") {
 		const pushed = source === "push";
-		const described = conversationOf(c);
-		const { room, epoch, head, read } = described;
+		const { room, epoch = "", head = 0, read = 0 } = c;
 		const { logs, writes } = this.#host;
 		const shown = row.shown?.epoch === epoch && !row.cached ? row.shown : void 0;
 		row.cached = false;
@@ -7335,11 +7446,11 @@ var Conversations = class {
 		if (shown && head < shown.head) return this.#show(row, shown);
 		const members = c.members ?? row.shown?.members;
 		row.first = c.first;
-		const known = Math.min(head, this.#savedRead(room, epoch));
+		const known = Math.min(head, savedRead(writes, this.#legacyReads, room, epoch));
 		if (read < known) writes.read(room, known, epoch);
 		else if (source === "confirmation") return;
 		const next = {
-			...described,
+			...source === "confirmation" ? row.shown : conversationOf(c),
 			read: Math.max(read, known),
 			...read < known && known >= head && ALL_READ
 		};
@@ -7409,25 +7520,6 @@ var Conversations = class {
 		if (error) this.refresh(room);
 		return false;
 	}
-	/** Returns how far this or an earlier page has read a room, if the server may not know that yet. */
-	#savedRead(room, epoch) {
-		const queued = this.#host.writes.lastRead(room)?.data;
-		const all = [[queued?.epoch, queued?.params.offset], this.#legacyReads[room] ?? []];
-		return Math.max(...all.map(([of, offset = 0]) => !of || of === epoch ? offset : 0));
-	}
-	#takeLegacyReads() {
-		const { store, writes } = this.#host;
-		try {
-			const { user, rooms = {} } = JSON.parse(store.getItem(LEGACY_KEY$1) ?? "{}");
-			if (user !== writes.user) return;
-			store.removeItem(LEGACY_KEY$1);
-			const positions = Object.entries(rooms).filter(([, position]) => Array.isArray(position));
-			if (this.#enabled) this.#legacyReads = Object.fromEntries(positions);
-			else for (const [room, [epoch, offset]] of positions) writes.read(room, offset, epoch || void 0);
-		} catch {
-			store.removeItem(LEGACY_KEY$1);
-		}
-	}
 };
 // src/expiry.ts
 const MAX_WAIT_MS = 864e5;
@@ -7496,7 +7588,7 @@ var Expiry = class {
 		for (const [room, [keepMs]] of this.#limits) next = Math.min(next, this.#dropUntil(room, now - keepMs) + keepMs);
 		if (this.#muteEndsAt <= now) conversations.overlayChanged();
 		this.#muteEndsAt = 1e400;
-		for (const { muted_until } of conversations.list) if (muted_until > now) this.#muteEndsAt = Math.min(this.#muteEndsAt, muted_until);
+		for (const until of conversations.view.muteEnds) if (until > now) this.#muteEndsAt = Math.min(this.#muteEndsAt, until);
 		this.#setTimer(session.begun && !session.suspended ? Math.min(next, this.#muteEndsAt) : 1e400, now);
 	}
 	/** Drops a room's messages up to a time, and returns the time of the oldest one that is left. */
@@ -8888,6 +8980,7 @@ var Logs = class {
 	#windowHost;
 	#feed;
 	#logs = /* @__PURE__ */ new Map();
+	#entered = /* @__PURE__ */ new Set();
 	#threads = /* @__PURE__ */ new Map();
 	#followed = /* @__PURE__ */ new Map();
 	constructor(host) {
@@ -8924,7 +9017,7 @@ var Logs = class {
 	}
 	/** The windows of the entered rooms. */
 	get entered() {
-		return [...this.#logs.values()].map(({ window }) => window).filter((window) => !!window);
+		return [...this.#entered].flatMap((room) => this.windowOf(room) ?? []);
 	}
 	get #windows() {
 		return [...this.entered, ...[...this.#threads.values()].flat()];
@@ -8948,6 +9041,7 @@ var Logs = class {
 		if (known?.window?.room === room) return false;
 		const log = known && !after ? known : this.#create(room.id, after);
 		log.resumed = !!after;
+		this.#entered.add(room.id);
 		log.window?.close();
 		log.window = new MessageWindow(this.#windowHost, room, {}, after?.offset);
 		room.position = log.cursor;
@@ -8956,6 +9050,7 @@ var Logs = class {
 	/** Stops showing a room. Its log goes on if the room is one of the user's conversations. */
 	close(room) {
 		const [log, position] = [this.get(room), this.#followed.get(room)];
+		this.#entered.delete(room);
 		for (const thread of this.threadsOf(room)) thread.discard();
 		if (!position) return this.#remove(room);
 		if (!log?.cursor) return void this.#create(room, position);
@@ -9860,7 +9955,7 @@ var Chat = class {
 		this.#client.profiles.supply(profiles, true);
 	}
 	listSynced(users) {
-		const authors = this.#windows().flatMap(([, window]) => usersOf(void 0, window));
+		const authors = this.#windows().flatMap(([, window]) => authorsOf(window));
 		this.#client.profiles.setListed(users, authors);
 		this.saved.check();
 		this.receipts.resume();
@@ -9968,19 +10063,15 @@ var Chat = class {
 	/** Returns what to keep on the device. It requests the names that are missing for direct rooms. */
 	contents() {
 		const { profiles } = this.#client;
-		const [list, windows] = [this.conversations.save(), this.#windows()];
-		const listed = (list.conversations ?? []).flatMap((c) => usersOf(c, void 0));
-		const users = /* @__PURE__ */ new Set([...listed, ...windows.flatMap(([, window]) => usersOf(void 0, window))]);
+		const list = this.conversations.save();
 		for (const { user } of list.conversations ?? []) if (user && !profiles.peek(user)) profiles.get(user);
-		const known = [...users].flatMap((user) => profiles.peek(user) ?? []);
-		const retention = this.expiry.save();
 		return {
 			...list,
 			blocked: this.blocks.users,
-			windows,
+			windows: this.#windows(),
 			unopened: this.saved.unopened,
-			profiles: known,
-			retention
+			profiles: profiles.all,
+			retention: this.expiry.save()
 		};
 	}
 	restore({ conversations, sync, blocked, windows, unopened, profiles, retention }) {
@@ -10874,6 +10965,10 @@ var ProfileCache = class {
 	/** Returns a profile if the client has it. */
 	peek(user) {
 		return this.#cache.get(user) ?? this.#supplied.get(user);
+	}
+	/** The profiles that the client has. Of two for the same user, the later one counts. */
+	get all() {
+		return [...this.#supplied.values(), ...this.#cache.values()].filter((profile) => !!profile);
 	}
 	#requestUnlisted(users) {
 		const watches = this.#watches;
@@ -13390,7 +13485,7 @@ var FullClient = class extends AccountClient {
 		if (conn !== this.session.conn) return;
 		this.chat.blocks.load(conn);
 		this.profiles.connected(conn, this.chat.conversations.users);
-		this.chat.conversations.load(conn, reply.sync);
+		this.chat.conversations.loader.load(conn, reply.sync);
 		this.chat.logs.resume();
 		this.chat.saved.check();
 		this.chat.receipts.resume();
@@ -13412,7 +13507,7 @@ var FullClient = class extends AccountClient {
 		if (denied.length) this.chat.saved.check();
 		this.checkStatus();
 		if (denied.includes("conversations")) this.chat.conversations.clear(notAllowed("conversations"));
-		else if (restricted) this.chat.conversations.load(conn);
+		else if (restricted) this.chat.conversations.loader.load(conn);
 		if (restricted && !denied.includes("lobby.list")) this.lobbies.connected(conn);
 		if (restricted) this.chat.logs.retryEntered();
 		if (restricted) this.chat.blocks.load(conn);

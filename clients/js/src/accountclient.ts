@@ -192,7 +192,9 @@ export abstract class AccountClient extends Client implements CacheHost {
   override connect(): Promise<void> {
     const starts = !this.session.begun;
     const up = super.connect();
-    const connected = this.#options.conversations ? up.then(() => this.chat.conversations.firstRows) : up;
+    const connected = this.#options.conversations
+      ? up.then(() => this.chat.conversations.loader.running?.firstRows)
+      : up;
     const named = starts ? this.#named : NOBODY;
     if (!named.user) return connected;
     this.leaveIdentity(this.writes.identity, named);

@@ -23,6 +23,7 @@ export interface Cached {
   windows: [room: string, window: SavedWindow][];
   /** The rooms among `windows` that the user has not opened. */
   unopened: string[];
+  /** Only those that a conversation or a window names are stored. */
   profiles: wire.Profile[];
   drafts?: string | undefined;
 }
@@ -42,11 +43,9 @@ interface Part extends Pick<Cached, "drafts"> {
   profiles?: wire.Profile[];
 }
 
-/** @internal Returns the users whose profiles are kept with a room. */
-export function usersOf(conversation: SavedConversation | undefined, window: SavedWindow | undefined): string[] {
-  const users = [conversation?.user, conversation?.last?.from, ...(window?.messages ?? []).map(({ from }) => from)];
-  return users.filter((user, i): user is string => !!user && users.indexOf(user) === i);
-}
+/** @internal */
+export const authorsOf = (window: SavedWindow | undefined): string[] =>
+  window?.messages.flatMap(({ from }) => from ?? []) ?? [];
 
 /** Removes what the client can add again. */
 const compact = ({ room, ...entry }: wire.RoomMessage) => entry as wire.RoomMessage;
@@ -54,25 +53,28 @@ const compact = ({ room, ...entry }: wire.RoomMessage) => entry as wire.RoomMess
 /** @internal Returns the index, and the text of each part by name. */
 export function split(cached: Cached): [index: object, parts: Map<string, string>] {
   const { conversations, windows, unopened, drafts, sync, blocked, claims, retention } = cached;
-  const profiles = new Map(cached.profiles.map((profile) => [profile.user, profile]));
-  const parts = new Map<string, Part>(conversations?.map((c) => [c.room, { name: c.room, conversation: c }]));
-  for (const [name, window] of windows) {
-    parts.set(name, { name, ...parts.get(name), window: { ...window, messages: window.messages.map(compact) } });
+  const profiles = new Map<string | undefined, wire.Profile>();
+  for (const profile of cached.profiles) profiles.set(profile.user, profile);
+  const textOf = (name: string, conversation?: SavedConversation, saved?: SavedWindow) => {
+    const users = new Set([conversation?.user, conversation?.last?.from, ...authorsOf(saved)]);
+    const window = saved && { ...saved, messages: saved.messages.map(compact) };
+    const named = [...users].flatMap((user) => profiles.get(user) ?? []);
+    return JSON.stringify({ name, conversation, window, profiles: named } satisfies Part);
+  };
+  const byRoom = new Map(windows);
+  const parts = new Map<string, string>();
+  for (const c of conversations ?? []) {
+    const window = byRoom.get(c.room); // a new object each time, but most parts have none
+    const inputs = [window, profiles.get(c.user), profiles.get(c.last?.from)];
+    const text = reuse(c, inputs, () => textOf(c.room, c, window));
+    parts.set(c.room, text);
   }
-  for (const part of parts.values()) {
-    part.profiles = usersOf(part.conversation, part.window)
-      .map((user) => profiles.get(user))
-      .filter((profile) => !!profile);
-  }
-  if (drafts) parts.set(DRAFTS, { name: DRAFTS, drafts });
+  for (const [room, window] of windows) if (!parts.has(room)) parts.set(room, textOf(room, undefined, window));
+  if (drafts) parts.set(DRAFTS, JSON.stringify({ name: DRAFTS, drafts }));
   const opened = windows.map(([room]) => room).filter((room) => !unopened.includes(room));
   const index: Index = { format: FORMAT, hasList: !!conversations, opened, sync, blocked, claims, retention };
-  return [index, new Map([...parts].map(([name, part]) => [name, textOf(part)]))];
+  return [index, parts];
 }
-
-/** Most parts have only a conversation that has not changed. A window is a new object each time. */
-const textOf = (part: Part) =>
-  reuse(part.conversation ?? part, [part.window, ...(part.profiles ?? [])], () => JSON.stringify(part));
 
 /** @internal Returns the name of a stored part, or undefined if it is damaged. */
 export function nameOfPart(text: string): string | undefined {

@@ -69,34 +69,38 @@ export class CacheParts {
   /** Starts all writes at once, in an order after any part of which the cache can be read. */
   async save(cached: Cached): Promise<void> {
     const [index, parts] = split(cached);
-    const before = this.#slots;
-    const after = this.#assignSlots(parts);
-    const used = new Set([...after.values()].map(({ number }) => number));
-    const unused = [...this.#strays, ...[...before.values()].map(({ number }) => number)].filter((n) => !used.has(n));
-    const changed = [...after].filter(([name, slot]) => slot !== before.get(name));
-    const count = Math.max(this.#count, ...changed.map(([, { number }]) => number + 1));
+    const after = new Map<string, Slot>();
+    const unused = new Set(this.#strays);
+    const taken: boolean[] = []; // by slot
+    const changed: Slot[] = [];
+    this.#slots.forEach(({ number }, name) => {
+      if (parts.has(name)) taken[number] = true;
+      else unused.add(number);
+    });
+    let count = this.#count;
+    let free = 0;
+    parts.forEach((text, name) => {
+      let slot = this.#slots.get(name);
+      if (slot?.text !== text) {
+        while (!slot && taken[free]) free++;
+        slot = slotOf(slot?.number ?? free++, text);
+        changed.push(slot);
+        unused.delete(slot.number);
+        count = Math.max(count, slot.number + 1);
+      }
+      after.set(name, slot);
+    });
     const text = JSON.stringify({ checksum: checksumOf(after.values()), ...index });
-    if (text === this.#index && !changed.length && !unused.length) return;
+    if (text === this.#index && !changed.length && !unused.size) return;
     const writes = [
       this.#item.claim(),
       count > this.#count && this.#item.saveCount(count),
-      ...changed.map(([, slot]) => this.#item.savePart(slot.number, slot.text)),
+      ...changed.map((slot) => this.#item.savePart(slot.number, slot.text)),
       this.#item.save(text),
-      ...unused.map((number) => this.#item.savePart(number, "")),
+      ...[...unused].map((number) => this.#item.savePart(number, "")),
     ];
     [this.#index, this.#slots, this.#strays, this.#count] = [text, after, [], count];
     await Promise.all(writes);
-  }
-  #assignSlots(parts: Map<string, string>): Map<string, Slot> {
-    const taken = new Set([...parts.keys()].map((name) => this.#slots.get(name)?.number));
-    const slots = new Map<string, Slot>();
-    let free = 0;
-    for (const [name, text] of parts) {
-      const old = this.#slots.get(name);
-      while (!old && taken.has(free)) free++;
-      slots.set(name, old?.text === text ? old : slotOf(old?.number ?? free++, text));
-    }
-    return slots;
   }
   /** Removes the index and the parts that this client knows, without a read. */
   remove(): Promise<unknown> {

@@ -1,5 +1,5 @@
 import { type BlockHost, BlockList } from "./blocks.js";
-import { type Cached, usersOf } from "./cacheformat.js";
+import { type Cached, authorsOf } from "./cacheformat.js";
 import { Changes, type ChangesHost } from "./changes.js";
 import type { Client } from "./client.js";
 import type { Conn } from "./conn.js";
@@ -227,7 +227,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
     this.#client.profiles.supply(profiles, true);
   }
   listSynced(users: string[]): void {
-    const authors = this.#windows().flatMap(([, window]) => usersOf(undefined, window));
+    const authors = this.#windows().flatMap(([, window]) => authorsOf(window));
     this.#client.profiles.setListed(users, authors);
     this.saved.check();
     this.receipts.resume();
@@ -340,13 +340,16 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
   /** Returns what to keep on the device. It requests the names that are missing for direct rooms. */
   contents(): Cached {
     const { profiles } = this.#client;
-    const [list, windows] = [this.conversations.save(), this.#windows()];
-    const listed = (list.conversations ?? []).flatMap((c) => usersOf(c, undefined));
-    const users = new Set([...listed, ...windows.flatMap(([, window]) => usersOf(undefined, window))]);
+    const list = this.conversations.save();
     for (const { user } of list.conversations ?? []) if (user && !profiles.peek(user)) profiles.get(user);
-    const known = [...users].flatMap((user) => profiles.peek(user) ?? []);
-    const retention = this.expiry.save();
-    return { ...list, blocked: this.blocks.users, windows, unopened: this.saved.unopened, profiles: known, retention };
+    return {
+      ...list,
+      blocked: this.blocks.users,
+      windows: this.#windows(),
+      unopened: this.saved.unopened,
+      profiles: profiles.all,
+      retention: this.expiry.save(),
+    };
   }
   restore({ conversations, sync, blocked, windows, unopened, profiles, retention }: Cached): void {
     this.expiry.restore(retention);

@@ -1,17 +1,16 @@
-import type { BlockList } from "./blocks.js";
-import type { Changes } from "./changes.js";
 import type { Conn } from "./conn.js";
 import type { Conversation, SavedConversation } from "./conversation.js";
-import { asLast, conversationOf, inListOrder, replyCounts, titleOf, toTotal, withDefaults } from "./conversation.js";
+import { asLast, conversationOf, replyCounts, titleOf, toTotal, withDefaults } from "./conversation.js";
 import type { DurableQueue } from "./durable.js";
 import { isMessage, unstatedBy } from "./entries.js";
-import { type MusterError, asError } from "./error.js";
-import { ListSync, type SyncRequest, type SyncState, namedBy } from "./listsync.js";
+import type { MusterError } from "./error.js";
+import { ListLoader, type ListLoaderHost } from "./listloader.js";
+import { ListSync, type SyncState, namedBy } from "./listsync.js";
+import { ListView, type ListViewHost } from "./listview.js";
 import type { Logs } from "./logs.js";
 import type { Receipts } from "./receipts.js";
-import { backoff } from "./retry.js";
 import { reuse } from "./reuse.js";
-import type { Session } from "./session.js";
+import { type ReadPositions, savedRead, takeLegacyReads } from "./savedreads.js";
 import type { Progress } from "./statuses.js";
 import type { SafeStore } from "./storage.js";
 import type * as wire from "./wire.js";
@@ -19,31 +18,20 @@ import type { WriteData } from "./writes.js";
 
 const UNKNOWN_TARGET = 102;
 const REFETCH_MS = 1_000; // between two requests for stale conversations
-const FIRST_ROWS = 100; // `connect` resolves with this many conversations
 const ALL_READ = { unread: 0, unread_visible: 0, mentions: 0, named_mentions: 0 };
-const LEGACY_KEY = "read"; // where earlier releases saved read positions
 
 /** @internal */
-export interface ConversationHost {
-  readonly session: Session;
+export interface ConversationHost extends ListLoaderHost, ListViewHost {
   readonly store: SafeStore;
   readonly writes: DurableQueue;
-  readonly changes: Changes;
   readonly logs: Logs;
-  readonly blocks: BlockList;
   readonly receipts: Receipts;
   /**
    * The server has described a conversation, or said that it is gone. With `unchanged`, it has only confirmed it. With
    * `followed`, it has pushed it after all of its entries.
    */
   described(c: wire.Conversation, unchanged?: boolean, followed?: boolean): void;
-  /** A page of a sync has brought these profiles. */
-  namesSynced(profiles: wire.Profile[]): void;
-  /** A sync has ended. The server watches the profiles of these users. */
-  listSynced(users: string[]): void;
   changed(): void;
-  retry(conn: Conn, error: MusterError, again: () => void): void;
-  error(error: unknown): void;
 }
 
 /** What the client knows about one room. Times are values of a counter, which orders pushes against requests. */
@@ -67,16 +55,6 @@ interface Row {
   cached?: boolean;
 }
 
-/** One attempt to bring the list up to date. */
-interface Load {
-  conn: Conn;
-  began: number;
-  /** Returns false once a later load or another connection has replaced it. */
-  current(): boolean;
-  /** Removes the rows that have not been confirmed since `began` or, if the result was partial, tries again later. */
-  finish(partial: boolean | undefined): void;
-}
-
 /** Where a description of a conversation comes from. A sync confirms the rows that it does not return. */
 type Source = "reply" | "push" | "sync" | "confirmation";
 
@@ -89,50 +67,35 @@ export class Conversations {
   #host: ConversationHost;
   #enabled: boolean;
   #rows = new Map<string, Row>();
-  #list: readonly Conversation[] = Object.freeze([]);
-  #dirty = new Set<string>(); // the rooms that may have changed since `#list` was built
+  readonly view: ListView;
+  readonly loader: ListLoader;
   #notifying = false;
   #clock = 0;
   #loadAt = 0; // when the latest load of the list began
   #early: Map<string, number> | undefined = new Map(); // during the first load: each room's offset before any push
-  #legacyReads: Record<string, [epoch: string, offset: number]> = {};
+  #legacyReads: ReadPositions = new Map();
   #stale = new Set<string>();
   #loaded = false; // from the server or from the device
-  #loadedOn: Conn | undefined;
+  #loadedOn: Conn | null | undefined;
   #error: MusterError | undefined;
   #sync = new ListSync();
-  #syncing: { conn: Conn; unread?: number | undefined; firstRows: Promise<void> } | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #reloadTimer: ReturnType<typeof setTimeout> | undefined; // runs while the list is partial
 
   /** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
   constructor(enabled: boolean, host: ConversationHost) {
     this.#enabled = enabled;
     this.#host = host;
+    this.view = new ListView(host, (room) => this.get(room));
+    this.loader = new ListLoader(host, this.#sync, this);
   }
 
   /** The pinned ones first, and then the most recently active. Every change creates a new array. */
   get list(): readonly Conversation[] {
-    if (!this.#dirty.size) return this.#list;
-    const rows = [...this.#list].filter(({ room }) => !this.#dirty.has(room));
-    for (const room of this.#dirty) {
-      const shown = this.get(room);
-      const listed = shown && this.#host.changes.overlayConversation(this.#hideBlocked(shown));
-      if (listed) rows.push(listed);
-    }
-    this.#dirty.clear();
-    this.#list = Object.freeze(rows.sort(inListOrder)); // in linear time, because most are in order
-    return this.#list;
-  }
-  #hideBlocked(c: Conversation): Conversation {
-    if (!this.#host.blocks.hides(c.room, c.last)) return c;
-    // Until the list of blocked users is loaded, every other user's message is hidden.
-    const blocked = this.#host.blocks.has(c.last?.from ?? "");
-    return reuse(c, [blocked], () => Object.freeze({ ...c, last: undefined, ...(blocked && { last_blocked: true }) }));
+    return this.view.list;
   }
   /** Call it when the queued changes, the blocked users or the mutes that are in effect have changed. */
   overlayChanged(): void {
-    for (const room of this.#rows.keys()) this.#dirty.add(room);
+    for (const room of this.#rows.keys()) this.view.dirty.add(room);
     this.#changed();
   }
   /** Removes a last message that has expired. */
@@ -172,7 +135,7 @@ export class Conversations {
   }
   /** Without a room, only the list's status has changed. */
   #changed(room = ""): void {
-    this.#dirty.add(room);
+    this.view.dirty.add(room);
     if (this.#notifying || !this.#enabled) return;
     this.#notifying = true;
     queueMicrotask(() => {
@@ -196,33 +159,35 @@ export class Conversations {
   get unread(): number {
     const now = this.#host.session.serverTime();
     const sum = () => this.list.reduce((total, c) => total + toTotal(c, now), 0);
-    return this.#syncing?.unread ?? sum();
+    return this.loader.running?.unread ?? sum();
   }
   /** Returns the list to keep on the device, once it is loaded or a sync can complete it. */
   save(): { conversations?: SavedConversation[]; sync?: SyncState } {
     const sync = this.#sync.state;
     if (!this.#loaded && !sync.token) return {};
-    const conversations = [...this.#rows].flatMap(([room, row]) => {
+    const conversations: SavedConversation[] = [];
+    for (const row of this.#rows.values()) {
       const { shown, first, large } = row;
-      const [segment, ticks] = [this.#sync.segmentOf(room), this.#host.receipts.get(room)];
+      if (!shown) continue;
+      const segment = this.#sync.segmentOf(shown.room);
+      const ticks = this.#host.receipts.get(shown.room);
       // An unchanged row keeps its identity, so that the cache does not serialize it again.
-      return reuse(row, [shown, first, large, segment, ticks], () =>
-        shown ? { ...shown, first, large, segment, ticks } : [],
-      );
-    });
+      const build = () => ({ ...shown, first, large, segment, ticks });
+      conversations.push(reuse(row, [shown, first, large, segment, ticks], build));
+    }
     return { conversations, sync };
   }
   /** Shows a saved list, unless the server has answered first. */
   restore(list: readonly SavedConversation[] | undefined, sync: SyncState | undefined): void {
     if (!this.#enabled || !list || this.progress.loaded || this.#error) return;
     this.#loaded = true;
-    if (sync && !this.#rows.size && !this.#syncing) this.#sync.restore(sync);
+    if (sync && !this.#rows.size && !this.loader.running) this.#sync.restore(sync);
     for (const { first, large, segment, ticks, ...c } of list) {
       if (this.#rows.has(c.room)) continue;
       const settings = { ...c, level: c.level === "default" ? undefined : c.level };
       const complete = { ...c, ...replyCounts(c) }; // an earlier release saved none
       this.#show(Object.assign(this.#row(c.room), { settings, first, large, cached: true }), complete, false);
-      if (!this.#syncing) this.#sync.setSegment(c.room, segment);
+      if (!this.loader.running) this.#sync.setSegment(c.room, segment);
       if (ticks) this.#host.receipts.update({ room: c.room, epoch: c.epoch, ticks });
     }
     this.#changed();
@@ -232,14 +197,14 @@ export class Conversations {
     for (const room of [...this.#rows.keys()]) this.#remove(room);
     [this.#loaded, this.#loadedOn, this.#error] = [false, undefined, error];
     this.#sync.reset();
-    this.#syncing = undefined;
+    this.loader.clear();
     this.#loadAt = ++this.#clock;
     this.#early = new Map();
-    this.#legacyReads = {};
+    this.#legacyReads.clear();
   }
   /** Stops the timers of a closed client. */
   stop(): void {
-    clearTimeout(this.#reloadTimer);
+    this.loader.stop();
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }
@@ -252,85 +217,38 @@ export class Conversations {
   }
   /** Whether a sync has further pages. */
   get syncing(): boolean {
-    return !!this.#syncing && this.#syncing.conn === this.#host.session.conn;
-  }
-  /** Resolves when a sync has returned its first 100 conversations. */
-  get firstRows(): Promise<void> | undefined {
-    return this.#syncing?.firstRows;
+    return this.loader.running?.conn === this.#host.session.conn;
   }
   /** The users whose names the list needs. */
   get users(): string[] {
-    return [...this.#rows.values()].flatMap(({ shown }) => (shown ? namedBy(shown) : []));
+    return ([] as string[]).concat(...this.names.values());
+  }
+  /** By room, the users whose names the list needs. */
+  get names(): Map<string, string[]> {
+    const names = new Map<string, string[]>();
+    for (const { shown } of this.#rows.values()) if (shown) names.set(shown.room, namedBy(shown));
+    return names;
   }
   /** Makes the next sync return the conversations that name a user, whose profile has changed in another way. */
   profileChanged(user: string): void {
-    for (const [room, { shown }] of this.#rows) if (shown && namedBy(shown).includes(user)) this.#sync.noteEdit(room);
+    for (const [room, users] of this.names) if (users.includes(user)) this.#sync.noteEdit(room);
   }
 
-  /**
-   * Brings the list up to date. `first` has the first page, if the reply to `connect` had it. `tries` counts the
-   * earlier loads that were partial.
-   */
-  async load(conn: Conn, first?: wire.SyncReply, tries = 0): Promise<void> {
-    clearTimeout(this.#reloadTimer);
-    const began = (this.#loadAt = ++this.#clock);
-    const current = () => began === this.#loadAt && conn === this.#host.session.conn;
+  /** Starts a load, and returns whether the list is wanted. */
+  begin(): boolean {
+    const { store, writes } = this.#host;
+    this.#loadAt = ++this.#clock;
     this.#stale.clear();
-    this.#takeLegacyReads();
-    if (!this.#enabled) return;
     this.#error = undefined;
-    const finish = (partial: boolean | undefined) => {
-      if (partial) {
-        this.#loadedOn = undefined;
-        const delay = backoff(tries, REFETCH_MS);
-        this.#reloadTimer = setTimeout(() => current() && this.load(conn, undefined, tries + 1), delay);
-        return this.#changed();
-      }
-      for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
-      [this.#loaded, this.#loadedOn, this.#early] = [true, conn, undefined];
-      this.#legacyReads = {};
-      this.#changed();
-      this.#refetchStale();
-    };
-    try {
-      await this.#syncPages({ conn, began, current, finish }, first);
-    } catch (error) {
-      if (current() && !asError(error).retryable) this.clear(asError(error));
-      this.#changed();
-      this.#host.retry(conn, asError(error), () => void this.load(conn));
+    for (const [room, [epoch, offset]] of takeLegacyReads(store, writes.user)) {
+      if (this.#enabled) this.#legacyReads.set(room, [epoch, offset]);
+      else writes.read(room, offset, epoch || undefined);
     }
+    return this.#enabled;
   }
-  /** Applies the changes since the last sync. A sync shows the list as it was at its start, also on later pages. */
-  async #syncPages({ conn, began, current, finish }: Load, first: wire.SyncReply | undefined): Promise<void> {
-    const declared = first && this.#sync.requestOf(conn, first);
-    const request: SyncRequest = declared ?? this.#sync.request();
-    const names = new Map([...this.#rows].map(([room, { shown }]) => [room, shown ? namedBy(shown) : []]));
-    let release = () => {};
-    const firstRows = new Promise<void>((resolve) => (release = resolve));
-    const syncing = (this.#syncing = { conn, firstRows, unread: undefined as number | undefined });
-    try {
-      let page = (declared && first) || (await conn.call("sync", request.params));
-      for (let count = 0; current(); page = await conn.call("sync", this.#sync.next)) {
-        syncing.unread = page.unread;
-        this.#sync.apply(page);
-        for (const c of page.conversations ?? []) {
-          names.set(c.room, namedBy(c));
-          this.#applySynced(c, began);
-          if (++count === FIRST_ROWS) release();
-        }
-        this.#host.namesSynced(page.profiles ?? []);
-        if (page.more || !current()) continue;
-        if (!page.partial) this.#sync.complete(request);
-        this.#confirmUnchanged(began, !!page.partial);
-        return finish(page.partial);
-      }
-    } finally {
-      release();
-      if (this.#syncing === syncing) this.#syncing = undefined;
-      if (current()) this.#host.listSynced([...names].flatMap(([room, users]) => (this.get(room) ? users : [])));
-    }
-  }
-  #applySynced(c: wire.Conversation, began: number): void {
+  /** Applies a row of a sync. */
+  take(c: wire.Conversation): void {
+    const began = this.#loadAt;
     const row = this.#row(c.room);
     const { shown, confirmedAt, settingsAt } = row;
     const wasPushed = confirmedAt > began;
@@ -341,15 +259,29 @@ export class Conversations {
     else this.#apply(row, c, "sync");
     if (wasPushed || settingsAt > began) this.#sync.noteEdit(c.room); // the token describes an older state
   }
-  /** Confirms the rows that a sync has not returned. After a partial one, they only go on counting their entries. */
-  #confirmUnchanged(began: number, partial: boolean): void {
-    for (const [room, row] of [...this.#rows]) {
+  /** Confirms or removes the rows that a sync has not returned. After a partial one, they go on counting entries. */
+  finish(partial: boolean): void {
+    for (const row of this.#rows.values()) {
       const { shown, first, large, cached, confirmedAt } = row;
-      const isKnown = partial ? !cached : !!this.#sync.segmentOf(room);
-      if (!shown || confirmedAt > began || !isKnown) continue;
+      if (!shown || confirmedAt > this.#loadAt) continue;
+      const { room, epoch, head, read } = shown;
+      if (partial ? cached : !this.#sync.segmentOf(room)) continue;
       const ticks = this.#host.receipts.get(room);
-      this.#apply(row, { ...shown, first, large, ticks, acked: shown.head }, "confirmation");
+      this.#apply(row, { room, epoch, head, read, first, large, ticks, acked: head }, "confirmation");
     }
+    this.#loadedOn = partial ? undefined : this.#host.session.conn;
+    this.#changed();
+    if (partial) return;
+    this.#rows.forEach(({ confirmedAt }, room) => confirmedAt < this.#loadAt && this.#remove(room));
+    this.#loaded = true;
+    this.#early = undefined;
+    this.#legacyReads.clear();
+    this.#refetchStale();
+  }
+  /** A load has failed, for good unless the error is retryable. */
+  fail(error: MusterError, isCurrent: boolean): void {
+    if (isCurrent && !error.retryable) this.clear(error);
+    this.#changed();
   }
   /** Fetches a conversation again if it has not counted the entries up to an offset. */
   catchUp(room: string, epoch: string, offset: number): void {
@@ -399,8 +331,7 @@ export class Conversations {
   /** Applies the server's description of a conversation, which may be older than what is shown. */
   #apply(row: Row, c: wire.Conversation, source: Source = "reply"): void {
     const pushed = source === "push";
-    const described = conversationOf(c);
-    const { room, epoch, head, read } = described;
+    const { room, epoch = "", head = 0, read = 0 } = c;
     const { logs, writes } = this.#host;
     const shown = row.shown?.epoch === epoch && !row.cached ? row.shown : undefined;
     row.cached = false;
@@ -415,9 +346,10 @@ export class Conversations {
     if (shown && head < shown.head) return this.#show(row, shown);
     const members = c.members ?? row.shown?.members;
     row.first = c.first;
-    const known = Math.min(head, this.#savedRead(room, epoch)); // the server may not have that `read` yet
+    const known = Math.min(head, savedRead(writes, this.#legacyReads, room, epoch));
     if (read < known) writes.read(room, known, epoch);
     else if (source === "confirmation") return;
+    const described = source === "confirmation" ? (row.shown as Conversation) : conversationOf(c);
     const next = { ...described, read: Math.max(read, known), ...(read < known && known >= head && ALL_READ) };
     this.#show(row, members ? { ...next, members } : next, source === "reply" || pushed);
     if (read < known) this.#sync.noteEdit(room);
@@ -480,24 +412,5 @@ export class Conversations {
     if (error?.code === UNKNOWN_TARGET) return this.#enabled; // the list shows that the room has gone
     if (error) this.refresh(room);
     return false;
-  }
-  /** Returns how far this or an earlier page has read a room, if the server may not know that yet. */
-  #savedRead(room: string, epoch: string): number {
-    const queued = this.#host.writes.lastRead(room)?.data;
-    const all = [[queued?.epoch, queued?.params.offset] as const, this.#legacyReads[room] ?? []];
-    return Math.max(...all.map(([of, offset = 0]) => (!of || of === epoch ? offset : 0)));
-  }
-  #takeLegacyReads(): void {
-    const { store, writes } = this.#host;
-    try {
-      const { user, rooms = {} } = JSON.parse(store.getItem(LEGACY_KEY) ?? "{}");
-      if (user !== writes.user) return;
-      store.removeItem(LEGACY_KEY);
-      const positions = Object.entries<[string, number]>(rooms).filter(([, position]) => Array.isArray(position));
-      if (this.#enabled) this.#legacyReads = Object.fromEntries(positions);
-      else for (const [room, [epoch, offset]] of positions) writes.read(room, offset, epoch || undefined);
-    } catch {
-      store.removeItem(LEGACY_KEY);
-    }
   }
 }

@@ -97,9 +97,8 @@ export class Expiry {
     for (const [room, [keepMs]] of this.#limits) next = Math.min(next, this.#dropUntil(room, now - keepMs) + keepMs);
     if (this.#muteEndsAt <= now) conversations.overlayChanged();
     this.#muteEndsAt = Infinity;
-    for (const { muted_until } of conversations.list) {
-      if (muted_until > now) this.#muteEndsAt = Math.min(this.#muteEndsAt, muted_until);
-    }
+    for (const until of conversations.view.muteEnds)
+      if (until > now) this.#muteEndsAt = Math.min(this.#muteEndsAt, until);
     this.#setTimer(session.begun && !session.suspended ? Math.min(next, this.#muteEndsAt) : Infinity, now);
   }
   /** Drops a room's messages up to a time, and returns the time of the oldest one that is left. */

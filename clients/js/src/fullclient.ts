@@ -347,7 +347,7 @@ export class FullClient extends AccountClient implements DurableHost, ChatObserv
     if (conn !== this.session.conn) return;
     this.chat.blocks.load(conn);
     this.profiles.connected(conn, this.chat.conversations.users);
-    void this.chat.conversations.load(conn, reply.sync);
+    void this.chat.conversations.loader.load(conn, reply.sync);
     this.chat.logs.resume();
     this.chat.saved.check();
     this.chat.receipts.resume();
@@ -365,7 +365,7 @@ export class FullClient extends AccountClient implements DurableHost, ChatObserv
     if (denied.length) this.chat.saved.check();
     this.checkStatus();
     if (denied.includes("conversations")) this.chat.conversations.clear(notAllowed("conversations"));
-    else if (restricted) void this.chat.conversations.load(conn);
+    else if (restricted) void this.chat.conversations.loader.load(conn);
     if (restricted && !denied.includes("lobby.list")) this.lobbies.connected(conn);
     if (restricted) this.chat.logs.retryEntered();
     if (restricted) this.chat.blocks.load(conn);

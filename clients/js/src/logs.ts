@@ -28,6 +28,7 @@ export class Logs {
   #windowHost: WindowHost;
   #feed: Feed;
   #logs = new Map<string, Log>();
+  #entered = new Set<string>();
   #threads = new Map<string, MessageWindow[]>(); // by room
   #followed = new Map<string, Position>(); // conversations
 
@@ -66,7 +67,7 @@ export class Logs {
   }
   /** The windows of the entered rooms. */
   get entered(): MessageWindow[] {
-    return [...this.#logs.values()].map(({ window }) => window).filter((window) => !!window);
+    return [...this.#entered].flatMap((room) => this.windowOf(room) ?? []);
   }
   get #windows(): MessageWindow[] {
     return [...this.entered, ...[...this.#threads.values()].flat()];
@@ -91,6 +92,7 @@ export class Logs {
     if (known?.window?.room === room) return false;
     const log = known && !after ? known : this.#create(room.id, after);
     log.resumed = !!after;
+    this.#entered.add(room.id);
     log.window?.close();
     log.window = new MessageWindow(this.#windowHost, room, {}, after?.offset);
     room.position = log.cursor;
@@ -99,6 +101,7 @@ export class Logs {
   /** Stops showing a room. Its log goes on if the room is one of the user's conversations. */
   close(room: string): void {
     const [log, position] = [this.get(room), this.#followed.get(room)];
+    this.#entered.delete(room);
     for (const thread of this.threadsOf(room)) thread.discard();
     if (!position) return this.#remove(room);
     if (!log?.cursor) return void this.#create(room, position); // it was left before its first page

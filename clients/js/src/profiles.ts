@@ -69,6 +69,10 @@ export class ProfileCache {
   peek(user: string): wire.Profile | undefined {
     return this.#cache.get(user) ?? this.#supplied.get(user);
   }
+  /** The profiles that the client has. Of two for the same user, the later one counts. */
+  get all(): wire.Profile[] {
+    return [...this.#supplied.values(), ...this.#cache.values()].filter((profile) => !!profile);
+  }
   #requestUnlisted(users: Iterable<string>): void {
     const watches = this.#watches;
     for (const user of users) {

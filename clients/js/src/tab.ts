@@ -4,10 +4,10 @@ const DUPLICATE_MS = 300; // how long a tab waits for another tab to report the 
 
 /** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
 export function newId(): string {
-  const bytes = new Uint8Array(16);
+  const words = new Uint32Array(4);
   // React Native has no crypto. Math.random is enough, because IDs are not secret and need only be unique per user.
-  const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
-  return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
+  const random = globalThis.crypto?.getRandomValues(words) ?? words.map(() => Math.random() * 2 ** 32);
+  return Array.from(random, (word) => word.toString(16).padStart(8, "0")).join("");
 }
 
 /** Returns a new UUIDv7 for a time in Unix milliseconds. */

@@ -378,7 +378,7 @@ test("a message or an unchanged return costs no work for the other conversations
     m.conversations.slice(0, 2).map(({ room }) => room),
     ["team:7", "team:257"],
   );
-  assert.ok(comparisons < 400, `${comparisons} comparisons`);
+  assert.ok(comparisons < 10, `${comparisons} comparisons`);
   await reconnect(socket, {});
   await save();
   assert.ok(serialized.callCount() < 50, `${serialized.callCount()} values were serialized`);
