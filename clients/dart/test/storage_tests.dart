@@ -9,6 +9,7 @@ import 'sim.dart';
 final class _FailingStore implements QueueStore {
   final values = MemoryQueueStore();
   bool canLoad = true, canSave = true;
+  int written = 0; // characters
 
   List<Object?> get texts => [
     for (final line in LineSplitter.split(values.load('ann') ?? '')) RegExp('"body":"(\\w+)"').firstMatch(line)?[1],
@@ -18,7 +19,11 @@ final class _FailingStore implements QueueStore {
   String? load(String user) => canLoad ? values.load(user) : throw StateError('locked');
 
   @override
-  void save(String user, String queue) => canSave ? values.save(user, queue) : throw StateError('locked');
+  void save(String user, String queue) {
+    if (!canSave) throw StateError('locked');
+    written += queue.length;
+    values.save(user, queue);
+  }
 }
 
 /// Returns a store with the unsent message `old`, and leaves the network down.
@@ -93,5 +98,25 @@ void main() {
     store.canSave = true;
     await sim.elapse(60000);
     expect([store.values.load('ann'), store.values.load(' apps ann')], [null, null]);
+  });
+
+  simTest('marking 500 conversations as read stores little, and delays no message', (sim) async {
+    final store = _FailingStore();
+    sim.answer = (command) => switch (command.method) {
+      'read' => const Conversation(room: 'team:0'),
+      'send' => const SendReply(),
+      _ => null,
+    };
+    final client = await sim.connected(store: store);
+    for (var n = 0; n < 500; n++) {
+      client.chat.markRead('team:$n', offset: 1);
+    }
+    await sim.elapse();
+    client.chat.send('hello', room: 'team:499').ignore();
+    await sim.elapse(200);
+    final sentAtOnce = sim.sent('send').length;
+    await sim.elapse(28000);
+    final written = store.written < 300000 ? 'little' : store.written;
+    expect([sentAtOnce, sim.sent('read').length, store.texts, written], [1, 500, <Object?>[], 'little']);
   });
 }

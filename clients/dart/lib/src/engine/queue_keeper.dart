@@ -64,7 +64,9 @@ final class QueueKeeper {
 
   void remove(Write write) {
     saved?.remove(write);
-    _hasChanges = true;
+    // Repeating a read position does no harm, so a burst of them leaves the store with the last one's save.
+    final isInBurst = write.isMergeable && _engine.writes.all.any((w) => w.isMergeable && w.attempt != null);
+    if (!isInBurst) _hasChanges = true;
   }
 
   /// Loads an identity's stored writes, ahead of those that were added before it was known.

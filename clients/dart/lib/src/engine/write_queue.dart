@@ -212,6 +212,7 @@ final class WriteQueue {
         if (write.epoch.isNotEmpty) 'epoch': write.epoch,
         if (age >= _minAgeMs) 'age_ms': age,
       },
+      bulk: write.isMergeable, // so that a burst of read positions delays no message
       urgent: urgent,
       onReply: (reply) => write.attempt == call ? _succeededWithReplaced(write, reply) : null,
       onError: (error) => write.attempt == call ? _attemptFailed(write, error, withdraws) : null,
