@@ -13,13 +13,13 @@ COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -ldflags="-s -w" -o /muster ./cmd/muster && mkdir /data
 
 FROM scratch
-COPY --from=build /muster /muster
+COPY --from=build /muster /usr/bin/muster
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=65532:65532 /data /data
-USER_MESSAGE_BYTES=512MiB
+ENV PATH=/usr/bin
 USER 65532:65532
 VOLUME /data
 EXPOSE 8000 8001 7946/tcp 7946/udp 7947 7948
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["/muster"]
+ENTRYPOINT ["/usr/bin/muster"]
 CMD ["serve", "--data", "/data", "--listen", "0.0.0.0:8000", "--api-listen", "0.0.0.0:8001"]

@@ -81,6 +81,18 @@ func TestKubernetesCommands(t *testing.T) {
 func TestDockerCommand(t *testing.T) {
 	t.Parallel()
 	file := deployFile(t, "Dockerfile")
+	instruction := regexp.MustCompile(`^(#|$|(FROM|WORKDIR|COPY|RUN|ENV|USER|VOLUME|EXPOSE|STOPSIGNAL|ENTRYPOINT|CMD) )`)
+	for line := range strings.SplitSeq(file, "\n") {
+		if !instruction.MatchString(line) {
+			t.Errorf("this line is no instruction: %s", line)
+		}
+	}
+	const program = "/usr/bin/muster" // as in the release's image
+	for _, line := range []string{"COPY --from=build /muster " + program, `ENTRYPOINT ["` + program + `"]`} {
+		if !strings.Contains(file, "\n"+line+"\n") {
+			t.Errorf("this line is missing: %s", line)
+		}
+	}
 	_, cmd, _ := strings.Cut(file, "\nCMD [")
 	args := regexp.MustCompile(`[^", \]\n]+`).FindAllString(cmd, -1)
 	accepts(t, args, regexp.MustCompile(`MUSTER_\w+`).FindAllString(file, -1)...)
