@@ -305,6 +305,9 @@ func (c *campaign) forEachFault(ctx, over context.Context, setStatus func(string
 		if !sleep(wait, after) {
 			break
 		}
+		if i.fault == killEdge {
+			i.nodes = []string{edgeWithUsers(i.nodes[0], plan.edges, c.people)}
+		}
 		setStatus(i.String())
 		c.log(i.String())
 		inject(plan, i)

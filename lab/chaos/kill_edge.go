@@ -4,6 +4,7 @@ package chaos
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"muster/actors/presence"
@@ -18,6 +19,19 @@ const (
 func earliestOffline() time.Duration {
 	grace := presence.DefaultConfig().GraceNodeLost
 	return grace - grace/100 // after a freeze, a server catches up by running its clock 1 % faster
+}
+
+// edgeWithUsers returns the edge node to kill: the planned one, unless earlier faults have driven its users to others.
+// Nobody might then be kept from reconnecting, and checkOfflineInTime would have nothing to examine.
+func edgeWithUsers(planned string, edges []string, people []*person) string {
+	users := map[string]int{}
+	for _, p := range people {
+		users[p.server()]++
+	}
+	if users[planned] >= maxAbsentees {
+		return planned
+	}
+	return slices.MaxFunc(append([]string{planned}, edges...), func(a, b string) int { return users[a] - users[b] })
 }
 
 // killEdge kills an edge node and keeps some of its users from reconnecting until they must have appeared offline.
