@@ -132,7 +132,7 @@ func (b *pushHistory) checkTicks(faults []nodeSpan, stale time.Duration) verdict
 	v := verdict{Checker: "ticks", Of: "ticks shown"}
 	for k, all := range b.ticks {
 		for i, t := range all {
-			if t.delivered > 0 {
+			if t.delivered > 1 { // ticks start at 1
 				v.Examined++
 			}
 			if j := slices.IndexFunc(all[:i], func(was ticksReading) bool {

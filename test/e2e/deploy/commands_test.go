@@ -81,9 +81,9 @@ func TestKubernetesCommands(t *testing.T) {
 func TestDockerCommand(t *testing.T) {
 	t.Parallel()
 	file := deployFile(t, "Dockerfile")
-	instruction := regexp.MustCompile(`^(#|$|(FROM|WORKDIR|COPY|RUN|ENV|USER|VOLUME|EXPOSE|STOPSIGNAL|ENTRYPOINT|CMD) )`)
+	valid := regexp.MustCompile(`^(#|$|(FROM|WORKDIR|COPY|RUN|ENV|USER|VOLUME|EXPOSE|STOPSIGNAL|ENTRYPOINT|CMD) )`)
 	for line := range strings.SplitSeq(file, "\n") {
-		if !instruction.MatchString(line) {
+		if !valid.MatchString(line) {
 			t.Errorf("this line is no instruction: %s", line)
 		}
 	}
