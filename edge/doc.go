@@ -38,6 +38,7 @@
 //	secret     reading secrets
 //	gametoken  the tokens for game servers and their players
 //	access     which keys may call a route, and whether it is audited
+//	largebody  the bound on the memory of HTTP requests in flight
 //	actions    the action log, which is stored in rooms that callers cannot address
 //	hooks      webhooks, and other calls to the backend
 //	filestore  the bytes of attachments

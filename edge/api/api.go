@@ -30,6 +30,7 @@ import (
 	"muster/edge/feature/lobby"
 	"muster/edge/gametoken"
 	"muster/edge/grants"
+	"muster/edge/largebody"
 	"muster/edge/pipeline"
 	"muster/edge/request"
 	"muster/internal/charset"
@@ -45,7 +46,7 @@ type Caller interface {
 
 // Limits of a request.
 const (
-	maxBody        = 1 << 20          // bytes
+	maxBody        = largebody.MaxBody
 	requestTimeout = 10 * time.Second // for the whole request
 	callTimeout    = 3 * time.Second  // for one shard's response
 )
@@ -91,7 +92,7 @@ type API struct {
 	metrics *metrics
 
 	pipeline    pipeline.Pipeline
-	largeBodies *largeBodies
+	largeBodies *largebody.Pool
 
 	routes map[string]declaredRoute // by the mux's pattern
 	keys   atomic.Pointer[keySet]
@@ -137,7 +138,7 @@ func New(cfg Config) (*API, error) {
 	}
 	installHumaErrors()
 	a := withOperations(cfg)
-	a.largeBodies = newLargeBodies()
+	a.largeBodies = largebody.NewPool()
 	a.pipeline.Now = func() int64 { return a.cfg.Now().UnixMilli() }
 	a.pipeline.Handlers = pipeline.SharedHandlers()
 	lobby.AddHandlers(a.pipeline.Handlers, &lobby.QuickGate{})
@@ -264,7 +265,7 @@ func register[I, O any](a *API, route declaredRoute, op huma.Operation, f func(c
 	op.MaxBodyBytes = maxBody + 1
 	op.Middlewares = append(op.Middlewares, a.rejectUndeclared, acceptFloats, a.normalizeJSON, a.rejectEmptySelectors)
 	huma.Register(a.huma, op, func(ctx context.Context, in *I) (*body[O], error) {
-		callerOf(ctx).lease.endDecoding()
+		callerOf(ctx).lease.EndDecoding()
 		out, err := f(ctx, in)
 		if err != nil {
 			return nil, err
@@ -282,11 +283,11 @@ type caller struct {
 	app     string // the app to act in; empty on an operator's route
 	bound   bool   // the caller can act only in that app
 
-	userRights  bool            // the request has rights=user
-	grants      *grants.Grants  // with rights=user
-	reader      bool            // see pipeline.Reader
-	idempotency *idempotencyKey // nil if the request has none
-	lease       *bodyLease      // nil for an upload
+	userRights  bool             // the request has rights=user
+	grants      *grants.Grants   // with rights=user
+	reader      bool             // see pipeline.Reader
+	idempotency *idempotencyKey  // nil if the request has none
+	lease       *largebody.Lease // nil for an upload
 
 	log    access.Log     // how the route is logged
 	action actions.Action // the entry for the action log, while the handler runs

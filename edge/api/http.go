@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"muster/clients/wire"
+	"muster/edge/largebody"
 	"muster/internal/charset"
 )
 
@@ -46,7 +47,7 @@ func TrimExtraSlashes(r *http.Request) *http.Request {
 }
 
 // normalizeRequest handles preconditions, content codings and charsets, so that handlers see only plain JSON.
-func normalizeRequest(w http.ResponseWriter, r *http.Request, route string, lease *bodyLease) *Error {
+func normalizeRequest(w http.ResponseWriter, r *http.Request, route string, lease *largebody.Lease) *Error {
 	if static := strings.HasPrefix(route, "GET /v1/openapi."); static || !strings.Contains(route, " /v1/") {
 		return nil
 	}
@@ -65,7 +66,7 @@ var decompressors = map[string]func(io.Reader) (io.ReadCloser, error){
 // normalizeBody converts a request's body to uncompressed JSON in UTF-8, if the headers declare anything else. It
 // accepts JSON under any Content-Type, because curl -d and fetch label it as a form or plain text by default. It
 // reads every body that may be large, so that the lease covers it.
-func normalizeBody(w http.ResponseWriter, r *http.Request, lease *bodyLease) *Error {
+func normalizeBody(w http.ResponseWriter, r *http.Request, lease *largebody.Lease) *Error {
 	if r.Body == nil || r.Body == http.NoBody || r.ContentLength == 0 {
 		return nil
 	}
@@ -73,7 +74,7 @@ func normalizeBody(w http.ResponseWriter, r *http.Request, lease *bodyLease) *Er
 	isJSON := kind == "" || strings.HasSuffix(kind, "/json") || strings.HasSuffix(kind, "+json")
 	label := strings.ToLower(params["charset"])
 	coded := strings.Join(r.Header.Values("Content-Encoding"), ",")
-	isSmall := r.ContentLength > 0 && r.ContentLength <= maxSmallBody
+	isSmall := r.ContentLength > 0 && r.ContentLength <= largebody.MaxSmall
 	if isSmall && isJSON && coded == "" && (label == "" || label == "utf-8") {
 		r.Header.Set("Content-Type", "application/json")
 		return nil
@@ -97,9 +98,9 @@ func normalizeBody(w http.ResponseWriter, r *http.Request, lease *bodyLease) *Er
 		}
 		from, size = bufio.NewReader(io.LimitReader(plain, maxBody+2)), -1
 	}
-	text, refused := lease.readAll(from, size)
-	if refused != nil {
-		return refused
+	text, err := lease.ReadAll(from, size)
+	if err != nil {
+		return bodyReadError(err)
 	}
 	text, _ = charset.Decode(text, label) // decoding the JSON reports the error
 	if start := bytes.TrimLeft(text, " \t\r\n"); !isJSON && len(start) > 0 && start[0] != '{' {
@@ -110,7 +111,7 @@ func normalizeBody(w http.ResponseWriter, r *http.Request, lease *bodyLease) *Er
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Del("Content-Encoding")
 	r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(text)), int64(len(text))
-	return lease.beginDecoding(text)
+	return beginDecoding(lease, text)
 }
 
 // reversedCodings returns the codings in a Content-Encoding header in the order in which to undo them.
@@ -126,6 +127,8 @@ func reversedCodings(coded string) (list []string) {
 func bodyReadError(err error) *Error {
 	var late net.Error
 	switch {
+	case errors.Is(err, largebody.ErrBusy):
+		return Fail(wire.CodeBusy, largeBodyRetry, "%v", err)
 	case errors.As(err, new(*http.MaxBytesError)):
 		return httpError(http.StatusRequestEntityTooLarge, fmt.Sprintf("body: larger than %d bytes", maxBody))
 	case errors.As(err, &late) && late.Timeout():

@@ -18,6 +18,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/largebody"
 )
 
 const zoe = `{"state":"dnd","text":"Zoë 😀 €"}`
@@ -315,7 +316,7 @@ func FuzzPlainBody(f *testing.F) {
 		r := httptest.NewRequest("POST", "/", bytes.NewReader(body))
 		r.Header.Set("Content-Type", kind)
 		r.Header.Set("Content-Encoding", coding)
-		w, lease := httptest.NewRecorder(), &bodyLease{pool: newLargeBodies()}
+		w, lease := httptest.NewRecorder(), largebody.NewPool().Lease("")
 		if refused := normalizeBody(w, r, lease); refused != nil && (refused.status < 400 || refused.status > 499 ||
 			refused.Code != uint32(wire.CodeBadRequest) && refused.Code != uint32(wire.CodeTooLarge)) {
 			t.Error(fmt.Sprint(refused.status, refused))

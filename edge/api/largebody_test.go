@@ -14,6 +14,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/largebody"
 )
 
 // padded returns a valid request for presence that has a given size.
@@ -97,9 +98,9 @@ func fillWithLargeBodies(t *testing.T, change func(*http.Request)) {
 		}
 		wantError(t, <-done, http.StatusServiceUnavailable, wire.CodeBusy)
 	}
-	start("first", maxLargeOfOneApp/maxBody+1)
+	start("first", largebody.MaxOfOneApp/maxBody+1)
 	wantOneRejected("at the app's limit")
-	start("second", (maxLargeBodies-maxLargeOfOneApp)/maxBody+1)
+	start("second", (largebody.MaxInFlight-largebody.MaxOfOneApp)/maxBody+1)
 	wantOneRejected("at the node's limit")
 	small := newRequest("POST", "/v1/presence?app=first", `{"users":["bob"]}`)
 	small.ContentLength = -1
@@ -108,41 +109,36 @@ func fillWithLargeBodies(t *testing.T, change func(*http.Request)) {
 	}
 
 	close(proceed)
-	for range maxLargeBodies / maxBody {
+	for range largebody.MaxInFlight / maxBody {
 		if w := <-done; w.Code != http.StatusOK {
 			t.Fatalf("an admitted request: %d %s", w.Code, w.Body)
 		}
 	}
-	if l := a.largeBodies; l.total != 0 || len(l.byApp) != 0 || len(l.decoding) != 0 {
-		t.Errorf("still held: %d bytes, %v, %d turns", l.total, l.byApp, len(l.decoding))
-	}
-}
-
-func TestBodyOfUnknownSizeKeepsOnlyWhatItNeeds(t *testing.T) {
-	lease := bodyLease{pool: newLargeBodies()}
-	text, refused := lease.readAll(strings.NewReader(padded(2*maxSmallBody)), -1)
-	if refused != nil || len(text) != 2*maxSmallBody || lease.pool.total != len(text) {
-		t.Errorf("read %d bytes and reserved %d: %v", len(text), lease.pool.total, refused)
-	}
-	if lease.release(); lease.pool.total != 0 {
-		t.Errorf("%d bytes stay reserved", lease.pool.total)
+	if bytes, turns := a.largeBodies.Held(); bytes != 0 || turns != 0 {
+		t.Errorf("still held: %d bytes, %d turns", bytes, turns)
 	}
 }
 
 func TestLargeBodyWaitsForItsTurnToBeDecoded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAPI(t, newFake(t))
-		for range cap(a.largeBodies.decoding) {
-			a.largeBodies.decoding <- struct{}{}
+		var others []*largebody.Lease
+		for {
+			lease := a.largeBodies.Lease("other")
+			_, err := lease.ReadAll(strings.NewReader(padded(largebody.MaxSmall+1)), -1)
+			if err != nil || lease.BeginDecoding() != nil {
+				break
+			}
+			others = append(others, lease)
 		}
-		mustContain(t, a, "POST", "/v1/presence", padded(maxSmallBody), `"ann"`)
-		large := padded(maxSmallBody + 1)
+		mustContain(t, a, "POST", "/v1/presence", padded(largebody.MaxSmall), `"ann"`)
+		large := padded(largebody.MaxSmall + 1)
 		wantError(t, do(a, newRequest("POST", "/v1/presence", large)), http.StatusServiceUnavailable, wire.CodeBusy)
 
 		done := make(chan *httptest.ResponseRecorder)
 		go func() { done <- do(a, newRequest("POST", "/v1/presence", large)) }()
 		synctest.Wait()
-		<-a.largeBodies.decoding
+		others[0].EndDecoding()
 		if w := <-done; w.Code != http.StatusOK {
 			t.Errorf("after its turn: %d %s", w.Code, w.Body)
 		}

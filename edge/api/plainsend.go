@@ -12,6 +12,7 @@ import (
 	"github.com/go-faster/jx"
 
 	"muster/clients/wire"
+	"muster/edge/largebody"
 )
 
 // Sending a message is by far the most frequent request, and huma's reflection and its two passes over the body are a
@@ -30,7 +31,7 @@ func servePlainSend(a *API, w http.ResponseWriter, r *http.Request) bool {
 	room := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, before), after)
 	user, named := strings.CutPrefix(r.URL.RawQuery, "user=")
 	plainQuery := r.URL.RawQuery == "" || named && !strings.ContainsAny(user, "&;%+") && a.validateUser(user) == nil
-	if !plainQuery || !wire.ValidRoom(room) || r.ContentLength <= 0 || r.ContentLength > maxSmallBody {
+	if !plainQuery || !wire.ValidRoom(room) || r.ContentLength <= 0 || r.ContentLength > largebody.MaxSmall {
 		return false
 	}
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyReadTimeout))

@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"muster/clients/wire"
+	"muster/edge/largebody"
 )
 
 type metrics struct {
@@ -58,8 +59,8 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 type recorder struct {
 	http.ResponseWriter
 	status   int
-	writeErr error      // from the last Write
-	lease    *bodyLease // nil until the request is admitted
+	writeErr error            // from the last Write
+	lease    *largebody.Lease // nil until the request is admitted
 }
 
 func (w *recorder) WriteHeader(status int) {
@@ -68,7 +69,7 @@ func (w *recorder) WriteHeader(status int) {
 }
 
 func (w *recorder) Write(b []byte) (n int, err error) {
-	w.lease.endDecoding() // the caller may read slowly
+	w.lease.EndDecoding() // the caller may read slowly
 	w.status = cmp.Or(w.status, http.StatusOK)
 	n, w.writeErr = w.ResponseWriter.Write(b)
 	return n, w.writeErr
@@ -122,9 +123,9 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if refused == nil && declared.upload {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout))
 	} else if refused == nil {
-		from.lease = &bodyLease{pool: a.largeBodies, app: from.app}
+		from.lease = a.largeBodies.Lease(from.app)
 		rec.lease = from.lease
-		defer from.lease.release()
+		defer from.lease.Release()
 		refused = normalizeRequest(rec, r, route, from.lease)
 	}
 	if refused != nil {

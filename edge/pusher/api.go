@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/md5"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,20 +20,31 @@ import (
 	"muster/clients/wire"
 	"muster/edge/access"
 	"muster/edge/actions"
+	"muster/edge/largebody"
 	"muster/edge/publish"
 	"muster/edge/request"
 )
 
-const (
-	maxBody = 1 << 20
-	maxSkew = 600 // seconds of clock skew allowed between the backend and Muster
-)
+const maxSkew = 600 // seconds of clock skew allowed between the backend and Muster
 
 // call is an HTTP request with a verified signature.
 type call struct {
 	*http.Request
 	query url.Values
 	body  []byte
+	lease *largebody.Lease
+}
+
+// decode decodes the body, when it is its turn. what names it in an error.
+func (c call) decode(what string, into any) error {
+	if err := c.lease.BeginDecoding(); err != nil {
+		return err
+	}
+	defer c.lease.EndDecoding()
+	if err := json.Unmarshal(c.body, into); err != nil {
+		return badRequest("the body is not a valid %s: %v", what, err)
+	}
+	return nil
 }
 
 type operation func(context.Context, call) (object, error)
@@ -66,7 +78,9 @@ func (s *Server) requireSignature(do operation) http.HandlerFunc {
 		ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 		defer cancel()
 		var answer object
-		c, err := s.verify(w, r)
+		lease := s.largeBodies.Lease(app)
+		defer lease.Release()
+		c, err := s.verify(w, r, lease)
 		if err == nil {
 			answer, err = do(ctx, c)
 		}
@@ -108,8 +122,8 @@ func (s *Server) withActionLog(route access.Route, do operation) operation {
 }
 
 // verify checks the signature of a request, and only then reads its body.
-func (s *Server) verify(w http.ResponseWriter, r *http.Request) (c call, err error) {
-	c.Request = r
+func (s *Server) verify(w http.ResponseWriter, r *http.Request, lease *largebody.Lease) (c call, err error) {
+	c.Request, c.lease = r, lease
 	// Channel names may contain a semicolon, which some libraries do not escape.
 	if c.query, err = url.ParseQuery(strings.ReplaceAll(r.URL.RawQuery, ";", "%3B")); err != nil {
 		return c, badRequest("the query cannot be read: %v", err)
@@ -123,8 +137,10 @@ func (s *Server) verify(w http.ResponseWriter, r *http.Request) (c call, err err
 	case !s.cfg.signed(requestText(r.Method, r.URL.Path, c.query), c.query.Get("auth_signature")):
 		return c, unauthorized("auth_signature does not match the request")
 	}
-	c.body, err = io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
+	c.body, err = lease.ReadAll(http.MaxBytesReader(w, r.Body, largebody.MaxBody), r.ContentLength)
 	switch sum, signed := md5.Sum(c.body), c.query.Get("body_md5"); {
+	case errors.Is(err, largebody.ErrBusy):
+		return c, err
 	case errors.As(err, new(*http.MaxBytesError)):
 		return c, refusal{http.StatusRequestEntityTooLarge, "the body is larger than 1 MiB"}
 	case err != nil || !utf8.Valid(c.body):

@@ -12,6 +12,7 @@ import (
 	"muster/edge/actions"
 	"muster/edge/auth"
 	"muster/edge/hub"
+	"muster/edge/largebody"
 	"muster/edge/request"
 )
 
@@ -39,14 +40,15 @@ type Config struct {
 
 // Server serves the Pusher protocol on one edge node. It is safe for concurrent use.
 type Server struct {
-	cfg    Config
-	shards [link.Shards]shard
+	cfg         Config
+	shards      [link.Shards]shard
+	largeBodies *largebody.Pool
 	*metrics
 }
 
 // New returns a server and attaches it to the edge's hubs. Call it before the edge has any link to a core node.
 func New(cfg Config) *Server {
-	s := &Server{cfg: cfg, metrics: newMetrics()}
+	s := &Server{cfg: cfg, largeBodies: largebody.NewPool(), metrics: newMetrics()}
 	for i := range s.shards {
 		s.shards[i].channels = map[string]*channel{}
 	}

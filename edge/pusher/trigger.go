@@ -65,8 +65,8 @@ func (s *Server) publish(ctx context.Context, e *event, channel string) (object,
 
 func (s *Server) trigger(ctx context.Context, c call) (object, error) {
 	var e event
-	if err := json.Unmarshal(c.body, &e); err != nil {
-		return nil, badRequest("the body is not a valid event: %v", err)
+	if err := c.decode("event", &e); err != nil {
+		return nil, err
 	}
 	if err := e.check(s.cfg.MaxEvent); err != nil {
 		return nil, err
@@ -92,8 +92,8 @@ func (s *Server) trigger(ctx context.Context, c call) (object, error) {
 // triggerBatch sends events in order. If any event is invalid, it sends none.
 func (s *Server) triggerBatch(ctx context.Context, c call) (_ object, err error) {
 	var body struct{ Batch []event }
-	if err := json.Unmarshal(c.body, &body); err != nil {
-		return nil, badRequest("the body is not a valid batch: %v", err)
+	if err := c.decode("batch", &body); err != nil {
+		return nil, err
 	}
 	if len(body.Batch) > maxBatch {
 		return nil, badRequest("batch: at most %d events are allowed", maxBatch)

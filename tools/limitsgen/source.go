@@ -31,6 +31,7 @@ var packages = map[string]string{
 	"pipeline": "edge/pipeline", "schema": "actors/chat/schema", "search": "actors/chat/search",
 	"seating": "actors/lobby/seating", "session": "edge/session", "shard": "actors/shard",
 	"threads": "actors/chat/threads", "webpush": "node/push/web", "wire": "clients/wire",
+	"largebody": "edge/largebody",
 }
 
 var (
