@@ -45,6 +45,17 @@ func resolve(text string, roster snapshot, confirmed []request.Mention) {
 	matchNames(tails, confirmed, nil)
 }
 
+func TestTextThatExpandsIsChargedByItsFoldedSize(t *testing.T) {
+	workOf := func(unit string) int {
+		text := "@" + repeatTo(unit, 3000)
+		return foldingWork(text, afterSigns(text))
+	}
+	plain := workOf("abc")
+	if expanding := workOf("ﷺ"); plain == 0 || expanding < 4*plain {
+		t.Errorf("an expanding text is charged %d, and a plain one of the same size %d", expanding, plain)
+	}
+}
+
 // Folding allocates, so folding each prefix or each member's name would show in the count.
 func TestCostDependsOnNeitherPrefixesNorMembers(t *testing.T) {
 	for name, unit := range costlyUnits {

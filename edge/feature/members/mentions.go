@@ -27,8 +27,8 @@ func (r *Rosters) HasTypedMentions(room string) bool {
 func (r *Rosters) FindMentions(
 	from request.Caller, room, text string, known []request.Mention,
 ) ([]request.Mention, *wire.Error) {
-	from.Charge(link.WorkPerMentionKiB * len(text) >> 10)
 	tails := afterSigns(text)
+	from.Charge(foldingWork(text, tails))
 	if len(tails) == 0 {
 		return nil, nil
 	}
@@ -46,6 +46,15 @@ func (r *Rosters) FindMentions(
 		found = slices.DeleteFunc(found, isEveryone)
 	}
 	return found, err
+}
+
+// foldingWork returns the cost of finding a text's tails. Folding can make a text several times as long.
+func foldingWork(text string, tails []tail) int {
+	size := len(text)
+	if len(tails) > 0 {
+		size = max(size, len(tails[0].folded))
+	}
+	return link.WorkPerMentionKiB * size >> 10
 }
 
 func isEveryone(m request.Mention) bool { return m.User == everyone }
