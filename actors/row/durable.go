@@ -40,6 +40,9 @@ func DurableRange(a domain.Actor, from, to domain.Row) Range {
 	return Range{DurableKey(a, from), append(DurableKey(a, to), 0)}
 }
 
+// RowsOf returns the range of an actor's rows, apart from those with a client ID.
+func RowsOf(a domain.Actor) Range { return withPrefix(durablePrefix(a)) }
+
 // ParseDurable returns the row of a key that DurableKey has made.
 func ParseDurable(a domain.Actor, key []byte) domain.Row {
 	rest := key[durablePrefixLen(a):]

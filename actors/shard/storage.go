@@ -119,7 +119,9 @@ func (st *Storage) open(s *Shard) {
 }
 
 // Get reads a row. For the keys that row.ReadUncommitted selects, it includes proposed changes.
-func (st *Storage) Get(key []byte) (value []byte, ok bool, err error) {
+func (st *Storage) Get(key []byte) (value []byte, ok bool, err error) { return st.get(st.cache, key) }
+
+func (st *Storage) get(committed rowcache.Reader, key []byte) (value []byte, ok bool, err error) {
 	if st.fresh.isFresh(key) {
 		return nil, false, nil
 	}
@@ -127,7 +129,7 @@ func (st *Storage) Get(key []byte) (value []byte, ok bool, err error) {
 	if r, ok := st.uncommitted[string(key)]; ok {
 		return r.value, r.value != nil, nil
 	}
-	return st.cache.GetCommitted(key)
+	return committed.GetCommitted(key)
 }
 
 // Cached returns a reader for committed rows that are likely to be read again soon.
@@ -175,18 +177,26 @@ func (st *Storage) ScanIndex(span row.Range, parse func(key []byte) (domain.Key,
 }
 
 // Rows returns the rows of a durable actor, including proposed changes.
-func (st *Storage) Rows(of domain.Actor) domain.Rows { return actorRows{st, of} }
+func (st *Storage) Rows(of domain.Actor) domain.Rows { return actorRows{st, of, st.cache} }
+
+// PreloadedRows is like Rows, for a caller who reads most of them once. Use the result within one turn.
+func (st *Storage) PreloadedRows(of domain.Actor) domain.Rows {
+	committed, err := rowcache.Preload(st, row.RowsOf(of))
+	st.shard.Must(err)
+	return actorRows{st, of, committed}
+}
 
 func (st *Storage) countRead(value []byte) { st.work += link.WorkPerRow * (1 + len(value)>>10) }
 
 type actorRows struct {
-	st *Storage
-	of domain.Actor
+	st        *Storage
+	of        domain.Actor
+	committed rowcache.Reader
 }
 
 // Get implements domain.Rows.
 func (r actorRows) Get(at domain.Row, into proto.Message) bool {
-	v, ok, err := r.st.Get(row.DurableKey(r.of, at))
+	v, ok, err := r.st.get(r.committed, row.DurableKey(r.of, at))
 	r.st.countRead(v)
 	if err == nil && ok {
 		err = row.DecodeDurable(v, into)
@@ -215,7 +225,7 @@ func (r actorRows) Each(from, to domain.Row, visit func(domain.Row, func(proto.M
 		}
 		return replaced
 	}
-	err := r.st.cache.Scan(span, func(key, v []byte) bool {
+	err := r.committed.Scan(span, func(key, v []byte) bool {
 		if !yieldProposed(key) {
 			yield(key, v)
 		}

@@ -45,15 +45,16 @@ func (r *archivePageRequest) readPage(s archive.Service) (any, error) {
 	if r.Erasures && r.Room == "" && r.User == "" {
 		return s.ExportErasures(r.After)
 	}
-	if r.Rooms != "" && r.Room == "" && r.User == "" {
-		return s.ExportRooms(strings.Split(r.Rooms, "\n"))
-	}
 	return s.Export(r.Room, r.User, r.After)
 }
 
 type archiveBatchRequest struct {
 	Room    string `query:"room"`
 	Needs   string `query:"needs"` // ignored; the CLI of 0.6 sends it
+	RawBody []byte `contentType:"application/json"`
+}
+
+type archiveGroupRequest struct {
 	RawBody []byte `contentType:"application/json"`
 }
 
@@ -94,6 +95,10 @@ func addArchiveRoutes(a *API) {
 		OperationID: "export", Method: http.MethodGet, Path: archive.ExportPath, Hidden: true,
 	}, func(ctx context.Context, in *archivePageRequest) (Document, error) {
 		describeArchive(ctx, in.Room, in.User)
+		if in.Rooms != "" && in.Room == "" && in.User == "" {
+			pages, err := a.archiveService(ctx).ExportRooms(strings.Split(in.Rooms, "\n"))
+			return pages, archiveError(err)
+		}
 		page, err := in.readPage(a.archiveService(ctx))
 		if err != nil {
 			return nil, archiveError(err)
@@ -107,6 +112,13 @@ func addArchiveRoutes(a *API) {
 		describeArchive(ctx, in.Room, "")
 		result, err := a.archiveService(ctx).Import(in.Room, in.RawBody)
 		return result, archiveError(err)
+	})
+	handle(a, access.Writes(access.Import).LoggedAs(access.Log{What: "import", Paged: true}), huma.Operation{
+		OperationID: "import-group", Method: http.MethodPost, Path: archive.GroupPath, Hidden: true,
+		SkipValidateBody: true,
+	}, func(ctx context.Context, in *archiveGroupRequest) (Document, error) {
+		results, err := a.archiveService(ctx).ImportGroup(in.RawBody)
+		return results, archiveError(err)
 	})
 }
 

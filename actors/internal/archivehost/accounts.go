@@ -33,7 +33,8 @@ func (h host) addAccounts(page *archive.Page, app, after string, now time.Time) 
 		key := domain.Key{App: app, ID: id}
 		user := h.users.Peek(key, now)
 		record := user.ExportAccount(id, now.UnixMilli())
-		record.ListItems = conversations.Export(h.shard.Storage.Rows(domain.Actor{Kind: chat.ListKind, Key: key}))
+		list := domain.Actor{Kind: chat.ListKind, Key: key}
+		record.ListItems = conversations.Export(h.shard.Storage.PreloadedRows(list))
 		for _, part := range record.Split() {
 			lines = archive.AppendLine(lines, part)
 		}

@@ -52,7 +52,8 @@ func (h host) answerQuery(q *shard.Query, now time.Time) bool {
 		if !q.Holds(q.Key(m.Room), link.KindRoom) {
 			return true
 		}
-		rows := chat.RetainedRows(now, h.shard.Storage.Rows(domain.Actor{Kind: chat.RoomKind, Key: q.Key(m.Room)}))
+		room := domain.Actor{Kind: chat.RoomKind, Key: q.Key(m.Room)}
+		rows := chat.RetainedRows(now, h.shard.Storage.PreloadedRows(room))
 		exported, r := archive.Export(rows, m.Room, m.User, m.After, now.UnixMilli(), h.bots.Of(q.Ask.App)...)
 		page = exported
 		q.SetReply(r)

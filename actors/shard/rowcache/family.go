@@ -29,9 +29,14 @@ type family struct {
 }
 
 func loadFamily(store Reader, prefix row.Family) (family, error) {
+	return loadRows(store, prefix.Range(), len(prefix))
+}
+
+// loadRows reads a range, and takes what follows the first bytes of each key as its ID.
+func loadRows(store Reader, span row.Range, prefixLen int) (family, error) {
 	f := family{coverage: complete}
-	err := store.Scan(prefix.Range(), func(key, value []byte) bool {
-		f.rows = appendRow(f.rows, key[len(prefix):], value)
+	err := store.Scan(span, func(key, value []byte) bool {
+		f.rows = appendRow(f.rows, key[prefixLen:], value)
 		if len(f.rows) > maxFamilyBytes {
 			f = family{coverage: tooLarge}
 		}

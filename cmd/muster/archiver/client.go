@@ -8,6 +8,7 @@
 //	reader.go  lines and records
 //	import.go  turning records into batches
 //	sender.go  sending batches, and reporting their problems by line
+//	group.go   sending the batches of many small rooms in one request
 //	update.go  rooms that were imported before
 //	files.go   the bytes of files, in both directions
 //
@@ -53,7 +54,7 @@ type Client struct {
 func NewClient(url, key, app string, secured *tls.Config) *Client {
 	return &Client{url: url, key: key, app: app, http: &http.Client{
 		Transport: &http.Transport{
-			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: lanes, TLSClientConfig: withoutALPN(secured),
+			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: maxRequests, TLSClientConfig: withoutALPN(secured),
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}

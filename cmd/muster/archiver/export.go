@@ -24,19 +24,30 @@ type Export struct {
 	Files   bool               // include the bytes of files
 	Missing func(cause string) // receives what the server should have provided, such as a file that its store lacks
 	LeftOut *archive.LeftOut   // counts what the format cannot hold; may be nil
+
+	listed []listedRoom // what Estimate has found, if it was called
 }
 
-// Estimate returns about how many messages the export will have, or 0 if that is unknown.
-func (e Export) Estimate(ctx context.Context) (messages int64, err error) {
+type listedRoom struct {
+	Room  string
+	Count int64 // of its messages
+}
+
+// Estimate returns about how many messages the export will have, or 0 if that is unknown. A later Run writes the rooms
+// that it has found, so that they are listed only once.
+func (e *Export) Estimate(ctx context.Context) (messages int64, err error) {
 	if e.User != "" {
 		return 0, nil
 	}
+	var listed []listedRoom
 	err = e.eachRoom(ctx, func(room string, count int64) error {
+		listed = append(listed, listedRoom{room, count})
 		if e.Room == "" || e.Room == room {
 			messages += count
 		}
 		return nil
 	})
+	e.listed = listed
 	return messages, err
 }
 
@@ -151,22 +162,28 @@ func (c *Client) AppIsEmpty(ctx context.Context) (bool, error) {
 
 // eachRoom visits the rooms whose ID starts with e.Room, sorted by ID.
 func (e Export) eachRoom(ctx context.Context, visit func(room string, messages int64) error) error {
+	visitAll := func(rooms []listedRoom) error {
+		for _, room := range rooms {
+			if err := visit(room.Room, room.Count); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if e.listed != nil {
+		return visitAll(e.listed)
+	}
 	query := url.Values{"limit": {"1000"}, "prefix": {e.Room}}
 	for {
 		var page struct {
-			Rooms []struct {
-				Room  string
-				Count int64
-			}
-			Next string
+			Rooms []listedRoom
+			Next  string
 		}
 		if err := e.Client.call(ctx, http.MethodGet, "/v1/rooms", query, nil, &page); err != nil {
 			return err
 		}
-		for _, room := range page.Rooms {
-			if err := visit(room.Room, room.Count); err != nil {
-				return err
-			}
+		if err := visitAll(page.Rooms); err != nil {
+			return err
 		}
 		query.Set("after", page.Next)
 		if page.Next == "" {

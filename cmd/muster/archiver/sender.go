@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"net/http"
 	"net/url"
 	"sync"
@@ -15,8 +14,11 @@ import (
 	edgearchive "muster/edge/feature/archive"
 )
 
-// lanes is the number of requests in flight. Each waits for a disk, so small rooms need many.
-const lanes = 32
+// lanes is the number of rooms in progress. Each waits for a disk, so small rooms need many.
+const lanes = groupsInFlight * edgearchive.MaxGroup
+
+// maxRequests limits the batches in flight that are not in a group.
+const maxRequests = 32
 
 // jobsPerRoom is the most jobs that a small room has. The reader moves on to the next room without waiting for them.
 const jobsPerRoom = 3
@@ -51,20 +53,25 @@ type sender struct {
 	Import
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
-	seed    maphash.Seed
 	queues  [lanes]chan *job
 	workers sync.WaitGroup
+	groups  *grouper
+	slots   chan struct{} // holds an item for each of maxRequests
 	stopped atomic.Bool // a room accepts no more batches
 	scratch scratch
 	known   sync.Map // has the IDs of the users whose records are not partial
+
+	lastRoom string // of the jobs that send has seen, which is called for one room after another
+	lastLane int
 
 	mu      sync.Mutex
 	summary Summary
 }
 
 func startSender(ctx context.Context, i Import) *sender {
-	s := &sender{Import: i, seed: maphash.MakeSeed()}
+	s := &sender{Import: i, slots: make(chan struct{}, maxRequests)}
 	s.ctx, s.cancel = context.WithCancelCause(ctx)
+	s.groups = startGrouper(s.ctx, i.Client)
 	for lane := range s.queues {
 		s.queues[lane] = make(chan *job, jobsPerRoom)
 		s.workers.Go(func() { s.runLane(s.queues[lane]) })
@@ -81,7 +88,23 @@ func (s *sender) send(j *job) {
 	if s.Client != nil && j.Batch != nil {
 		j.body = archive.AppendLine(nil, j.Batch)
 	}
-	s.queues[maphash.String(s.seed, j.room)%lanes] <- j
+	s.queues[s.chooseLane(j)] <- j
+}
+
+// chooseLane gives each room the next lane. Rooms that begin with a large batch share fewer lanes, which bounds the
+// memory of the jobs that wait. Users have one lane, because an account's records must stay in order.
+func (s *sender) chooseLane(j *job) int {
+	if j.room == "" {
+		return 0
+	}
+	if j.room != s.lastRoom {
+		s.lastRoom = j.room
+		s.lastLane = (s.lastLane + 1) % lanes
+		if len(j.body) > maxGroupedBytes {
+			s.lastLane %= maxRequests
+		}
+	}
+	return s.lastLane
 }
 
 // wait returns once all jobs are done, and then some last batches that belong to no room.
@@ -219,6 +242,11 @@ func (l *lane) account(j *job, result archive.Result) {
 
 func (s *sender) request(j *job) (result archive.Result, err error) {
 	if s.Client != nil {
+		if grouped := s.groups.send(j); grouped != nil {
+			return *grouped, nil
+		}
+		s.slots <- struct{}{}
+		defer func() { <-s.slots }()
 		query := url.Values{"room": {j.room}}
 		err = s.Client.call(s.ctx, http.MethodPost, edgearchive.ImportPath, query, j.body, &result)
 		if len(j.Batch.Accounts) > 0 && errors.Is(err, backend.ErrBadRequest) { // they have passed the same checks here

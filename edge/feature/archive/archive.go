@@ -4,6 +4,7 @@
 //	archive.go        requests to shards
 //	export.go         pages of an export
 //	import.go         batches of an import
+//	group.go          the batches of many small rooms in one request
 //	accounts.go       exporting and importing accounts
 //	erasures.go       exporting and importing the records of erasures
 //	content.go        the bytes of files
@@ -17,6 +18,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/go-faster/jx"
+
 	"muster/actors/chat/archive"
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -29,6 +32,7 @@ const (
 	StartPath  = "/v1/archive/start" // records an export or an import in the action log
 	ExportPath = "/v1/archive/export"
 	ImportPath = "/v1/archive/import"
+	GroupPath  = "/v1/archive/group" // imports the batches of several rooms
 
 	// ContentPath returns the bytes of a room's file to GET, and stores those of an imported message's file with PUT.
 	ContentPath = "/v1/archive/content"
@@ -112,4 +116,19 @@ func (s Service) askPages(queries *[link.Shards]*link.Export) (pages [link.Shard
 	}
 	asking.Wait()
 	return pages, cmp.Or(errs[:]...)
+}
+
+// jsonArray joins JSON values. An empty one becomes null.
+func jsonArray(values [][]byte) []byte {
+	var array jx.Encoder
+	array.ArrStart()
+	for _, value := range values {
+		if len(value) == 0 {
+			array.Null()
+		} else {
+			array.Raw(value)
+		}
+	}
+	array.ArrEnd()
+	return array.Bytes()
 }

@@ -17,12 +17,14 @@ import (
 // roomsPerPage is the number of a user's rooms on one page.
 const roomsPerPage = 500
 
+var errInvalidRoom = Rejection{wire.CodeBadRequest, "room: must be the ID of a persistent room, such as team:general"}
+
 // Export returns a page of a room's records, or of a user's records in it. Without a room, it returns the user's own
 // data and the IDs of their rooms. Without either, it returns the profiles of all users.
 func (s Service) Export(room, user, after string) (*archive.Page, error) {
 	switch {
 	case room != "" && !wire.ValidRoom(room):
-		return nil, Rejection{wire.CodeBadRequest, "room: must be the ID of a persistent room, such as team:general"}
+		return nil, errInvalidRoom
 	case user != "" && !wire.ValidUser(user):
 		return nil, Rejection{wire.CodeBadRequest, "user: " + wire.WantUser}
 	case room != "":
@@ -36,23 +38,32 @@ func (s Service) Export(room, user, after string) (*archive.Page, error) {
 // MaxExportRooms is the most rooms that one call of ExportRooms reads.
 const MaxExportRooms = 32
 
-// ExportRooms concurrently reads the first page of each room. The page is nil if the room does not exist.
-func (s Service) ExportRooms(rooms []string) ([]*archive.Page, error) {
+// ExportRooms concurrently reads the first page of each room. It returns a JSON array of archive.Page, with null for a
+// room that does not exist.
+func (s Service) ExportRooms(rooms []string) ([]byte, error) {
 	if len(rooms) > MaxExportRooms || slices.Contains(rooms, "") {
 		return nil, Rejection{wire.CodeBadRequest, fmt.Sprintf("rooms: must be up to %d room IDs", MaxExportRooms)}
 	}
-	pages, errs := make([]*archive.Page, len(rooms)), make([]error, len(rooms))
+	pages, errs := make([][]byte, len(rooms)), make([]error, len(rooms))
 	var reading sync.WaitGroup
 	for i, room := range rooms {
-		reading.Go(func() {
-			pages[i], errs[i] = s.Export(room, "", "")
-			if r, ok := errors.AsType[Rejection](errs[i]); ok && r.Code == wire.CodeUnknownTarget {
-				errs[i] = nil
-			}
-		})
+		reading.Go(func() { pages[i], errs[i] = s.readFirstPage(room) })
 	}
 	reading.Wait()
-	return pages, cmp.Or(errs...)
+	return jsonArray(pages), cmp.Or(errs...)
+}
+
+// readFirstPage returns a page as its shard has encoded it, or nil if the room does not exist.
+func (s Service) readFirstPage(room string) ([]byte, error) {
+	if !wire.ValidRoom(room) {
+		return nil, errInvalidRoom
+	}
+	query := &link.Ask{What: &link.Ask_Export{Export: &link.Export{Room: room}}}
+	answer, err := s.ask(link.ShardOf(s.App, link.KindRoom, room), query)
+	if r, ok := errors.AsType[Rejection](err); ok && r.Code == wire.CodeUnknownTarget {
+		return nil, nil
+	}
+	return []byte(answer.GetJson()), err
 }
 
 // exportUser returns a page of one of the parts of a user's export. The cursor is the part's index, a colon and the

@@ -15,6 +15,23 @@ import (
 
 // Import applies an archive.Batch to a room, or without one to users. It returns the archive.Result as JSON.
 func (s Service) Import(room string, body []byte) ([]byte, error) {
+	batch, err := s.decodeBatch(room, body)
+	if err != nil {
+		return nil, err
+	}
+	if len(batch.Erasures) > 0 {
+		result, err := s.importErasures(batch.Erasures)
+		return archive.AppendLine(nil, result), err
+	}
+	users, err := s.lookUpUsers(batch)
+	if err != nil {
+		return nil, err
+	}
+	return s.applyBatch(room, batch, body, users)
+}
+
+// decodeBatch returns a batch if it is valid, and the cluster can apply it.
+func (s Service) decodeBatch(room string, body []byte) (*archive.Batch, error) {
 	batch := &archive.Batch{}
 	err := json.Unmarshal(body, batch)
 	if err == nil {
@@ -28,14 +45,12 @@ func (s Service) Import(room string, body []byte) ([]byte, error) {
 			return nil, Rejection{wire.CodeNotAvailable, err.Error()}
 		}
 	}
-	if len(batch.Erasures) > 0 {
-		result, err := s.importErasures(batch.Erasures)
-		return archive.AppendLine(nil, result), err
-	}
-	var cleared []string
-	if batch.Erased, cleared, err = s.findErasures(batch); err != nil {
-		return nil, err
-	}
+	return batch, nil
+}
+
+// applyBatch applies a batch that was decoded from body. users covers at least the users whom it names.
+func (s Service) applyBatch(room string, batch *archive.Batch, body []byte, users *archive.Page) ([]byte, error) {
+	batch.Erased = s.erasuresOf(batch, users)
 	if slices.ContainsFunc(batch.Messages, batch.AppliesDeletedFor) { // a node of 0.6 would show the messages
 		if err := s.Level.Require(release.V07, "hiding an erased user's messages from their blockers"); err != nil {
 			return nil, Rejection{wire.CodeNotAvailable, err.Error()}
@@ -46,7 +61,7 @@ func (s Service) Import(room string, body []byte) ([]byte, error) {
 		return archive.AppendLine(nil, result), err
 	}
 	if room == "" {
-		result, err := s.importProfiles(batch, cleared)
+		result, err := s.importProfiles(batch, users.Cleared)
 		return archive.AppendLine(nil, result), err
 	}
 	if len(batch.Erased) > 0 {
@@ -71,15 +86,18 @@ func (s Service) act(shard uint32, act *link.Act) ([]byte, error) {
 	return []byte(acted.Data), rejectionOf(acted.Code, acted.Message)
 }
 
-// findErasures returns the erasures of the users whom a batch names, including those that it brings. A guest of a
-// backup who no longer exists counts as erased now, because an expiry leaves no record. It also returns the users
-// whose profile has been removed.
-func (s Service) findErasures(b *archive.Batch) (_ archive.Erasures, cleared []string, _ error) {
-	if b.RestoreErased && len(b.Profiles) == 0 {
-		return nil, nil, nil
+// lookUpUsers returns which of the users whom batches name are erased, are unknown, or have had their profile removed.
+// It asks each shard at most once.
+func (s Service) lookUpUsers(batches ...*archive.Batch) (*archive.Page, error) {
+	var named []string
+	for _, b := range batches {
+		if !b.RestoreErased || len(b.Profiles) > 0 {
+			named = append(named, b.NamedUsers()...)
+		}
 	}
+	slices.Sort(named)
 	var queries [link.Shards]*link.Export
-	for _, user := range b.NamedUsers() {
+	for _, user := range slices.Compact(named) {
 		shard := link.ShardOf(s.App, link.KindUser, user)
 		if queries[shard] == nil {
 			queries[shard] = &link.Export{}
@@ -87,23 +105,32 @@ func (s Service) findErasures(b *archive.Batch) (_ archive.Erasures, cleared []s
 		queries[shard].Erased = append(queries[shard].Erased, user)
 	}
 	pages, err := s.askPages(&queries)
+	all := &archive.Page{Erased: archive.Erasures{}}
+	for _, page := range pages {
+		maps.Copy(all.Erased, page.Erased)
+		all.Unknown = append(all.Unknown, page.Unknown...)
+		all.Cleared = append(all.Cleared, page.Cleared...)
+	}
+	return all, err
+}
+
+// erasuresOf returns the erasures of the users whom a batch names, including those that it brings. A guest of a backup
+// who no longer exists counts as erased now, because an expiry leaves no record.
+func (s Service) erasuresOf(b *archive.Batch, users *archive.Page) archive.Erasures {
+	if b.RestoreErased {
+		return nil
+	}
 	erased := archive.Erasures{}
 	maps.Copy(erased, b.Erased)
-	for _, page := range pages {
-		cleared = append(cleared, page.Cleared...)
-		for user, e := range page.Erased {
+	for _, user := range b.NamedUsers() {
+		if e, ok := users.Erased[user]; ok {
 			erased[user] = erased[user].Merge(e)
 		}
-		for _, user := range page.Unknown {
-			if b.Restore != nil && slices.Contains(b.Restore.Guests, user) {
-				erased[user] = erased[user].Merge(archive.Erasure{At: s.Now.UnixMilli()})
-			}
+		if b.Restore != nil && slices.Contains(b.Restore.Guests, user) && slices.Contains(users.Unknown, user) {
+			erased[user] = erased[user].Merge(archive.Erasure{At: s.Now.UnixMilli()})
 		}
 	}
-	if b.RestoreErased {
-		erased = nil
-	}
-	return erased, cleared, err
+	return erased
 }
 
 // importProfiles sets the profiles of the users who have had none, so that a repeated import undoes no change.
