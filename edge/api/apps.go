@@ -161,12 +161,23 @@ func (a *API) listIDs(
 	return ids, cursor, nil
 }
 
+// countedAtOnce is how many shards count an app's rooms at the same time. On a slow node, a turn of all shards would
+// take so long that they stop yielding to commands.
+const countedAtOnce = 8
+
 // readAppStatus asks all shards about the request's app. Without count, the status ignores rooms, messages and files.
 func (a *API) readAppStatus(ctx context.Context, count bool) (AppStatus, error) {
 	status := AppStatus{App: appOf(ctx), State: "active"}
 	var mu sync.Mutex
 	errs := make([]error, link.Shards)
+	atOnce := link.Shards
+	if count {
+		atOnce = countedAtOnce
+	}
+	turns := make(chan struct{}, atOnce)
 	eachShard(allShards, func(shard uint32) {
+		turns <- struct{}{}
+		defer func() { <-turns }()
 		var state *link.AppState
 		state, errs[shard] = a.takeCensus(ctx, shard, count)
 		mu.Lock()
