@@ -79,6 +79,45 @@ func TestListingRoomsReadsFewRowsPerTurn(t *testing.T) {
 	})
 }
 
+// The reply must wait for the rooms, or the erasure could reach a new user with the same ID there.
+func TestErasureReachesManyRoomsAFewAtATime(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		for i := range 400 {
+			e.replied(e.orders("", fmt.Sprint("team:", i), `"room.create":{"members":["erased-ann","bob"]}`))
+		}
+		pass(time.Hour) // the rooms are no longer in memory
+		const commit = 20 * time.Millisecond
+		d.mu.Lock()
+		d.delay = commit
+		d.mu.Unlock()
+		loaded := &c.node.Stats().Spawned
+		first := loaded.Load()
+		erase := func() uint64 {
+			return e.act("erased-ann", &link.Act{What: &link.Act_Erase{Erase: true}, Everywhere: true})
+		}
+		for call := erase(); ; {
+			before := loaded.Load()
+			pass(commit)
+			if woken := loaded.Load() - before; woken > 2*link.Shards { // one of each shard runs the job
+				t.Fatalf("%d actors were loaded at once", woken)
+			}
+			if result := e.answer(call).GetResult(); result != nil && result.Code == link.Code_OK {
+				break
+			} else if result != nil {
+				call = erase()
+			}
+		}
+		atReply := loaded.Load()
+		pass(5 * time.Second)
+		if late := loaded.Load() - atReply; late > 16 || atReply-first < 400 {
+			t.Errorf("%d actors were loaded before the reply, and %d after it", atReply-first, late)
+		}
+		pass(time.Minute)
+		d.expectGone(t, "erased-ann")
+	})
+}
+
 func TestErasureSearchesFewRowsBeforeItIsAcknowledged(t *testing.T) {
 	onDisk(t, 1, allEvents(), func(c *cluster, d *disk) {
 		e := c.edges[0]

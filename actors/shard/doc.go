@@ -25,6 +25,7 @@
 //	background.go                       proposals of a node's background tasks
 //	admission.go                        which inputs are accepted in overload, and when the disk is low or behind
 //	transfers.go, inbound.go, fanout.go exactly-once delivery to other shards
+//	bulk.go                             those of an erasure, which reach thousands of rooms
 //	taken.go                            recognizing new transfers without a read
 //	paced.go                            fan-outs that nobody waits for, which yield to other work
 //	lazytransfers.go, transfergroup.go  how those share proposals and rows

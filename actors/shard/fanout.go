@@ -50,6 +50,7 @@ func (ts *transfers) hurryLine(later *Transfer, now time.Time) {
 func (ts *transfers) release(committed []*Transfer, now time.Time) {
 	f := &ts.fanOut
 	earlier := len(f.unsent)
+	earlierBulk := len(ts.bulk.unsent)
 	for _, t := range committed {
 		switch {
 		case !ts.appendToLine(t):
@@ -58,18 +59,30 @@ func (ts *transfers) release(committed []*Transfer, now time.Time) {
 			ts.sendFirst(t, now)
 		case t.patient:
 			ts.paced.add(t)
+		case t.bulk:
+			t.next, ts.bulk.unsent = now.Add(maxBulk), append(ts.bulk.unsent, t)
 		default:
 			t.next, f.unsent = now.Add(maxFanOut), append(f.unsent, t)
 		}
 	}
-	slices.SortStableFunc(f.unsent[earlier:], func(a, b *Transfer) int { return cmp.Compare(a.target, b.target) })
+	sortByTarget(f.unsent[earlier:])
+	sortByTarget(ts.bulk.unsent[earlierBulk:])
 	ts.continueFanOut(now)
 }
 
-// continueFanOut sends the next group if the previous one is answered, every transfer that is overdue, and the
-// next paced batch.
+func sortByTarget(list []*Transfer) {
+	slices.SortStableFunc(list, func(a, b *Transfer) int { return cmp.Compare(a.target, b.target) })
+}
+
+// continueFanOut sends what each kind of flow control allows now.
 func (ts *transfers) continueFanOut(now time.Time) {
-	f := &ts.fanOut
+	ts.fanOut.step(ts, now)
+	ts.bulk.step(ts, now)
+	ts.paced.step(ts, now)
+}
+
+// step sends the next group if the previous one is answered, and every transfer that is overdue.
+func (f *fanOut) step(ts *transfers, now time.Time) {
 	for len(f.unsent) > 0 && (!slices.ContainsFunc(f.group, ts.inFlight) || !now.Before(f.due())) {
 		n := 1
 		for n < min(len(f.unsent), maxGroup) && f.unsent[n].target == f.unsent[0].target {
@@ -85,7 +98,6 @@ func (ts *transfers) continueFanOut(now time.Time) {
 	if len(f.unsent) == 0 {
 		*f = fanOut{}
 	}
-	ts.paced.step(ts, now)
 }
 
 // inFlight reports whether a transfer has been sent to a leader that has not answered yet.

@@ -29,6 +29,7 @@ type Hold struct {
 type Hop struct {
 	From domain.Actor
 	To   []domain.Actor
+	bulk bool // see BulkHop
 }
 
 // HeldReply is a reply that waits for the outcomes of transfers. It is never sent before its step is committed.
@@ -93,6 +94,9 @@ func (ts *transfers) awaitNextHop(h *HeldReply) bool {
 
 // openOn returns the last transfer without an outcome to each recipient of a hop, whether it is committed or not.
 func (ts *transfers) openOn(hop Hop) (open []*Transfer) {
+	if hop.bulk {
+		return ts.unsentBulk(hop.From)
+	}
 	uncommitted := map[domain.Actor]*Transfer{}
 	for _, seq := range slices.Backward(ts.order) {
 		t := ts.open[seq]

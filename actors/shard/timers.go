@@ -71,7 +71,8 @@ func (t *timers) arm() {
 	}
 	ts := &s.transfers
 	for _, due := range [...]time.Time{
-		ts.due, ts.fanOut.due(), ts.paced.until, ts.postponed.due, s.backlog.due, s.Storage.submissions.by,
+		ts.due, ts.fanOut.due(), ts.bulk.due(), ts.paced.until, ts.postponed.due, s.backlog.due,
+		s.Storage.submissions.by,
 	} {
 		if !due.IsZero() && (!ok || due.Before(at)) {
 			at, ok = due, true

@@ -23,6 +23,7 @@ type transfers struct {
 	order  []uint64             // the keys of open, ascending; finished ones are removed when they reach the front
 	lines  map[line][]*Transfer // committed transfers; the first of each line has been sent, or waits below
 	fanOut fanOut
+	bulk   fanOut
 	paced  paced
 	held   []*HeldReply
 	due    time.Time // when urgent transfers are checked next; zero if there are none
@@ -54,6 +55,7 @@ type Transfer struct {
 	urgent    bool
 	fanOut    bool
 	patient   bool
+	bulk      bool // see Proposal.MarkBulk
 	unhurried bool // see kernel.Message.Unhurried; the next leader does not know it
 	queued    bool // it waits in paced
 	committed bool // it is on its line

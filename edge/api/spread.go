@@ -10,7 +10,8 @@ import (
 )
 
 // spreadTries is how often a request asks whether its command has spread. A shard waits about a second each time.
-const spreadTries = 4
+// Together they outlast the five seconds in which an erasure leaves for a user's rooms.
+const spreadTries = 7
 
 // applyAndSpread sends a user a command that their shard passes on to others, and waits until those have applied it.
 // Whatever it returns, the command takes effect everywhere or nowhere. id is the request's ID, or nil.

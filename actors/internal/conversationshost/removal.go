@@ -55,6 +55,9 @@ func (h *host) startRemoval(k domain.Key, room string, now time.Time) (link.Code
 	switch {
 	case room == "":
 		h.sendToRooms(p, k, removed, now)
+		if own { // the command's reply waits only in this shard
+			p.MarkBulk(List(k))
+		}
 		h.users.Erasures().RecordRemoval(p, k, now)
 		defer h.users.Erasures().Sweep(now)
 	case own:

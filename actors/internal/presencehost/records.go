@@ -94,6 +94,7 @@ func (rs *records) store(
 			}
 		}
 		if extra.job != nil {
+			p.MarkBulk(listOf(u.Key))
 			h.erasures.StartJob(p, extra.job, now)
 		}
 		p.Writes = append(p.Writes, extra.writes...) // last, so that half of a split proposal records no success

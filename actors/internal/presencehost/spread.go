@@ -1,6 +1,7 @@
 package presencehost
 
 import (
+	"muster/actors/chat"
 	"muster/actors/domain"
 	"muster/actors/erasure"
 	"muster/actors/link"
@@ -32,11 +33,14 @@ func jobOf(act *link.Act) *erasure.Job {
 	return nil
 }
 
-// hopOf returns the transfers by which a command spreads.
-func (u *user) hopOf(act *link.Act) shard.Hop {
+// listOf returns the sender of the messages to a user's rooms.
+func listOf(k domain.Key) domain.Actor { return domain.Actor{Kind: chat.ListKind, Key: k} }
+
+// hopsOf returns the transfers by which a command spreads.
+func (u *user) hopsOf(act *link.Act) []shard.Hop {
 	if job := jobOf(act); job != nil {
-		return u.host.erasures.HopOf(job)
+		return []shard.Hop{u.host.erasures.HopOf(job), shard.BulkHop(listOf(u.Key))}
 	}
 	other := domain.Key{App: act.App, ID: act.GetSetContact().GetRow().GetUser()}
-	return shard.Hop{From: u.Name(), To: []domain.Actor{{Key: other}}}
+	return []shard.Hop{{From: u.Name(), To: []domain.Actor{{Key: other}}}}
 }

@@ -152,7 +152,7 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 		}
 	}
 	if act := cause.GetAct(); spreads(act) && out.Reply.Code == presence.OK {
-		hold.Hops = append(hold.Hops, u.hopOf(act))
+		hold.Hops = append(hold.Hops, u.hopsOf(act)...)
 	}
 	h.shard.HoldReply(&r.Result, hold, now)
 	if t := cause.GetTransfer(); t != nil {
