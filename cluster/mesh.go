@@ -12,8 +12,8 @@ import (
 )
 
 // Mesh is an in-process transport with fault injection. Messages are serialized, and pass through one queue and
-// goroutine per direction. Snapshots are streamed separately. `muster bench send` uses it, and so do this package's own
-// tests, which could not import it from another package.
+// goroutine per direction. Snapshots are streamed separately. Tests use it, including this package's own, which
+// could not import it from another package.
 type Mesh struct {
 	mu      sync.Mutex
 	ports   map[uint64]*port

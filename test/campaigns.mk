@@ -57,7 +57,7 @@ fuzz:
 
 ## bench: the standard scenarios on this machine, server on one core, generator on the other
 bench: build
-	@for s in presence floor idle connect watch churn slow send offline groups growth across cluster crowd match turns bots; do $(BIN) bench $$s || exit 1; done
+	@for s in presence floor connect watch churn match turns bots calls; do $(BIN) bench $$s || exit 1; done
 	@$(BIN) bench overload
 	@$(MAKE) peer && $(BIN) bench peer && $(BIN) bench latency
 	@$(MAKE) colyseus && $(BIN) bench lobby

@@ -19,9 +19,7 @@ does only the unavoidable I/O. JSON keys call it "floor".
 Scenarios for sizing and checking a deployment:
   presence 10,000 users who each watch 100, on three nodes with default settings, while one is killed
   app      how many users of the UI kit a cluster holds; with --conns, what that many cost
-  idle     memory and CPU of idle connections
   connect  authenticated connects, then a reconnect of all clients within the grace period
-  send     durable writes on one node and on three
   search   latency of message search in a million messages, and the CPU and disk that its index adds
   lobby    lobbies under game load, and compared with Colyseus (run "make colyseus" first)
   match    waits, team balance and CPU of matchmaking, simulated in virtual time without a server
@@ -36,17 +34,11 @@ Comparisons with other servers:
   latency  delivery latency at fixed rates, compared with Centrifugo and NATS JetStream (run "make peer" first)
 
 Scenarios for Muster's developers:
+  calls    every command and route on a small and a large data set; lists the ten worst
   costs    CPU, proposals and log bytes of fixed chat workloads, and costs on 3 to 12 nodes
   floor    baseline cost of WebSocket writes on this machine
   watch    status changes sent to 50 watchers, at full speed and at a fixed rate
   churn    users connecting and leaving, with 20 watchers; add --duration 10m for a soak test
-  slow     memory held for clients that stop reading
-  growth   how costs scale with watchers, users and reconnects
-  offline  memory, disk and restart time with a million offline users
-  groups   CPU of the idle Raft groups
-  across   status changes through separate edge and core nodes, compared with one process
-  cluster  how costs scale with the number of core nodes
-  crowd    a room with 10,000 occupants on two edge nodes
   turns    CPU of a move beside a stored message, and the cost of 100,000 waiting games
   abuse    one account sends every command at its highest rate and size, beside ordinary users
   release  CPU and memory, compared with an earlier release (run "make release-binary" first)
@@ -105,7 +97,6 @@ func benchCommand() *cobra.Command {
 	f.IntVar(&opt.Conns, "conns", 0, "number of connections, players, pushes or rooms (default depends on the scenario)")
 	f.DurationVar(&opt.Duration, "duration", 0, "length of each measured run (default depends on the scenario)")
 	f.BoolVar(&opt.Half, "half", false, "watch, churn: run at half of the server's maximum rate")
-	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
 	f.StringVar(&opt.Part, "part", "", "run only one part. peer: watch, connect, churn;\n"+
 		"room: large, paced, small, tls, connect, pages, cursors, visitors; search: cost, latency;\n"+
 		"release: watch, churn, memory, large, small, latency, join, change, model, replicated, cluster, reconnect;\n"+
@@ -114,7 +105,7 @@ func benchCommand() *cobra.Command {
 		"latency: rooms, tls, tls-memory, replicas, jetstream; turns: moves, waiting; bots: latency, idle;\n"+
 		"online: occupants, members, centrifugo;\n"+
 		"overload: messages, messages-cluster, reconnects, reconnects-cluster;\n"+
-		"costs: rooms10, rooms50, absent, changes, skew, nodes")
+		"costs: rooms10, rooms50, absent, changes, skew, nodes; calls: all, archive")
 	f.IntVar(&opt.Rounds, "rounds", 0,
 		"rounds of a comparison, whose result is their median (default 5; 1 for app and costs)")
 	f.IntVar(&opt.Nodes, "nodes", 0, "app, costs, soak, upgrade: number of nodes (default 3, or depends on the part)")
@@ -122,39 +113,38 @@ func benchCommand() *cobra.Command {
 	f.Uint64Var(&opt.Seed, "seed", 1, "app, costs, soak, upgrade: seed of the users, their rooms and their actions")
 	f.StringVar(&opt.Release, "release", "",
 		"path to an earlier build of muster (default: muster-release in this program's directory);\n"+
-			"latency, overload: measure that build instead of this one; app, costs, lobby, search: also measure it")
+			"latency, overload: measure that build instead of this one; app, costs, lobby, search, calls: also measure it")
 	f.StringVar(&opt.Plot, "plot", "", "latency: write an SVG plot of latency against load to this file")
 	f.BoolVar(&opt.Verbose, "verbose", false,
-		"app, soak, upgrade, latency, overload: print a line of progress for each step, turn or second")
+		"app, soak, upgrade, latency, overload, calls: print a line for each step, turn, second or call")
 	f.StringVar(&opt.Command, "command", "", "abuse: send only this command, or \"each\" for one run per command")
 	f.IntVar(&opt.Cores, "cores", 0,
-		"number of core nodes for across (default 1) and lobby (3); maximum for cluster (9)")
-	f.IntVar(&opt.Edges, "edges", 0, "number of edge nodes for across (default 1) and lobby (2)")
+		"number of core nodes (default depends on the scenario)")
+	f.IntVar(&opt.Edges, "edges", 0, "number of edge nodes for lobby and release (default 2)")
 	f.StringArrayVar(&opt.Serve, "serve", nil, "extra flag for the server, for example --serve=--gogc=50 (repeatable)")
 	f.StringVar(&opt.Peer, "peer", "", "path to Centrifugo 6 (default: centrifugo in this program's directory)")
 	f.StringVar(&opt.NATS, "nats", "", "latency: path to NATS 2 (default: nats-server in this program's directory)")
 	f.StringVar(&profile, "generator-profile", "", "write a CPU profile of the load generator to this file")
 	ignoreBenchFlags(cmd)
-	cmd.AddCommand(floorServerCommand(), floorWriterCommand(), trioCommand(), populateCommand(), compactCommand(),
-		playersCommand(), watchersCommand())
+	cmd.AddCommand(floorServerCommand(), compactCommand(), playersCommand(), watchersCommand())
 	return cmd
 }
 
 // ignoreBenchFlags declares the flags that only some scenarios use.
 func ignoreBenchFlags(cmd *cobra.Command) {
 	for flag, scenarios := range map[string]string{
-		"half": "watch churn", "law": "growth", "plot": "latency", "nats": "latency", "command": "abuse",
-		"verbose": "app soak upgrade latency overload",
-		"peer":    "peer room latency", "release": "app costs lobby release latency overload push search upgrade",
-		"edges": "across cluster lobby release", "cores": "across cluster lobby release size latency overload",
-		"rounds": "app costs peer room lobby turns release latency",
-		"part":   "costs peer room lobby turns search release size latency overload bots online",
+		"half": "watch churn", "plot": "latency", "nats": "latency", "command": "abuse",
+		"verbose": "app soak upgrade latency overload calls",
+		"peer":    "peer room latency", "release": "app costs lobby release latency overload push search upgrade calls",
+		"edges": "lobby release", "cores": "lobby release size latency overload",
+		"rounds": "app costs peer room lobby turns release latency calls",
+		"part":   "costs peer room lobby turns search release size latency overload bots online calls",
 		"nodes":  "app costs soak upgrade", "seed": "app costs soak upgrade", "registered": "app soak upgrade", "app": "app",
 	} {
 		ignoreFlags(cmd, unlessScenario(strings.Fields(scenarios)...), flag)
 	}
-	ignoreFlags(cmd, inScenario("whose size is fixed", "churn", "slow", "growth", "groups", "match"), "conns")
-	ignoreFlags(cmd, inScenario("which runs until it is done", "connect", "slow", "offline", "push"), "duration")
+	ignoreFlags(cmd, inScenario("whose size is fixed", "churn", "match"), "conns")
+	ignoreFlags(cmd, inScenario("which runs until it is done", "connect", "push", "calls"), "duration")
 	ignoreFlags(cmd, inScenario("which runs no Muster server", "match", "floor"),
 		"url", "api", "api-key", "jwt-key", "issuer", "audience", "serve")
 	ignoreFlags(cmd, without("url"), "api")

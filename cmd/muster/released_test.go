@@ -23,7 +23,8 @@ func TestReleasedCommandsStay(t *testing.T) {
 	testkit.RecordNames(t, "commands.txt", current)
 	for _, line := range slices.Sorted(maps.Keys(testkit.ReleasedNames(t, "commands.txt"))) {
 		flag, _, isDefault := strings.Cut(line, " default ")
-		if _, changed := changedDefaults[flag]; !current[line] && !(isDefault && changed) {
+		_, changed := changedDefaults[flag]
+		if !current[line] && !(isDefault && changed) && !removedCommands.MatchString(line) {
 			t.Errorf("removed or changed since the release: %s", line)
 		}
 	}
@@ -33,6 +34,9 @@ func TestReleasedCommandsStay(t *testing.T) {
 		}
 	}
 }
+
+// removedCommands matches what only the benchmark scenarios used whose removal the changelog describes.
+var removedCommands = regexp.MustCompile(`^command muster bench (--law|floor-writer|populate|trio)( |$)`)
 
 // changedDefaults holds the new default of each flag for which the changelog gives an upgrade step.
 var changedDefaults = map[string]string{

@@ -21,7 +21,7 @@ func TestUsageErrors(t *testing.T) {
 		"inspect dir":                   `unexpected argument "dir"; usage: muster inspect --data DIR`,
 		"unsafe-recover dir":            `unexpected argument "dir"`,
 		"bench":                         "missing argument SCENARIO; usage: muster bench",
-		"bench idle watch":              `unexpected argument "watch"`,
+		"bench push watch":              `unexpected argument "watch"`,
 		"bench floor-server raw":        "missing argument CONNS",
 		"serv":                          `unknown command "serv"; did you mean serve?`,
 		"sevre --dev":                   `unknown command "sevre"; did you mean serve?`,
@@ -42,7 +42,7 @@ func TestUsageErrors(t *testing.T) {
 		"--dev":                         "unknown flag --dev; did you mean `muster serve --dev`?",
 		"token ann --ttl":               "missing value for --ttl; usage: muster token",
 		"token ann --ttl 1w":            `--ttl: "1w" is not a valid value: use a duration such as`,
-		"bench idle --conns many":       `--conns: "many" is not a valid value: use a whole number`,
+		"bench push --conns many":       `--conns: "many" is not a valid value: use a whole number`,
 		"explain a --lobby --watcher b": "--lobby and --watcher cannot be used together",
 		"serve --dev --outbox-ttl 31d":  "outbox-ttl: 31d is out of range; use a duration from 10s to 30d",
 	} {

@@ -107,18 +107,3 @@ func TestBoardCountsWhatIsMissing(t *testing.T) {
 		t.Error("a view of an unwatched user is not found")
 	}
 }
-
-func TestLawsAreJudged(t *testing.T) {
-	steep := law{name: "x", cost: "y", most: 1, noise: 1}
-	r := newResult("growth", "x")
-	if err := steep.judge(r, []point{{1, 1}, {10, 100}, {100, 10_000}}); err != nil {
-		t.Fatal(err)
-	}
-	if s := r.Values["slope"]; s < 1.99 || s > 2.01 || r.Goals[0].Met || !r.Goals[0].Bad {
-		t.Errorf("slope %v, %+v", s, r.Goals)
-	}
-	zero := law{name: "x", cost: "y", exact: true}
-	if err := zero.judge(newResult("growth", "x"), []point{{1, 0}, {10, 1}}); err == nil {
-		t.Error("a frame where none is allowed is not found")
-	}
-}

@@ -7,8 +7,8 @@
 //
 // Unless a running server is named, the server is a child process of the same binary,
 // pinned to the first core; the generator is pinned to the last.
-// Cost is the child's CPU clock, kernel time included, and its resident set; kernel
-// socket memory stands apart. Where a figure has a floor, a child that does the same
+// Cost is the child's CPU clock, kernel time included, and its resident set.
+// Where a figure has a floor, a child that does the same
 // writes and nothing else runs in the same call, alternating A/B/B/A.
 //
 // Every run counts what was sent and what arrived, compares the last view of every
@@ -23,17 +23,16 @@
 //	run.go, options.go, report.go                       a call, its scenarios, its results
 //	other.go                                            what stands in for Run on other systems than Linux
 //	engine.go, frame.go                                 the sockets of the generator
-//	fleet.go, ring.go, board.go, inbox.go               sessions, who watches whom, what each saw last
-//	server.go, proc.go, processes.go, trio.go           what is measured: one server, many, three in this process
-//	childrun.go, counts.go                              running this binary as a child; checking who is online
-//	idle.go, connect.go, watch.go, churn.go, slow.go    scenarios: what clients cost
-//	send.go, offline.go, groups.go, across.go, soak.go  scenarios: disks, many processes, a long run
-//	crowd.go                                            a room of 10,000 occupants
+//	fleet.go, ring.go, board.go                         sessions, who watches whom, what each saw last
+//	server.go, proc.go, processes.go                    what is measured: one server, or many
+//	childrun.go, counts.go, compact.go                  running this binary as a child; who is online; disk use
+//	payload.go                                          the messages that scenarios send
+//	calls.go, callmeter.go, calls/                      every command and route, on a small and a large data set
+//	connect.go, watch.go, churn.go, soak.go             scenarios: what clients cost; a long run
 //	visitors.go                                         the cost of filling an ephemeral room
 //	online.go                                           online lists, beside Centrifugo's join and leave events
-//	growth.go, laws.go, watches.go, nodes.go, join.go   what grows with what
-//	floor.go, floorserver.go, floorwriter.go            what the machine charges for the least
-//	peer.go, room.go, centrifugo.go                     beside Centrifugo
+//	floor.go, floorserver.go                            what the machine charges for the least
+//	peer.go, room.go, centrifugo.go, sidebyside.go      beside Centrifugo
 //	conversations.go, pages.go                          rooms that last: a connect with many, pages of a long one
 //	lobby.go, hall.go                                   lobbies: the runs, players on the Go client
 //	lobbymodel.go, lobbyacts.go                         a game's load, and what its players do

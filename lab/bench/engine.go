@@ -31,7 +31,6 @@ type client struct {
 	owner   *member
 	fd      int
 	phase   phase
-	paused  bool
 	wantOut bool
 	rcvbuf  int
 	upgrade []byte // the HTTP request
@@ -104,7 +103,7 @@ func (e *engine) dial(c *client, to netip.AddrPort) error {
 	if c.rcvbuf > 0 {
 		_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUF, c.rcvbuf)
 	}
-	c.fd, c.phase, c.partial, c.unsent, c.paused = fd, dialing, nil, nil, false
+	c.fd, c.phase, c.partial, c.unsent = fd, dialing, nil, nil
 	for len(e.byFD) <= fd {
 		e.byFD = append(e.byFD, nil)
 	}
@@ -195,11 +194,8 @@ func (e *engine) idle(d time.Duration) {
 	}
 }
 
-// interest sets what epoll reports of a socket; nothing is read from a paused one.
+// interest sets what epoll reports of a socket.
 func (e *engine) interest(c *client, events uint32) {
-	if c.paused {
-		events &^= unix.EPOLLIN
-	}
 	event := unix.EpollEvent{Events: events, Fd: int32(c.fd)}
 	_ = unix.EpollCtl(e.epoll, unix.EPOLL_CTL_MOD, c.fd, &event)
 }
@@ -377,15 +373,4 @@ func (e *engine) reset(c *client) {
 		_ = unix.SetsockoptLinger(c.fd, unix.SOL_SOCKET, unix.SO_LINGER, &unix.Linger{Onoff: 1})
 		e.drop(c, nil)
 	}
-}
-
-// pause stops reading a socket, as a client does that hangs; resume goes on.
-func (e *engine) pause(c *client) {
-	c.paused = true
-	e.interest(c, unix.EPOLLIN)
-}
-
-func (e *engine) resume(c *client) {
-	c.paused = false
-	e.interest(c, unix.EPOLLIN)
 }

@@ -28,12 +28,11 @@ type fleet struct {
 	pushes   uint64 // presence pushes
 	failures []error
 
-	view   func(m *member, v view)  // every view that arrives
-	reply  func(m *member)          // every reply to a command
-	busy   func(m *member)          // every command that is rejected as BUSY; nil if that is a failure
-	outbox func(m *member, o inbox) // every part of an outbox that arrives
-	caps   []string                 // of the tokens; nil: all that a client may by itself
-	seen   bool                     // Centrifugo: watchers are told who comes and goes
+	view  func(m *member, v view) // every view that arrives
+	reply func(m *member)         // every reply to a command
+	busy  func(m *member)         // every command that is rejected as BUSY; nil if that is a failure
+	caps  []string                // of the tokens; nil: all that a client may by itself
+	seen  bool                    // Centrifugo: watchers are told who comes and goes
 }
 
 // member is one session of the generator.
@@ -46,7 +45,6 @@ type member struct {
 	session string
 	ready   bool   // connect was answered in full
 	leaving bool   // the socket is meant to close
-	reads   bool   // connect asks for the outbox from its start
 	follows bool   // connect asks for the rooms that last
 	due     int    // Centrifugo: answers that are missing before it is ready
 	after   func() // called when ready
@@ -138,9 +136,6 @@ func (m *member) connectFrame() []byte {
 		}
 		b.WriteByte(']')
 	}
-	if m.reads {
-		b.WriteString(`,"outbox":{}`)
-	}
 	if m.follows {
 		b.WriteString(`,"conversations":true`)
 	}
@@ -174,15 +169,11 @@ var (
 	resumedKey  = []byte(`"resumed":true`)
 	presenceKey = []byte(`"presence":[`)
 	retryKey    = []byte(`"retry_after_ms":`)
-	outboxKey   = []byte(`"outbox":{`)
 )
 
 func line(c *client, text []byte) {
 	m := c.owner
 	f := m.f
-	if f.outbox != nil && bytes.Contains(text, outboxKey) {
-		m.received(text)
-	}
 	if bytes.HasPrefix(text, pushPrefix) {
 		if i := bytes.Index(text, selfKey); i >= 0 {
 			text = text[:i]

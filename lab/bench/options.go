@@ -7,9 +7,8 @@ import (
 
 // Scenarios in the order in which they are documented.
 var Scenarios = []string{
-	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
-	"peer", "room", "crowd", "online", "lobby", "match", "turns", "abuse", "search", "release", "size", "latency",
-	"overload", "push", "bots", "app", "costs", "soak", "upgrade", "presence",
+	"floor", "connect", "watch", "churn", "peer", "room", "online", "lobby", "match", "turns", "abuse", "search",
+	"release", "size", "latency", "overload", "push", "bots", "app", "costs", "soak", "upgrade", "presence", "calls",
 }
 
 // Options of one call.
@@ -27,11 +26,10 @@ type Options struct {
 	Duration time.Duration // of each measured run; 0: the scenario's own
 	Rounds   int           // of a comparison; 0: 5, or 1 for app and costs
 	Half     bool          // half of the load at which the server is full
-	Only     string        // growth: one law
 	Part     string        // one run of a scenario that has several
 	Command  string        // abuse: one command, or "each" for one run per command; "": all in one run
-	Cores    int           // across: core processes, 0: 1; cluster: the most of them, 0: 9
-	Edges    int           // across: edge processes; 0: 1
+	Cores    int           // core nodes; 0: the scenario's own number
+	Edges    int           // edge nodes, likewise
 	Serve    []string      // more flags for the child
 	Peer     string        // the program of Centrifugo 6; "": centrifugo beside this one
 	NATS     string        // the program of NATS; "": nats-server beside this one

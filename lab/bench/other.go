@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"time"
 )
 
 // Kinds of floor.
@@ -23,23 +22,11 @@ func Run(context.Context, Options) error { return errLinux }
 // FloorServer requires Linux.
 func FloorServer(string, int, int) error { return errLinux }
 
-// FloorWriter requires Linux.
-func FloorWriter(string, int, time.Duration, io.Writer) error { return errLinux }
-
 // Players requires Linux.
 func Players(context.Context, string, int, int, io.Writer) error { return errLinux }
-
-// Watchers requires Linux.
-func Watchers(io.Reader, io.Writer) error { return errLinux }
-
-// Populate requires Linux.
-func Populate(string, int, io.Writer) error { return errLinux }
 
 // Compact requires Linux.
 func Compact(string, io.Writer) error { return errLinux }
 
-// TrioSend requires Linux.
-func TrioSend(int, time.Duration, io.Writer) error { return errLinux }
-
-// TrioIdle requires Linux.
-func TrioIdle(time.Duration, io.Writer) error { return errLinux }
+// Watchers requires Linux.
+func Watchers(io.Reader, io.Writer) error { return errLinux }

@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// idleWatches is how many others an idle user watches.
+const idleWatches = 20
+
 // servers are what `bench peer` compares, by the names that its values begin with.
 var servers = [2]string{"muster", "centrifugo"}
 

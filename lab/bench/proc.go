@@ -37,23 +37,6 @@ func residentBytes(pid int) (int64, error) {
 	return int64(status.VmRSS), err
 }
 
-// socketBytes is the kernel's memory for all TCP sockets of this machine, where its slabs may be read. Both ends of a loopback
-// connection count.
-func socketBytes() (sum int64) {
-	fs, err := procfs.NewDefaultFS()
-	if err != nil {
-		return 0
-	}
-	slabs, _ := fs.SlabInfo()
-	for _, s := range slabs.Slabs {
-		switch s.Name {
-		case "TCP", "TCPv6", "sock_inode_cache", "skbuff_head_cache", "skbuff_small_head", "eventpoll_epi", "eventpoll_pwq", "filp", "dentry":
-			sum += s.ObjActive * s.ObjSize
-		}
-	}
-	return sum
-}
-
 // openFiles is the number of file descriptors of a process.
 func openFiles(pid int) int {
 	p, err := procfs.NewProc(pid)

@@ -73,9 +73,6 @@ func writeTable(w io.Writer, results []*Result) {
 		for _, name := range r.order {
 			t.AppendRow(table.Row{r.Run, valueLabel.Replace(name), figure(r.Values[name])})
 		}
-		if r.Notes["law"] != "" {
-			t.AppendRow(table.Row{r.Run, "expected growth", r.Notes["law"]})
-		}
 		for _, note := range []string{"limit", "errors", "unreliable", "incomplete", "last disconnect"} {
 			if r.Notes[note] != "" {
 				t.AppendRow(table.Row{r.Run, note, r.Notes[note]})
@@ -106,3 +103,5 @@ func figure(v float64) string {
 		return fmt.Sprintf("%.3g", v)
 	}
 }
+
+func ms(d time.Duration) float64 { return float64(d) / 1e6 }

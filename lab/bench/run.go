@@ -67,15 +67,14 @@ func (r *runner) runParts(parts ...part) error {
 // could not be made or its checks of correctness failed; a missed goal is none.
 func Run(ctx context.Context, opt Options) error {
 	scenarios := map[string]func(*runner) error{
-		"floor": (*runner).floor, "idle": (*runner).idle, "connect": (*runner).connect, "watch": (*runner).watch,
-		"churn": onOneServer((*runner).churn), "slow": onOneServer((*runner).slow), "growth": (*runner).growth,
-		"send": onOneServer((*runner).send), "offline": (*runner).offline, "groups": (*runner).groups,
-		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
-		"crowd": (*runner).crowd, "lobby": (*runner).lobby, "match": (*runner).match, "abuse": (*runner).abuse,
+		"floor": (*runner).floor, "connect": (*runner).connect, "watch": (*runner).watch,
+		"churn": onOneServer((*runner).churn), "peer": (*runner).peer, "room": (*runner).room,
+		"lobby": (*runner).lobby, "match": (*runner).match, "abuse": (*runner).abuse,
 		"turns": (*runner).turns, "search": (*runner).search, "release": (*runner).release, "size": (*runner).size,
 		"latency": (*runner).latency, "overload": (*runner).overload, "push": (*runner).push,
 		"bots": (*runner).bots, "app": (*runner).app, "costs": (*runner).costs, "soak": (*runner).soak,
 		"upgrade": (*runner).upgrade, "online": (*runner).online, "presence": (*runner).presence,
+		"calls": (*runner).calls,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {
@@ -221,4 +220,19 @@ func (c cost) put(r *Result) {
 	r.set("server_cpu_%", 100*c.cpu.Seconds()/c.wall.Seconds())
 	r.set("generator_busy_%", 100*c.busy())
 	r.set("wall_s", c.wall.Seconds())
+}
+
+// withFleet runs f with a server and a fleet of its own.
+func (r *runner) withFleet(use func(*fleet) error, flags ...string) error {
+	t, err := r.server(flags...)
+	if err != nil {
+		return err
+	}
+	defer t.stop()
+	f, err := newFleet(t, r.opt)
+	if err != nil {
+		return err
+	}
+	defer f.e.close()
+	return use(f)
 }

@@ -13,7 +13,6 @@ import (
 	"net/url"
 	"os/exec"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -43,7 +42,6 @@ type usage struct {
 	at         time.Time
 	cpu        time.Duration
 	rss        int64
-	slab       int64
 	goroutines int
 	files      int
 	heap       int64
@@ -182,7 +180,6 @@ func (t *target) usage() (usage, error) {
 	if u.rss, err = residentBytes(t.pid); err != nil {
 		return u, err
 	}
-	u.slab = socketBytes()
 	u.files = openFiles(t.pid)
 	u.cpu, err = cpuTime(t.pid)
 	u.at = time.Now()
@@ -238,25 +235,6 @@ func (t *target) ask(method, path, body string) (io.ReadCloser, error) {
 		return nil, err
 	}
 	return resp.Body, nil
-}
-
-// addContacts gives a user contacts.
-func (t *target) addContacts(user int, contacts []int) error {
-	for len(contacts) > 0 {
-		part := contacts[:min(len(contacts), 1000)]
-		contacts = contacts[len(part):]
-		names := make([]string, len(part))
-		for i, u := range part {
-			names[i] = strconv.Quote(userName(u))
-		}
-		path := "/v1/users/" + userName(user) + "/contacts"
-		body, err := t.ask(http.MethodPost, path, `{"add":[`+strings.Join(names, ",")+`]}`)
-		if err != nil {
-			return err
-		}
-		body.Close()
-	}
-	return nil
 }
 
 // metrics reads /metrics; labelled series are summed under their name.

@@ -13,7 +13,7 @@ import (
 func TestBenchRuns(t *testing.T) {
 	t.Parallel()
 	for _, run := range []string{
-		"watch", "churn", "send", "groups", "offline", "across", "cluster --cores 4", "crowd", // one core joins
+		"watch", "churn", "calls --part archive",
 		"lobby --part storm --cores 1 --edges 1", "search --conns 2", "size --part messages --cores 1 --duration 6s",
 		"size --part users", "bots --part latency", "presence",
 	} {

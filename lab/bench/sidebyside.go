@@ -3,39 +3,9 @@
 package bench
 
 import (
-	"errors"
 	"fmt"
 	"time"
 )
-
-// across measures status changes through edge and core processes, beside one process that is both: A/B/B/A. All
-// processes of the server share its core.
-func (r *runner) across() error {
-	if r.opt.URL != "" {
-		return errors.New("across starts its own servers and does not accept --url")
-	}
-	cores, edges := max(r.opt.Cores, 1), max(r.opt.Edges, 1)
-	n := max(r.conns(1000), 2*ringWidth)
-	p, err := r.startProcesses(cores, edges)
-	if err != nil {
-		return err
-	}
-	defer p.stop()
-	whole, one, err := r.ringOn(func() (*target, error) { return r.server() }, n, false)
-	if err != nil {
-		return err
-	}
-	defer whole.stop()
-	defer one.f.e.close()
-	_, split, err := r.ringOn(func() (*target, error) { return p.target(), nil }, n, false)
-	if err != nil {
-		return err
-	}
-	defer split.f.e.close()
-
-	sides := [2]*side{{ring: one, name: "one process"}, {ring: split, name: fmt.Sprintf("%s and %s", several(cores, "core"), several(edges, "edge")), procs: p}}
-	return r.sideBySide("across", sides)
-}
 
 // sideBySide paces changes on two servers, A/B/B/A, and compares them.
 func (r *runner) sideBySide(scenario string, sides [2]*side) error {
@@ -54,22 +24,13 @@ func (r *runner) sideBySide(scenario string, sides [2]*side) error {
 	return r.done(compare(scenario, sides[0], sides[1]), nil)
 }
 
-func several(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
-
 // side is one of two servers that are compared, with what it used in all of its runs.
 type side struct {
-	ring  *ring
-	name  string
-	procs *processes // nil: one process
+	ring *ring
+	name string
 
 	runs      int
 	total     cost
-	cores     time.Duration // CPU of the core processes
 	delivered float64
 }
 
@@ -89,14 +50,12 @@ func (s *side) measure(r *runner, turn int, d time.Duration, pings func()) error
 	s.runs++
 	ring.f.e.idle(300 * time.Millisecond)
 	from, had := sum(ring.seq), ring.delivered
-	cores := s.coreCPU()
 	c, err := r.measured(ring.f, func() error {
 		return ring.paced(10_000/ringWidth, d, func(done float64) {
 			pings()
 			r.bar.Show(fmt.Sprintf("%s, %d of 4", s.name, turn+1), float64(turn)*d.Seconds()+done, 4*d.Seconds())
 		})
 	})
-	s.cores += s.coreCPU() - cores
 	if err == nil {
 		err = ring.settle(5 * time.Second)
 	}
@@ -109,13 +68,6 @@ func (s *side) measure(r *runner, turn int, d time.Duration, pings func()) error
 	return err
 }
 
-func (s *side) coreCPU() time.Duration {
-	if s.procs == nil {
-		return 0
-	}
-	return cpuOf(s.procs.cores)
-}
-
 // ms is a quantile (0 to 100) of the latency.
 func (s *side) ms(q float64) float64 { return float64(s.ring.latency.ValueAtQuantile(q)) / 1e6 }
 
@@ -126,19 +78,14 @@ func (s *side) cpuPer1000(cpu time.Duration) float64 {
 
 func (s *side) result(scenario string) *Result {
 	res := newResult(scenario, s.name)
-	res.Notes["how"] = fmt.Sprintf("%d sessions, each watched by %d; 10,000 deliveries/s; A/B/B/A, all server processes on one core", s.ring.n, s.ring.width)
+	res.Notes["how"] = fmt.Sprintf("%d sessions, each watched by %d; 10,000 deliveries/s; A/B/B/A",
+		s.ring.n, s.ring.width)
 	res.set("p50_ms", s.ms(50))
 	res.set("p99_ms", s.ms(99))
 	res.set("p99.9_ms", s.ms(99.9))
 	res.set("generator_late_p99_ms", float64(s.ring.late.ValueAtQuantile(99))/1e6)
 	res.set("cpu_per_1000_ms", s.cpuPer1000(s.total.cpu))
-	if s.procs != nil {
-		res.set("of_it_cores_ms", s.cpuPer1000(s.cores))
-	}
 	s.total.put(res)
-	if s.procs != nil {
-		res.atMost("across", "p99_ms", 3, 10)
-	}
 	return res
 }
 

@@ -1,0 +1,3 @@
+//muster:kind system
+//muster:tier more
+package calls
