@@ -5008,6 +5008,7 @@ var QueueSlots = class {
 	#count = STEP;
 	#slots = [];
 	#numbers = /* @__PURE__ */ new Map();
+	#stamp = Number.parseInt(newId().slice(0, 10), 16);
 	#firstFree = 0;
 	#rank = 0;
 	#listText = null;
@@ -5149,7 +5150,7 @@ var QueueSlots = class {
 	#saveHead(minLength = 0) {
 		while (this.#slots.length && !this.#slots.at(-1)) this.#slots.pop();
 		const length = Math.max(this.#slots.length, minLength);
-		const head = length ? `${countFor(length)} ${newId().slice(0, 8)}` : null;
+		const head = length ? `${countFor(length)} ${this.#stamp++}` : null;
 		if (!this.#save(slotCountKey(this.#key), head)) return false;
 		[this.#head, this.#count] = [head, countFor(length)];
 		return true;
@@ -7184,7 +7185,7 @@ var Conversations = class {
 	/** @param isEdit Whether the next sync could miss the change; see {@link ListSync#noteEdit}. */
 	#show(row, c, isEdit = true) {
 		const shown = Object.assign({}, c, withDefaults(row.settings), { title: titleOf(c.public) });
-		if (!row.shown || JSON.stringify(shown) !== JSON.stringify(row.shown)) {
+		if (shown.read !== row.shown?.read || JSON.stringify(shown) !== JSON.stringify(row.shown)) {
 			row.shown = Object.freeze(shown);
 			if (isEdit) this.#sync.noteEdit(c.room);
 		}
@@ -12566,9 +12567,10 @@ var DurableQueue = class extends StoredQueue {
 		const params = copyOf(given);
 		const at = this.#host.session.serverTime();
 		const named = params[idField(method)];
+		const id = messageId(at);
 		const data = {
 			...options,
-			key: place?.[0] ?? newId(),
+			key: place?.[0] ?? id,
 			method,
 			params,
 			at: Math.floor(at)
@@ -12584,7 +12586,7 @@ var DurableQueue = class extends StoredQueue {
 		if (method === "device" || method === "claim" && endsWithSession(params) || endsLocal) data.local = true;
 		if (this.nextUser) write.unconfirmed = this.#host.session.begun ? "connecting" : "closed";
 		if (named) data.named = true;
-		params[idField(method)] = named || messageId(at);
+		params[idField(method)] = named || id;
 		this.#setId(data, this.#currentId(idOf(data)));
 		this.insert(write, place?.[1]);
 		return write;

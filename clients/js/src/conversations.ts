@@ -127,7 +127,7 @@ export class Conversations {
   #show(row: Row, c: Conversation, isEdit = true): void {
     // With a spread, V8 gives each frozen row a hidden class of its own, which makes every pass over the list slow.
     const shown = Object.assign({}, c, withDefaults(row.settings), { title: titleOf(c.public) });
-    if (!row.shown || JSON.stringify(shown) !== JSON.stringify(row.shown)) {
+    if (shown.read !== row.shown?.read || JSON.stringify(shown) !== JSON.stringify(row.shown)) {
       row.shown = Object.freeze(shown);
       if (isEdit) this.#sync.noteEdit(c.room);
     }

@@ -98,13 +98,14 @@ export class DurableQueue extends StoredQueue {
     const params: Fields = copyOf(given);
     const at = this.#host.session.serverTime();
     const named = params[idField(method)];
-    const data: WriteData = { ...options, key: place?.[0] ?? newId(), method, params, at: Math.floor(at) };
+    const id = messageId(at);
+    const data: WriteData = { ...options, key: place?.[0] ?? id, method, params, at: Math.floor(at) };
     const write: DurableWrite = { data, callers: [], failures: 0, unreadable: 0, storage: "new" };
     const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
     if (method === "device" || (method === "claim" && endsWithSession(params)) || endsLocal) data.local = true;
     if (this.nextUser) write.unconfirmed = this.#host.session.begun ? "connecting" : "closed";
     if (named) data.named = true;
-    params[idField(method)] = named || messageId(at);
+    params[idField(method)] = named || id;
     this.#setId(data, this.#currentId(idOf(data)));
     this.insert(write, place?.[1]);
     return write;

@@ -73,6 +73,7 @@ export class QueueSlots {
   #count = STEP;
   #slots: (Slot | undefined)[] = [];
   #numbers = new Map<WriteData["key"], number>();
+  #stamp = Number.parseInt(newId().slice(0, 10), 16); // makes each head differ from all that other clients write
   #firstFree = 0; // no lower slot is free
   #rank = 0;
   #listText: string | null = null;
@@ -199,7 +200,7 @@ export class QueueSlots {
   #saveHead(minLength = 0): boolean {
     while (this.#slots.length && !this.#slots.at(-1)) this.#slots.pop();
     const length = Math.max(this.#slots.length, minLength);
-    const head = length ? `${countFor(length)} ${newId().slice(0, 8)}` : null;
+    const head = length ? `${countFor(length)} ${this.#stamp++}` : null;
     if (!this.#save(slotCountKey(this.#key), head)) return false;
     [this.#head, this.#count] = [head, countFor(length)];
     return true;
