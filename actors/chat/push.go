@@ -124,18 +124,23 @@ func (s *Step) correctNotifier(user string, m *schema.Member, changes *schema.Ro
 	s.sendToNotifier(user, s.newScanner().Report(user, m, upTo, changes))
 }
 
-// resendReports repeats what a member has not read, for a notifier that ignored it while they had no push token.
+// resendReports reports what a member has not read, for a notifier that ignored it while they had no push token.
 func (s *Step) resendReports(user string) {
 	m := s.Member(user)
 	if !m.IsMember() {
 		return
 	}
-	if m.Notified != 0 || m.Mark != nil {
-		unread.ResolveNotified(s.head, user, m)
-		report := s.newScanner().Report(user, m, m.Notified, nil)
+	wasReported := m.Notified != 0 || m.Mark != nil
+	awaitsRound := s.head.Round != nil || s.head.NextRound != nil
+	if wasReported || !awaitsRound {
+		isBacklog := m.Notified == 0 && !awaitsRound // no round has seen the messages, as after an import
+		report := s.newScanner().Report(user, m, unread.LastOffset(s.head, m), nil)
 		report.Resent = true
-		s.sendToNotifier(user, report)
-		s.Write(schema.MemberRow(user), m)
+		report.Backlog = isBacklog
+		if wasReported || report.Last != nil {
+			s.sendToNotifier(user, report)
+			s.Write(schema.MemberRow(user), m)
+		}
 	}
 	s.threads.Inbox(user, m).Resend()
 }

@@ -206,6 +206,7 @@ type Unread struct {
 	Seen          []uint64               `protobuf:"varint,250,rep,packed,name=seen,proto3" json:"seen,omitempty"` // replies that have just been read; threads have no common read position
 	Followed      *Teaser                `protobuf:"bytes,251,opt,name=followed,proto3" json:"followed,omitempty"` // the last message of the kind rule.Personal, unless that is urgent
 	Crowded       bool                   `protobuf:"varint,1171,opt,name=crowded,proto3" json:"crowded,omitempty"` // the room has so many members that the pushes of ordinary messages should share writes
+	Backlog       bool                   `protobuf:"varint,1172,opt,name=backlog,proto3" json:"backlog,omitempty"` // with resent: the messages count toward the badge, but must not be pushed
 	Resent        bool                   `protobuf:"varint,1170,opt,name=resent,proto3" json:"resent,omitempty"`   // the notifier has asked for this report
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -349,6 +350,13 @@ func (x *Unread) GetFollowed() *Teaser {
 func (x *Unread) GetCrowded() bool {
 	if x != nil {
 		return x.Crowded
+	}
+	return false
+}
+
+func (x *Unread) GetBacklog() bool {
+	if x != nil {
+		return x.Backlog
 	}
 	return false
 }
@@ -1012,7 +1020,7 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	" \x01(\bH\x00R\x06outbox\x12\x16\n" +
 	"\x05holds\x18\v \x01(\x03H\x00R\x05holds\x12\x1f\n" +
 	"\tuninvited\x18\xe1\x01 \x01(\bH\x00R\tuninvitedB\x06\n" +
-	"\x04what\"\x92\x04\n" +
+	"\x04what\"\xad\x04\n" +
 	"\x06Unread\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x12\n" +
 	"\x04read\x18\x02 \x01(\x04R\x04read\x12\x14\n" +
@@ -1029,7 +1037,8 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\x06edited\x18\xe3\x01 \x03(\x04R\x06edited\x12\x13\n" +
 	"\x04seen\x18\xfa\x01 \x03(\x04R\x04seen\x122\n" +
 	"\bfollowed\x18\xfb\x01 \x01(\v2\x15.muster.notify.TeaserR\bfollowed\x12\x19\n" +
-	"\acrowded\x18\x93\t \x01(\bR\acrowded\x12\x17\n" +
+	"\acrowded\x18\x93\t \x01(\bR\acrowded\x12\x19\n" +
+	"\abacklog\x18\x94\t \x01(\bR\abacklog\x12\x17\n" +
 	"\x06resent\x18\x92\t \x01(\bR\x06resent\"\xa0\x03\n" +
 	"\x06Teaser\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x12\n" +

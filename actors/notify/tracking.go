@@ -113,6 +113,7 @@ func (s *step) deleteNotesOfRooms() {
 	}
 	if len(keys) > 0 { // more may be left, or a token may have arrived
 		s.next = s.now + 1
+		s.head.Badge = 0 // or the next step would report a lower badge, although nothing was read
 	}
 }
 
@@ -134,7 +135,7 @@ func (s *step) skipBacklog(n *Note) {
 		return
 	}
 	for _, field := range n.Unread.teasers() {
-		if t := *field; t != nil && t.At < s.head.TrackedSince-maxBacklogAge {
+		if t := *field; t != nil && (n.Unread.Backlog || t.At < s.head.TrackedSince-maxBacklogAge) {
 			n.Decided = max(n.Decided, t.Offset)
 		}
 	}

@@ -76,7 +76,7 @@ func TestTrackingEndsADayAfterItBeganWithoutAToken(t *testing.T) {
 
 	w.now += (24 * time.Hour).Milliseconds()
 	w.say(team, "ann", &wire.Send{Preview: "c"})
-	want(5*time.Minute, "bob 0 badge 0/0")
+	want(5 * time.Minute)
 	if notes := w.countNotes("bob"); notes != 0 || !IgnoresRooms(w.at(NotifierKind, "bob").rows) {
 		t.Errorf("the notifier still tracks rooms, with %d notes", notes)
 	}
@@ -86,4 +86,33 @@ func TestTrackingEndsADayAfterItBeganWithoutAToken(t *testing.T) {
 	want(time.Minute)
 	w.say(team, "ann", &wire.Send{Preview: "d"})
 	want(time.Minute, "bob 5 d 4/4")
+}
+
+func TestFirstTokenGetsOnlyTheLastOfTheMessagesThatARoomHolds(t *testing.T) {
+	w, want := pushing(t, append(members(9), "bob")...)
+	for _, user := range append(members(9), "bob") {
+		w.user(user).NeedsToken = true
+	}
+	w.say(team, "ann", &wire.Send{Preview: "a"})
+	want(14 * time.Second)
+	w.say(team, "ann", &wire.Send{Preview: "b"})
+	want(5 * time.Second)
+	w.user("bob").TokenSince = w.now
+	w.outbox("bob", &Unread{})
+	want(5*time.Minute, "bob 3 b 2/2")
+}
+
+func TestFirstTokenCountsMessagesThatNoRoundHasSeen(t *testing.T) {
+	w, want := pushing(t, "bob")
+	w.create("team:other", "ann", "bob")
+	w.user("bob").NeedsToken = true
+	w.off = true // like an import, this starts no round
+	w.say(team, "ann", &wire.Send{Preview: "a"})
+	w.off = false
+	want(time.Second)
+	w.user("bob").TokenSince = w.now
+	w.outbox("bob", &Unread{})
+	want(time.Minute)
+	w.say("team:other", "ann", &wire.Send{Preview: "b"})
+	want(time.Minute, "bob 2 b 1/2")
 }
