@@ -118,6 +118,31 @@ func TestErasureReachesManyRoomsAFewAtATime(t *testing.T) {
 	})
 }
 
+func TestErasureKeepsItsPaceOnASlowNode(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		for i := range 400 {
+			e.replied(e.orders("", fmt.Sprint("team:", i), `"room.create":{"members":["erased-ann","bob"]}`))
+		}
+		pass(time.Minute)
+		d.mu.Lock()
+		d.delay = 200 * time.Millisecond
+		d.mu.Unlock()
+		e.act("erased-ann", &link.Act{What: &link.Act_Erase{Erase: true}, Everywhere: true})
+		pass(500 * time.Millisecond) // all shards have run the job
+		loaded := &c.node.Stats().Spawned
+		for range 100 {
+			before := loaded.Load()
+			pass(100 * time.Millisecond)
+			if woken := loaded.Load() - before; woken > 48 {
+				t.Fatalf("%d rooms were loaded within 100 ms", woken)
+			}
+		}
+		pass(time.Minute)
+		d.expectGone(t, "erased-ann")
+	})
+}
+
 func TestErasureSearchesFewRowsBeforeItIsAcknowledged(t *testing.T) {
 	onDisk(t, 1, allEvents(), func(c *cluster, d *disk) {
 		e := c.edges[0]

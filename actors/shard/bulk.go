@@ -12,7 +12,9 @@ import (
 // reach what its caller does next. The next leader does not know the mark, and sends the remaining ones at once.
 const (
 	minBulk = 64 // fewer transfers leave soon enough anyway
-	maxBulk = 5 * time.Second
+	// bulkEvery is the slowest pace, at which they leave for slow or unreachable targets. With one deadline for all, a
+	// busy node would get the rest at once.
+	bulkEvery = 5 * time.Millisecond
 )
 
 // MarkBulk turns the proposal's transfers from an actor into bulk transfers, if they are many. The command's reply must
@@ -27,6 +29,15 @@ func (p *Proposal) MarkBulk(from domain.Actor) {
 // BulkHop returns the hop of an actor's bulk transfers that have not left yet. Only committed ones count, so it must
 // follow another hop.
 func BulkHop(from domain.Actor) Hop { return Hop{From: from, bulk: true} }
+
+// queueBulk queues the bulk transfers of a committed proposal.
+func (ts *transfers) queueBulk(list []*Transfer, now time.Time) {
+	sortByTarget(list)
+	for i, t := range list {
+		t.next = now.Add(maxFanOut + time.Duration(i)*bulkEvery)
+	}
+	ts.bulk.unsent = append(ts.bulk.unsent, list...)
+}
 
 // unsentBulk returns the transfers of a BulkHop.
 func (ts *transfers) unsentBulk(from domain.Actor) (unsent []*Transfer) {

@@ -19,7 +19,7 @@ import (
 type DurableSpec struct {
 	*kernel.Kind
 	Urgent, FanOut, Patient bool // see KindSpec
-	OutlivesApp             bool // see KindSpec
+	Heavy, OutlivesApp      bool // see KindSpec
 
 	// Owner selects the commands that the schema declares for this kind. A Default kind receives all other commands
 	// that name a room, if it is placed by room, and otherwise all others for a user's list.
@@ -121,7 +121,7 @@ func RegisterDurable(s *Shard, spec DurableSpec) *DurableKind {
 	k.active = Register[*durable](s, KindSpec{
 		Name: spec.Name, Placement: k.placement, Active: &s.Stats.Durable, Urgent: spec.Urgent, FanOut: spec.FanOut,
 		Patient: spec.Patient, Expire: k.FireOrStoreTimer, DecodeTransfer: k.decodeTransfer,
-		Rejected: k.deliverRejection, OutlivesApp: spec.OutlivesApp,
+		Rejected: k.deliverRejection, Heavy: spec.Heavy, OutlivesApp: spec.OutlivesApp,
 	})
 	s.kinds[k.active.index].durable, s.durables = true, append(s.durables, k)
 	return k

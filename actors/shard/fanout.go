@@ -50,7 +50,7 @@ func (ts *transfers) hurryLine(later *Transfer, now time.Time) {
 func (ts *transfers) release(committed []*Transfer, now time.Time) {
 	f := &ts.fanOut
 	earlier := len(f.unsent)
-	earlierBulk := len(ts.bulk.unsent)
+	var bulk []*Transfer
 	for _, t := range committed {
 		switch {
 		case !ts.appendToLine(t):
@@ -60,13 +60,13 @@ func (ts *transfers) release(committed []*Transfer, now time.Time) {
 		case t.patient:
 			ts.paced.add(t)
 		case t.bulk:
-			t.next, ts.bulk.unsent = now.Add(maxBulk), append(ts.bulk.unsent, t)
+			bulk = append(bulk, t)
 		default:
 			t.next, f.unsent = now.Add(maxFanOut), append(f.unsent, t)
 		}
 	}
 	sortByTarget(f.unsent[earlier:])
-	sortByTarget(ts.bulk.unsent[earlierBulk:])
+	ts.queueBulk(bulk, now)
 	ts.continueFanOut(now)
 }
 

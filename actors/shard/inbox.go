@@ -121,7 +121,8 @@ func (s *Shard) isBackground(msg any) bool {
 		return isBulkQuery(m.request)
 	case *link.Up:
 		if t := m.GetTransfer(); t != nil {
-			return s.kindNamed(t.Kind).Patient
+			kind := s.kindNamed(t.Kind)
+			return kind.Patient || kind.Heavy
 		}
 		return m.GetProfileLookup() != nil || isBulkQuery(m)
 	}

@@ -21,6 +21,7 @@ type KindSpec struct {
 	Urgent    bool          // a client waits for transfers from or to this kind, so they are retried sooner
 	FanOut    bool          // one actor sends transfers to very many others, so only a few are in flight at a time
 	Patient   bool          // nobody waits for a large fan-out to this kind, so it yields to all other work
+	Heavy     bool          // all shards get a costly transfer of this kind at once, so those yield to commands
 
 	// OutlivesApp keeps the kind's actors running in a closed app, to finish their work outside the cluster.
 	OutlivesApp bool

@@ -10,7 +10,7 @@ import (
 )
 
 // spreadTries is how often a request asks whether its command has spread. A shard waits about a second each time.
-// Together they outlast the five seconds in which an erasure leaves for a user's rooms.
+// Together they are long enough for an erasure to reach thousands of rooms.
 const spreadTries = 7
 
 // applyAndSpread sends a user a command that their shard passes on to others, and waits until those have applied it.

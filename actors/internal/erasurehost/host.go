@@ -90,7 +90,7 @@ func New(s *shard.Shard, cfg *Config) *Host {
 	h.Handle(inventory.DeadLetter, h.redactEvent)
 	h.Handle(inventory.Dedupe, h.deleteDedupe)
 	h.Handle(inventory.Expiry, h.deleteTimer)
-	spec := shard.DurableSpec{Kind: receivers, Urgent: true, Prepare: h.runJob, Propose: h.receiveGuests}
+	spec := shard.DurableSpec{Kind: receivers, Urgent: true, Heavy: true, Prepare: h.runJob, Propose: h.receiveGuests}
 	shard.RegisterDurable(s, spec)
 	h.registerApps()
 	s.On.Start.Add(h.start)
@@ -180,7 +180,7 @@ func (h *Host) ErasedSince(user domain.Key, at, now time.Time) bool {
 func (h *Host) Sweep(now time.Time) {
 	h.sweeper.planBy(now)
 	if h.sweeper.pass == nil && !now.Before(h.sweeper.restUntil) {
-		h.sweeper.step(rowsAtOnce, 0, now) // a timer continues it, which yields to commands
+		h.sweeper.step(rowsAtOnce, h.sweeper.offset(), now)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"muster/actors/domain"
 	"muster/actors/erasure"
 	"muster/actors/inventory"
+	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
 )
@@ -84,10 +85,18 @@ func (s *sweeper) Deadline() (time.Time, bool) {
 	switch {
 	case s.pass != nil:
 		return s.pass.next, true
-	case !s.hurried() && s.wanted.Before(s.restUntil):
-		return s.restUntil, !s.wanted.IsZero()
+	case s.hurried() || s.wanted.IsZero():
+		return s.wanted, !s.wanted.IsZero()
+	case s.wanted.Before(s.restUntil):
+		return s.restUntil.Add(s.offset()), true
 	}
-	return s.wanted, !s.wanted.IsZero()
+	return s.wanted.Add(s.offset()), true
+}
+
+// offset delays each shard's steps by a different time. An erasure starts the same passes in all shards, and messages
+// would wait behind their simultaneous steps.
+func (s *sweeper) offset() time.Duration {
+	return stepEvery * time.Duration(s.host.shard.ID) / link.Shards
 }
 
 // Fire implements shard.Timer. It runs one step.
