@@ -328,8 +328,7 @@ func (c *Client) unsubscribe(ctx context.Context, next func() *wire.Command, on 
 
 // callPaced implements callWith. It calls enter before each transmission to wait for the pacer.
 func (c *Client) callPaced(
-	ctx context.Context, enter func(context.Context, <-chan struct{}) bool,
-	next func() *wire.Command, on func(*wire.Reply) bool,
+	ctx context.Context, enter enterFunc, next func() *wire.Command, on func(*wire.Reply) bool,
 ) error {
 	ctx, end := c.lifecycle.beginCall(ctx)
 	defer end()

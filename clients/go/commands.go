@@ -58,19 +58,26 @@ func (c Commands) sendWithID(ctx context.Context, id *string, cmd *wire.Command)
 	return reply, err
 }
 
-// requestOnce is callWith for a command with a single reply.
-func (c *Client) requestOnce(ctx context.Context, next func() *wire.Command) (*wire.Reply, error) {
+// requestOnce is callPaced for a command with a single reply.
+func (c *Client) requestOnce(ctx context.Context, enter enterFunc, next func() *wire.Command) (*wire.Reply, error) {
 	var reply *wire.Reply
-	if err := c.callWith(ctx, next, func(r *wire.Reply) bool { reply = r; return true }); err != nil {
+	if err := c.callPaced(ctx, enter, next, func(r *wire.Reply) bool { reply = r; return true }); err != nil {
 		return nil, err // a late reply can still assign to reply
 	}
 	return reply, nil
 }
 
 // request repeats requestOnce until it succeeds or fails permanently.
-func (c *Client) request(ctx context.Context, next func() *wire.Command) (reply *wire.Reply, err error) {
+func (c *Client) request(ctx context.Context, next func() *wire.Command) (*wire.Reply, error) {
+	return c.requestPaced(ctx, c.pace.enter, next)
+}
+
+// requestPaced implements request. It calls enter before each transmission to wait for the pacer.
+func (c *Client) requestPaced(
+	ctx context.Context, enter enterFunc, next func() *wire.Command,
+) (reply *wire.Reply, err error) {
 	err = c.retry(ctx, func(ctx context.Context) error {
-		reply, err = c.requestOnce(ctx, next)
+		reply, err = c.requestOnce(ctx, enter, next)
 		return err
 	})
 	return reply, err

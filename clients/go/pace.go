@@ -14,6 +14,7 @@ import (
 // a RATE_LIMITED. That interval grows with each further rejection and shrinks with each other reply.
 type pacer struct {
 	slots    chan struct{} // a semaphore for the commands in flight
+	bulk     chan struct{} // held by the one bulk command that competes with the other commands
 	overload *overload
 
 	mu                    sync.Mutex
@@ -62,8 +63,11 @@ func (b *tokenBucket) tryTake() (wait time.Duration) {
 	return wait
 }
 
+// enterFunc is one of the pacer's enter methods.
+type enterFunc func(ctx context.Context, stop <-chan struct{}) bool
+
 func newPacer(backoff Backoff) *pacer {
-	return &pacer{slots: make(chan struct{}, maxInFlight), overload: newOverload(backoff)}
+	return &pacer{slots: make(chan struct{}, maxInFlight), bulk: make(chan struct{}, 1), overload: newOverload(backoff)}
 }
 
 // setLimits starts the buckets of a new connection.
@@ -101,6 +105,18 @@ func (p *pacer) enter(ctx context.Context, stop <-chan struct{}) bool {
 		p.refund() // another backoff has begun meanwhile
 		<-p.slots
 	}
+}
+
+// enterBulk is enter for a command that must not delay the others. Only one such command waits among them at a time.
+func (p *pacer) enterBulk(ctx context.Context, stop <-chan struct{}) bool {
+	select {
+	case p.bulk <- struct{}{}:
+		defer func() { <-p.bulk }()
+		return p.enter(ctx, stop)
+	case <-ctx.Done():
+	case <-stop:
+	}
+	return false
 }
 
 // enterExempt is enter for a command that does not wait for an overload to end.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"muster/clients/wire"
@@ -86,4 +87,31 @@ func TestManyCommandsAtOnce(t *testing.T) {
 			go p.end()
 		})
 	}
+}
+
+func TestBurstOfReadsDelaysNoMessage(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		const reads, burst = 500, 10
+		limits := fmt.Sprintf(`,"limits":{"commands":{"interval_us":50000,"burst":%d}}`, burst)
+		c, p, _ := srv.dial(srv.options(), limits+`,"done":true`)
+		for i := range reads {
+			read := &wire.Read{Room: fmt.Sprint("team:", i), Offset: 1}
+			c.Start(t.Context(), &wire.Command{Method: &wire.Command_Read{Read: read}})
+		}
+		synctest.Wait()
+		startSend(t, c, "team:499")
+		readsAhead := reads
+		for i := range reads + 1 {
+			cmd := p.read()
+			p.send(`{"id":%d,"%s":{}}`, cmd.Id, cmd.Name())
+			if cmd.GetSend() != nil {
+				readsAhead = i
+			}
+		}
+		if readsAhead > burst {
+			t.Errorf("the message followed %d reads, want at most %d", readsAhead, burst)
+		}
+		c.Close()
+		p.end()
+	})
 }

@@ -332,10 +332,14 @@ func (q *queue) send(ctx context.Context, w *Call) (*wire.Reply, error) {
 		}
 		return q.prepare(w)
 	}
-	reply, err := q.c.request(ctx, nextCopy)
+	enter := q.c.pace.enter
+	if rulesOf(w.Command()).GetOrder() == wire.QueueRules_READ {
+		enter = q.c.pace.enterBulk // so that a burst of read positions delays no message
+	}
+	reply, err := q.c.requestPaced(ctx, enter, nextCopy)
 	if copies == 1 && errors.Is(err, &Error{Code: wire.CodeIDExpired}) && w.renewKeptID(q.c.serverTime()) {
 		q.save(w)
-		reply, err = q.c.request(ctx, nextCopy)
+		reply, err = q.c.requestPaced(ctx, enter, nextCopy)
 	}
 	if reply == nil && err == nil { // it was interrupted just before a copy
 		<-ctx.Done()
