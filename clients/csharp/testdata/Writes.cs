@@ -10,6 +10,7 @@ static class Writes {
 	internal sealed class Store : IQueueStore {
 		public readonly Dictionary<string, string> Queues = new Dictionary<string, string>();
 		public bool Broken, Locked;
+		public long Written; // characters
 
 		public string Load(string user) {
 			if (Locked) throw new IOException("the device is locked");
@@ -19,6 +20,7 @@ static class Writes {
 		public void Save(string user, string queue) {
 			if (Broken) throw new IOException("the disk is full");
 			Queues[user] = queue;
+			Written += queue.Length;
 		}
 	}
 
@@ -207,6 +209,43 @@ static class Writes {
 		sim.Client.MarkRead("a:b", 3);
 		Want.Equal(sim.Until(() => sim.All("read").Count > 1), 1000);
 		Want.All(sim.All("read").Select(read => read["offset"]), "1 3");
+	}
+
+	static void MarkManyAsRead(Sim sim) {
+		for (var n = 0; n < 500; n++) sim.Client.MarkRead($"team:{n}", 1);
+	}
+
+	static int CountStored(Store store) => store.Queues["ann"].Split('\n').Count(line => line != "");
+
+	public static void ABurstOfReadsDelaysNoMessage() {
+		var sim = new Sim().Connected();
+		MarkManyAsRead(sim);
+		for (var n = 0; n < 100; n++) sim.Answer("read");
+		sim.Client.CallAsync(Message(1, "team:499"));
+		for (var n = 100; n < 500; n++) sim.Answer("read");
+		sim.Answer("send");
+		var ahead = Methods(sim).TakeWhile(method => method != "send").Count(method => method == "read");
+		Want.True(ahead <= 101, $"at most 101 reads before the message, not {ahead}");
+	}
+
+	public static void ABurstOfReadsStoresLittle() {
+		var store = new Store();
+		var sim = Using(store).Connected();
+		MarkManyAsRead(sim);
+		sim.Pass(Sim.Frame);
+		Want.Equal(CountStored(store), 500);
+		for (var n = 0; n < 500; n++) sim.Answer("read");
+		Want.Equal(CountStored(store), 0);
+		Want.True(store.Written < 300000, $"few characters written, not {store.Written}");
+	}
+
+	public static void ClosingStoresABurstOfReads() {
+		var store = new Store();
+		var sim = Using(store).Connected();
+		sim.Lose();
+		MarkManyAsRead(sim);
+		sim.Client.Close();
+		Want.Equal(CountStored(store), 500);
 	}
 
 	public static void FilesKeepUsersApart() {

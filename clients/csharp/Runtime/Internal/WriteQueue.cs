@@ -17,10 +17,12 @@ namespace Muster.Internal {
 	/// Applies every write once and in order. A write is sent only after all earlier writes that it depends on have a
 	/// final result, and it is retried with the same ID until it has one too. With a store, a write is saved before the
 	/// call returns, and it is sent with the ID that a restart would find. Nothing replaces an unread stored queue.
+	/// Only a burst of read positions is saved later, in the next Update, because each save rewrites the whole queue.
 	/// </summary>
 	sealed class WriteQueue {
 		const int MaxPerTarget = 500, MaxWrites = 10000;
 		const int ReadIntervalMs = 1000;
+		const int MinReadBurst = 20; // this many queued read positions are no longer saved one by one
 		const int LoadWaitMs = 30000; // how long new writes wait for stored ones that cannot be read
 		const long MinAgeMs = 1000; // a younger write is sent without its age
 
@@ -32,6 +34,7 @@ namespace Muster.Internal {
 		StoredQueue stored; // that of the connected identity, or null before it has connected
 		Identity unpreviewed; // whose stored writes could not be read for Preview
 		bool unsaved, unread;
+		bool burstUnsaved; // a read position of a burst has changed, and the next Poll saves it
 		long nextReadAt, loadWaitEnd;
 
 		public WriteQueue(MusterClient client) {
@@ -41,6 +44,7 @@ namespace Muster.Internal {
 
 		Session Session => client.Session;
 		Loop Loop => client.Loop;
+		bool HasReadBurst => writes.Count(write => write.Mergeable) >= MinReadBurst;
 		public bool IsEmpty => writes.Count == 0;
 		/// <summary>The writes that have neither a result nor been cancelled, oldest first.</summary>
 		public IEnumerable<Write> Pending => writes.Where(write => !write.Cancelled);
@@ -101,7 +105,7 @@ namespace Muster.Internal {
 				source["epoch"] = client.EpochOf(source["room"].AsString, source["user"].AsString);
 			}
 			writes.Add(write);
-			unsaved = true;
+			MarkChanged(write);
 			foreach (var view in client.Rooms.ViewsOf(write)) {
 				view.Window?.MessageQueued();
 				view.Items.Changed();
@@ -116,6 +120,10 @@ namespace Muster.Internal {
 		/// <summary>Notices cancellations. It runs first in each Update, before anything is sent.</summary>
 		public void Poll() {
 			if (NoticeCancellations()) SendReady();
+			if (!burstUnsaved) return;
+			burstUnsaved = false;
+			unsaved = true;
+			Save();
 		}
 
 		bool NoticeCancellations() {
@@ -192,6 +200,7 @@ namespace Muster.Internal {
 			var ageField = age >= MinAgeMs ? $"\"age_ms\":{age}," : "";
 			write.Attempt = new Link.Pending {
 				Method = write.Method, Body = write.Body, Options = write.FrameOptions + ageField,
+				Bulk = write.Mergeable, // so that a burst of read positions delays no message
 				Take = reply => {
 					SucceedReplaced(write, reply);
 					Succeeded(write, reply);
@@ -281,15 +290,19 @@ namespace Muster.Internal {
 			client.Rooms.ViewsOf(write).ForEach(view => view.Items.Fail(write, error));
 
 		void Remove(Write write) {
-			write.Removed = unsaved = true;
+			write.Removed = true;
 			writes.Remove(write);
+			if (!IsInBurst(write)) unsaved = true; // repeating a read position does no harm
 			client.Rooms.ViewsOf(write).ForEach(view => view.Items.Changed());
 		}
 
 		void MarkChanged(Write write) {
 			write.MarkChanged();
-			unsaved = true;
+			if (IsInBurst(write)) burstUnsaved = true;
+			else unsaved = true;
 		}
+
+		bool IsInBurst(Write write) => write.Mergeable && HasReadBurst;
 
 		/// <summary>Sends the waiting read positions and changes to the user, because the socket is closing.</summary>
 		public void Flush() {
@@ -310,6 +323,7 @@ namespace Muster.Internal {
 		public void End(MusterException reason, Queued queued) {
 			NoticeCancellations();
 			var all = writes.ToList();
+			unsaved |= HasReadBurst;
 			unsaved |= writes.RemoveAll(write => queued == Queued.Discard ||
 				(queued == Queued.FailCallers && write.OnError != null && !write.Cancelled)) > 0;
 			Save();
