@@ -6,6 +6,7 @@ import com.muster.client.wire.Attachment
 import com.muster.client.wire.Cast
 import com.muster.client.wire.Ping
 import com.muster.client.wire.PresenceState
+import com.muster.client.wire.Read
 import com.muster.client.wire.RoomMute
 import com.muster.client.wire.RoomStop
 import com.muster.client.wire.Send
@@ -39,6 +40,28 @@ class ClientTest : ServerFixture() {
         val room = client.enter(client.createRoom())
         room.send("hello")
         room.awaitMessage { it.state == ChatMessage.State.Sent }
+    }
+
+    @Test
+    fun aBurstOfReadsDelaysNoMessage() = test {
+        val observer = connect(bob)
+        val author = connect(ann)
+        val room = author.createRoom()
+        val offset = author.call(Send(room = room, body = JsonPrimitive("unread"))).offset
+
+        // The token is held back, so that all writes are queued before the first one is sent.
+        val server = System.getenv("MUSTER_ADDRESS")
+        val token = CompletableDeferred<String>()
+        MusterClient("ws://$server/v1/ws", http, MusterOptions()) { token.await() }.use { client ->
+            client.connect(bob)
+            repeat(499) { client.markRead("team:$it", 1) }
+            client.markRead(room, offset)
+            val message = Send(room = author.createRoom(), body = JsonPrimitive("hello"))
+            val sent = async(start = CoroutineStart.UNDISPATCHED) { client.call(message) }
+            token.complete(post("http://$server/demo/token", """{"user":"$bob"}""").string("token"))
+            sent.await()
+            assertTrue("the message followed the last read", observer.call(Read(room)).read < offset)
+        }
     }
 
     @Test

@@ -205,7 +205,8 @@ internal class WriteQueue(private val engine: Engine) {
     private fun advance(write: Write, link: Link) {
         if (!write.isCancelled && write.localFiles.any { it.uploaded == null }) return uploads.start(write)
         prepare(write)
-        if (write.isStored) send(write, link)
+        val priority = if (write.isMergeable) Priority.BULK else Priority.NORMAL // reads must delay no message
+        if (write.isStored) send(write, link, priority)
     }
 
     /** The server would apply a cancelled write that it does not deduplicate, instead of withdrawing it. */
@@ -247,7 +248,7 @@ internal class WriteQueue(private val engine: Engine) {
         stored.save(write)
     }
 
-    private fun send(write: Write, link: Link, priority: Priority = Priority.NORMAL) {
+    private fun send(write: Write, link: Link, priority: Priority) {
         if (write.isMergeable && scheduler.now >= nextReadAt) {
             nextReadAt = scheduler.now + READ_INTERVAL
             scheduler.after(READ_INTERVAL, ::sendReadsNow)
