@@ -52,6 +52,8 @@ final class FakeNetwork: Transport {
   nonisolated let maxFrameBytes: Int? = nil
   /// Returns nil to leave a command unanswered.
   var reply: (_ method: String, _ parameters: JSON) -> JSON? = { _, _ in [:] }
+  /// The limits that the server announces.
+  var limits: JSON?
   private(set) var commands: [(method: String, parameters: JSON)] = []
   private(set) var puts: [Put] = []
 
@@ -87,7 +89,9 @@ final class FakeNetwork: Transport {
     guard let id = frame["id"], var result = reply(method, parameters) else { return nil }
     let now = Date().milliseconds
     switch method {
-    case "connect": result = ["app": "default", "user": "kim", "revision": 5, "server_at": .int(now)]
+    case "connect":
+      result = ["app": "default", "user": "kim", "revision": 5, "server_at": .int(now)]
+      if let limits { result["limits"] = limits }
     case "ping": result = ["server_at": .int(now)]
     case "upload":
       result = ["file": ["id": "f1", "name": "a", "size": 100], "url": "/f1", "expires_at": .int(2 * now)]

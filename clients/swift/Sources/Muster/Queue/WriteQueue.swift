@@ -179,7 +179,8 @@ final class WriteQueue {
       return engine.uploads.start(write) { [self] in giveUp(write, error: write.blame($0)) }
     }
     prepare(write)
-    if write.isMarked && agreesWithStorage(write) { send(write, on: link) }
+    guard write.isMarked && agreesWithStorage(write) else { return }
+    send(write, on: link, priority: write.isMergeable ? .bulk : .normal)  // a burst of reads must delay no message
   }
 
   /// Returns whether a restart would find the write's ID, or no write at all. Otherwise it would apply the write again.
@@ -238,7 +239,7 @@ final class WriteQueue {
     changed(write)
   }
 
-  private func send(_ write: Write, on link: Link, priority: Call.Priority = .normal) {
+  private func send(_ write: Write, on link: Link, priority: Call.Priority) {
     if write.isMergeable && scheduler.now >= nextReadAt {
       nextReadAt = scheduler.now + Self.readInterval
       scheduler.after(Self.readInterval, sendReadsNow)
