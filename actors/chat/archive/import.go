@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -97,10 +96,11 @@ type importer struct {
 // Import applies a Batch that an edge node has validated, and replies with its Result. Both are JSON. s and t belong
 // to the room's step.
 func Import(room Target, s *kernel.Step, t *threads.Step, batch []byte) kernel.Reply {
-	im := &importer{log: log{head: t.Head, rows: s.Rows}, room: room, step: s, threads: t}
-	if err := json.Unmarshal(batch, &im.batch); err != nil {
+	decoded, err := DecodeBatch(batch)
+	if err != nil {
 		return kernel.Reject(domain.BadRequest, "the batch is malformed: %v", err)
 	}
+	im := &importer{log: log{head: t.Head, rows: s.Rows}, room: room, step: s, threads: t, batch: *decoded}
 	if im.batch.Restore != nil && im.batch.Room != nil && im.head.EndedAt != 0 && !room.Reuse() {
 		return kernel.Reject(domain.Busy, "the room that had this ID is still being deleted")
 	}
@@ -388,8 +388,11 @@ func (im *importer) appendMessage(r *Message, keepBytes uint64, late bool) {
 
 // countMessage counts the next message for the room and for its author, whose row it returns.
 func (im *importer) countMessage(r *Message, late bool) *schema.Member {
-	h, author := im.head, &schema.Member{}
-	if r.From != "" {
+	h := im.head
+	var author *schema.Member
+	if r.From == "" {
+		author = &schema.Member{}
+	} else {
 		author = im.room.Remember(r.From)
 		author.SentAt = notBefore(author.SentAt, r.At, late)
 	}

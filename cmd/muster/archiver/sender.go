@@ -57,7 +57,7 @@ type sender struct {
 	workers sync.WaitGroup
 	groups  *grouper
 	slots   chan struct{} // holds an item for each of maxRequests
-	stopped atomic.Bool // a room accepts no more batches
+	stopped atomic.Bool   // a room accepts no more batches
 	scratch scratch
 	known   sync.Map // has the IDs of the users whose records are not partial
 

@@ -2,7 +2,6 @@ package archive
 
 import (
 	"cmp"
-	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
@@ -32,8 +31,7 @@ func (s Service) Import(room string, body []byte) ([]byte, error) {
 
 // decodeBatch returns a batch if it is valid, and the cluster can apply it.
 func (s Service) decodeBatch(room string, body []byte) (*archive.Batch, error) {
-	batch := &archive.Batch{}
-	err := json.Unmarshal(body, batch)
+	batch, err := archive.DecodeBatch(body)
 	if err == nil {
 		err = s.checkBatch(room, batch)
 	}
