@@ -211,3 +211,33 @@ func (w *world) exportAndImport() *world {
 	}
 	return imported
 }
+
+// An author's list hears of an imported room once if they are a member. A direct room also reports that it names them,
+// because it sends nothing further if their list rejects it.
+func TestImportNotifiesAnAuthorsListOnce(t *testing.T) {
+	for room, want := range map[string]string{
+		"team:1":                      "bob:false ann:true",
+		wire.DirectRoom("ann", "bob"): "ann:false bob:false ann:true",
+	} {
+		w := newWorld(t)
+		w.id = room
+		at := w.now.UnixMilli()
+		batch := archive.Batch{
+			Room: &archive.Room{ID: room, CreatedAt: at},
+			Messages: []*archive.Message{
+				{ID: 1, At: at, From: "ann", Body: []byte("1")}, {ID: 2, At: at, From: "bob", Body: []byte("2")},
+			},
+			Members: []*archive.Member{{User: "ann", Role: "member"}},
+		}
+		m := &schema.Message{What: &schema.Message_ImportBatch{ImportBatch: archive.AppendLine(nil, batch)}}
+		var got []string
+		for _, sent := range w.step(&kernel.Input{Caller: kernel.Caller{Backend: true}, Message: m}).Messages {
+			if sent.To.Kind == ListKind {
+				got = append(got, fmt.Sprint(sent.To.ID, ":", sent.Body.(*schema.Message).GetMember()))
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: the lists received %v, want %s", room, got, want)
+		}
+	}
+}

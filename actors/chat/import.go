@@ -2,6 +2,7 @@ package chat
 
 import (
 	"math"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -145,6 +146,21 @@ func (t importTarget) Admit(user string, role schema.Role) kernel.Reply {
 	m.EraseFrom = 1
 	t.assignRole(user, m, role)
 	t.syncReceipt(user, m)
+	if !t.room.isDirect() { // which keeps a member whose list rejects it, and sends that list nothing further
+		t.dropNaming(user)
+	}
 	t.updateList(user, m)
 	return r
+}
+
+// dropNaming withdraws the message that Remember has sent to a user's list in this step, because their membership
+// replaces it. Members follow messages in a batch, so most authors would otherwise cost two transfers.
+func (t importTarget) dropNaming(user string) {
+	t.Out.Messages = slices.DeleteFunc(t.Out.Messages, func(sent kernel.Message) bool {
+		if sent.To.ID != user || sent.To.Kind != ListKind {
+			return false
+		}
+		update, ok := sent.Body.(*schema.Message).What.(*schema.Message_Member)
+		return ok && !update.Member
+	})
 }

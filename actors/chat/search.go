@@ -34,9 +34,16 @@ func (s *Step) handleSearch(me *schema.Member, m *wire.Search) kernel.Reply {
 // keepLogTime lets history find entries by their time, although the one just appended may have an earlier time than its
 // predecessor. The time of the room's creation does not count, because an archive can have older messages.
 func (s *Step) keepLogTime(e *schema.Entry) {
-	previous := &schema.Entry{}
-	if offset := e.Message.Offset - 1; offset > 1 && s.Rows.Get(schema.EntryRow(offset), previous) &&
-		previous.LogTime() > e.Message.At {
+	offset := e.Message.Offset - 1
+	if offset <= 1 {
+		return
+	}
+	previous, written := s.Rows.Written(schema.EntryRow(offset)).(*schema.Entry) // saves a copy
+	if !written {
+		previous = &schema.Entry{}
+		s.Rows.Get(schema.EntryRow(offset), previous)
+	}
+	if previous.LogTime() > e.Message.At {
 		e.FollowsAt = previous.LogTime()
 	}
 }

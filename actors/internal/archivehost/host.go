@@ -87,13 +87,15 @@ func (h host) answerQuery(q *shard.Query, now time.Time) bool {
 }
 
 // userExists reports whether a user has any rows of their own. A guest has none after they have expired.
-func (h host) userExists(user domain.Key) (found bool) {
+func (h host) userExists(user domain.Key) bool {
 	for _, key := range [][]byte{row.ProfileKey(user), row.UserRow(user, presence.OfGuest)} {
 		_, ok, err := h.shard.Storage.Get(key)
 		h.shard.Must(err)
-		found = found || ok
+		if ok {
+			return true
+		}
 	}
-	return found
+	return false
 }
 
 // addProfiles adds the profiles after a user, ordered by the length of the ID and then by the ID.
