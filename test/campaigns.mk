@@ -8,11 +8,12 @@ FUZZ        ?= 30s
 HISTORY_MB  ?= 5000
 MODEL       ?= 1h
 CONFORMANCE ?= 30m
+BENCH_SDKS  ?= js,go,csharp,dart,kotlin,swift
 PEER     := github.com/centrifugal/centrifugo/v6@v6.9.1
 NATS     := github.com/nats-io/nats-server/v2@v2.15.3
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 
-.PHONY: sim model conformance dotnet kill chaos history fuzz bench phone size peer release-binary colyseus realtime soak
+.PHONY: sim model conformance dotnet kill chaos history fuzz bench bench-sdks phone size peer release-binary colyseus realtime soak
 
 ## sim: the seeded simulators, many seeds; SEEDS=n for the pure cores, SHELLS=n for what is around them, RAFT=n for the Raft host
 sim:
@@ -61,6 +62,11 @@ bench: build
 	@$(BIN) bench overload
 	@$(MAKE) peer && $(BIN) bench peer && $(BIN) bench latency
 	@$(MAKE) colyseus && $(BIN) bench lobby
+
+## bench-sdks: the CPU time of the calls of BENCH_SDKS, with 20 and 2,000 conversations; needs `make packages`
+bench-sdks: build js
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 1h -count=1 -v ./test/conformance \
+	  -run TestSDKCosts -sdk $(BENCH_SDKS)
 
 ## phone: what a returning phone transfers, stores and costs, beside RELEASE; takes 16 minutes, and needs `make packages`
 phone: build bin/releases/$(RELEASE) js

@@ -13,6 +13,7 @@
 //
 //	conformance_test.go, campaign_test.go  the tests; running a story for all SDKs
 //	phone_table_test.go                    a benchmark of what a returning phone transfers and stores
+//	costs_test.go                          a benchmark of the CPU time of each SDK's calls
 //	stories_calls_test.go                  stories about the first promise
 //	stories_changes_test.go, stories_views_test.go
 //	                                       stories about the second promise
