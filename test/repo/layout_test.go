@@ -83,13 +83,6 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
-	"actors/chat/archive": {
-		module: []string{
-			"actors/domain", "actors/kernel", "actors/chat", "actors/files", "actors/account", "actors/erasure",
-			"clients/wire",
-		},
-		thirdParty: []string{"google.golang.org/protobuf", "github.com/go-faster/jx"},
-	},
 	"actors/bots": {
 		module:     []string{"actors/domain", "actors/kernel", "actors/chat", "clients/wire", "internal/release"},
 		thirdParty: []string{"google.golang.org/protobuf"},

@@ -14,7 +14,6 @@
 // # Reading order
 //
 //	records.go      the records, and the messages that carry them
-//	decode.go       decoding the most common ones quickly
 //	ids.go          message IDs and offsets
 //	export.go       pages of an export
 //	import.go       batches of an import

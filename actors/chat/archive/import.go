@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -96,11 +97,10 @@ type importer struct {
 // Import applies a Batch that an edge node has validated, and replies with its Result. Both are JSON. s and t belong
 // to the room's step.
 func Import(room Target, s *kernel.Step, t *threads.Step, batch []byte) kernel.Reply {
-	decoded, err := DecodeBatch(batch)
-	if err != nil {
+	im := &importer{log: log{head: t.Head, rows: s.Rows}, room: room, step: s, threads: t}
+	if err := json.Unmarshal(batch, &im.batch); err != nil {
 		return kernel.Reject(domain.BadRequest, "the batch is malformed: %v", err)
 	}
-	im := &importer{log: log{head: t.Head, rows: s.Rows}, room: room, step: s, threads: t, batch: *decoded}
 	if im.batch.Restore != nil && im.batch.Room != nil && im.head.EndedAt != 0 && !room.Reuse() {
 		return kernel.Reject(domain.Busy, "the room that had this ID is still being deleted")
 	}
@@ -388,11 +388,8 @@ func (im *importer) appendMessage(r *Message, keepBytes uint64, late bool) {
 
 // countMessage counts the next message for the room and for its author, whose row it returns.
 func (im *importer) countMessage(r *Message, late bool) *schema.Member {
-	h := im.head
-	var author *schema.Member
-	if r.From == "" {
-		author = &schema.Member{}
-	} else {
+	h, author := im.head, &schema.Member{}
+	if r.From != "" {
 		author = im.room.Remember(r.From)
 		author.SentAt = notBefore(author.SentAt, r.At, late)
 	}

@@ -73,9 +73,6 @@ func (r *lineReader) next() ([]byte, error) {
 // decodeRecord returns a pointer to one of the records of package archive. It is not nil if the line has a valid type,
 // even with an error.
 func decodeRecord(line []byte) (record any, err error) {
-	if record := archive.DecodePlain(line); record != nil {
-		return record, nil
-	}
 	if !utf8.Valid(line) {
 		return nil, errors.New("the line is not valid UTF-8")
 	}

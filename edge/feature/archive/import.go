@@ -2,6 +2,7 @@ package archive
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
@@ -31,7 +32,8 @@ func (s Service) Import(room string, body []byte) ([]byte, error) {
 
 // decodeBatch returns a batch if it is valid, and the cluster can apply it.
 func (s Service) decodeBatch(room string, body []byte) (*archive.Batch, error) {
-	batch, err := archive.DecodeBatch(body)
+	batch := &archive.Batch{}
+	err := json.Unmarshal(body, batch)
 	if err == nil {
 		err = s.checkBatch(room, batch)
 	}
