@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/actors/domain"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/shard"
@@ -14,7 +15,7 @@ import (
 // PushEvents returns the reader of events for a push service.
 func (n *Node) PushEvents(service string) shard.Consumer {
 	// No delivery waits for a checkpoint.
-	return shard.Consumer{Node: n.Node, Name: service, SharesReads: true}
+	return shard.Consumer{Node: n.Node, Name: service, SharesReads: true, Urgency: kernel.Soon}
 }
 
 // ReviewPush checks whether a stored push event may still go to a device. It returns what may be shown of the event, or

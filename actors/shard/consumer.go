@@ -3,6 +3,7 @@ package shard
 import (
 	"time"
 
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/row"
 )
@@ -20,6 +21,8 @@ type Consumer struct {
 	Heirs []string
 	// SharesReads promises that the consumer does not modify the events that it reads; see eventTail.
 	SharesReads bool
+	// Urgency is that of storing the progress.
+	Urgency kernel.Urgency
 }
 
 // ReadEvents is like Node.ReadEvents.
@@ -69,7 +72,7 @@ func (c Consumer) createProgress(shard uint32, name, predecessor string) error {
 	if err != nil {
 		return err
 	}
-	return c.Node.propose(shard, func(s *Shard) []row.Write {
+	return c.Node.propose(shard, kernel.Immediate, func(s *Shard) []row.Write {
 		switch {
 		case inherits && hasWaiting:
 			return []row.Write{row.Put(row.PushWaitingKey(name), waiting), row.Put(key, cursor)}
@@ -84,7 +87,11 @@ func (c Consumer) createProgress(shard uint32, name, predecessor string) error {
 
 // SetHookCursor is like Node.SetHookCursor.
 func (c Consumer) SetHookCursor(shard uint32, seq uint64, _ []*link.Event) error {
-	return c.Node.write(shard, []row.Write{row.Put(row.PushCursorKey(c.Name), row.EncodeCursor(seq))})
+	return c.storeProgress(shard, row.Put(row.PushCursorKey(c.Name), row.EncodeCursor(seq)))
+}
+
+func (c Consumer) storeProgress(shard uint32, w row.Write) error {
+	return c.Node.propose(shard, c.Urgency, func(*Shard) []row.Write { return []row.Write{w} })
 }
 
 // Waiting returns what SetWaiting last stored for a shard, or nothing.
@@ -102,5 +109,5 @@ func (c Consumer) Waiting(shard uint32) ([]byte, error) {
 // SetWaiting stores the consumer's list of events that its cursor has passed but that it has not finished. It returns
 // when that is durable.
 func (c Consumer) SetWaiting(shard uint32, list []byte) error {
-	return c.Node.write(shard, []row.Write{row.Put(row.PushWaitingKey(c.Name), row.EncodePushWaiting(list))})
+	return c.storeProgress(shard, row.Put(row.PushWaitingKey(c.Name), row.EncodePushWaiting(list)))
 }

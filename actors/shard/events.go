@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/actors/domain"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/internal/release"
@@ -147,18 +148,18 @@ func putDeadLetters(dead []*link.Event) (writes []row.Write) {
 
 // write returns when rows of a shard are durable.
 func (n *Node) write(shard uint32, writes []row.Write) error {
-	return n.propose(shard, func(*Shard) []row.Write { return writes })
+	return n.propose(shard, kernel.Immediate, func(*Shard) []row.Write { return writes })
 }
 
 // propose is write for rows that are built in the shard's turn.
-func (n *Node) propose(shard uint32, writes func(*Shard) []row.Write) error {
+func (n *Node) propose(shard uint32, urgency kernel.Urgency, writes func(*Shard) []row.Write) error {
 	if n.stop == nil {
 		return ErrNotLeader
 	}
 	result := make(chan error, 1)
 	done := func(err error) { result <- err }
 	n.Do(shard, func(s *Shard, now time.Time) {
-		p := &Proposal{storage: &s.Storage, Writes: writes(s), done: done}
+		p := &Proposal{storage: &s.Storage, Writes: writes(s), done: done, urgency: urgency}
 		if _, err := p.Propose(now); err != nil {
 			done(err)
 		}

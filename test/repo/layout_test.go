@@ -201,9 +201,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/standard-webhooks/standard-webhooks", "github.com/prometheus/client_golang"},
 	},
 	"node/push/queue": {
-		module: []string{
-			"actors/link", "clients/wire", "edge/auth", "edge/hooks", "internal/aligned", "internal/repeats",
-		},
+		module:     []string{"actors/link", "clients/wire", "edge/auth", "edge/hooks", "internal/repeats"},
 		thirdParty: []string{"github.com/prometheus/client_golang"},
 	},
 	"node/push/native": {

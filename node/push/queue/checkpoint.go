@@ -7,20 +7,15 @@ import (
 	"slices"
 	"sort"
 	"time"
-
-	"muster/internal/aligned"
 )
 
 const (
 	// checkpointInterval is the least time between two checkpoints of a shard. The next leader repeats what was sent
 	// since the last one.
 	checkpointInterval = 500 * time.Millisecond
-	// Checkpoints are taken at multiples of checkpointGrid. The pushes of one commit have usually finished by then, so
-	// one write covers them, and the shards share a sync.
-	checkpointGrid = 100 * time.Millisecond
-	maxStored      = 4096 // pushes in a checkpoint's list; the cursor stays behind the others
-	storedSize     = 16   // bytes per push in the list: the device's hash and the event's seq
-	maxSkipped     = 1000 // events without a push that the next leader may have to read again
+	maxStored          = 4096 // pushes in a checkpoint's list; the cursor stays behind the others
+	storedSize         = 16   // bytes per push in the list: the device's hash and the event's seq
+	maxSkipped         = 1000 // events without a push that the next leader may have to read again
 )
 
 // checkpoint is a lane's stored progress in a shard. Every unfinished push is after the cursor or in the list. The list
@@ -70,7 +65,6 @@ func (b *backlog) saveCheckpoints(stored checkpoint) {
 		case <-b.ctx.Done():
 			return
 		}
-		sleep(b.ctx, aligned.Wait(checkpointGrid))
 		next, finished := b.progress(least)
 		newList := failed || !bytes.Equal(next.list, stored.list)
 		moved := next.cursor > stored.cursor &&
