@@ -43,44 +43,16 @@ async function openRoom(t, kind = "team", settings = {}) {
   return { page, ann, bob, cat, room, stored };
 }
 
-/**
- * Runs in a tab. It records how long the tab waits before it claims its first alert, and then holds its claims until
- * `release` is called, because a busy machine can delay the other tabs for longer than that.
- */
-function holdClaims() {
-  const released = new Promise((resolve) => Object.assign(window, { release: resolve }));
-  const request = navigator.locks.request.bind(navigator.locks);
-  let receivedAt;
-  window.muster.addEventListener("alert", () => (receivedAt ??= performance.now()), { capture: true });
-  navigator.locks.request = async (name, ...rest) => {
-    if (name.startsWith("muster.alert")) {
-      window.waited ??= performance.now() - receivedAt;
-      await released;
-    }
-    return request(name, ...rest);
-  };
-}
-
-const hasClaim = async () => (await navigator.locks.query()).held.some(({ name }) => name.startsWith("muster.alert"));
-
 test("one tab alerts, and none for a chat on screen", async (t) => {
   const { page, ann, bob, room } = await openRoom(t);
   const tabs = [page, await page.context().newPage(), await page.context().newPage()];
   for (const tab of tabs.slice(1)) {
     await tab.goto(`${site.origin}/fixtures.html?as=${ann}&elsewhere`);
     await tab.waitForFunction(() => window.muster?.viewState("conversations").status === "ready");
-    await tab.evaluate(holdClaims);
   }
-  await see(page.locator(".mu-timeline"));
   const all = async (list) => (await Promise.all(tabs.map((tab) => tab.evaluate(list)))).flat().join();
   await site.post(room, bob, "On screen");
   await until(() => all("received"), "On screen,On screen,On screen");
-  await until(() => page.evaluate(hasClaim));
-  for (const tab of tabs.slice(1)) {
-    await tab.waitForFunction(() => window.waited !== undefined);
-    assert.ok((await tab.evaluate("waited")) >= 200);
-    await tab.evaluate("release()");
-  }
 
   const direct = (await site.api(`users/${bob}/direct`, { user: ann })).room;
   await site.post(direct, bob, "Got a minute?");

@@ -13,7 +13,8 @@ import { revealMessage } from "./reveal.js";
 const SHOWN_MS = 6_000;
 
 // Each tab receives an alert, and the first to claim it wins. A tab that shows the chat claims it at once, and stays
-// silent. The others wait, so that a visible tab comes before a hidden one.
+// silent. It does so when the message arrives, because rendering that can delay its alert for longer than the others
+// wait. Among those, a visible tab comes before a hidden one.
 const VISIBLE_DELAY_MS = 250;
 const HIDDEN_DELAY_MS = 600;
 const CLAIM_MS = 90_000; // a browser can delay the timers of a hidden tab by a minute
@@ -30,7 +31,7 @@ export interface AlertsProps {
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Resolves to whether this tab is the first to claim an alert. Without Web Locks, each visible tab is. */
-function claim(muster: Muster, { room, offset }: wire.Alert): Promise<boolean> {
+function claim(muster: Muster, { room, offset }: Pick<wire.Alert, "room" | "offset">): Promise<boolean> {
   const name = `muster.alert ${JSON.stringify([muster.identity, room, offset])}`;
   return new Promise((resolve) => {
     const fallBack = () => resolve(!document.hidden);
@@ -109,7 +110,11 @@ export function Alerts({ onOpen, onAlert, sound }: AlertsProps): ReactNode {
     if (sound) playSound();
   };
   useEvent(muster, "alert", (alert) => void present(alert).catch(console.warn));
-  useEvent(muster, "message", ({ room, edits }) => room === shown?.room && edits === shown.offset && close());
+  useEvent(muster, "message", (message) => {
+    const { room, edits, thread_only, reply_to } = message;
+    if (isOnScreen(muster, room, thread_only ? reply_to : undefined)) void claim(muster, message);
+    if (room === shown?.room && edits === shown.offset) close();
+  });
   useEffect(() => {
     const dismiss = () => setShown(undefined);
     const timer = shown && setTimeout(dismiss, SHOWN_MS);
