@@ -488,3 +488,16 @@ test("Enter right after a click on a mention sends the message", async (t) => {
   });
   await until(async () => (await texts()).includes("quentin"));
 });
+
+test("an edit places the caret before the user can type or select", async (t) => {
+  const { page, texts } = await openRoom(t);
+  await say(page, "first");
+  await until(texts, "first");
+  await act(row(page, "first"), "Message actions");
+  const caret = await page.getByRole("menuitem", { name: "Edit" }).evaluate(async (item) => {
+    item.click();
+    await Promise.resolve(); // React renders a click in a microtask
+    return [document.activeElement.value, document.activeElement.selectionStart];
+  });
+  assert.deepEqual(caret, ["first", 5]);
+});

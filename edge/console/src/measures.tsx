@@ -123,7 +123,7 @@ export const resolveOthersOf = (user: string, except: Report[]): Measure => ({
   done: "all reports resolved",
   needs: "resolve-reports",
   async run(api) {
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const page: Reports = await api.get(path`reports?reported=${user}&after=${after}&limit=100`);
       const reports = (page.reports ?? []).map((r) => r.id).filter((id) => !except.some((r) => r.id === id));
       if (reports.length)
@@ -181,7 +181,7 @@ export function MeasureAction(props: { verb: string; target: string; effect: str
 /** Returns the lines that `muster export --user` writes. */
 async function readExport(api: Api, user: string, room = ""): Promise<string[]> {
   const lines: string[] = [];
-  for (let after: string | undefined = ""; after !== undefined; ) {
+  for (let after: string | undefined = ""; after !== undefined;) {
     const page: ArchivePage = await api.get(path`archive/export?user=${user}&room=${room}&after=${after}`);
     lines.push(page.lines);
     for (const id of page.rooms ?? []) lines.push(...((await ifThere(readExport(api, user, id))) ?? []));

@@ -36,7 +36,7 @@ const closedRooms: Source<readonly Conversation[]> = {
 
 async function fetchClosed(muster: Muster, signal: AbortSignal): Promise<Conversation[]> {
   const rooms: Conversation[] = [];
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const page = await muster.commands.conversations({ closed: true, before: rooms.at(-1)?.at }, { signal });
     rooms.push(...(page.conversations ?? []).map((row) => closedRoomOf(muster, row)));
     more = !!page.more;

@@ -1,5 +1,5 @@
 import { type ClipboardEvent, type KeyboardEvent, type ReactNode, type RefObject, useEffect } from "react";
-import { useRef, useState } from "react";
+import { useLayoutEffect, useRef, useState } from "react";
 import { useMuster } from "../react/index.js";
 import { type ComposerStore, type Draft, type Place, type Upload, composerStore } from "../stores/index.js";
 import { conversationsStore, permissionsStore, roomStore } from "../stores/index.js";
@@ -187,7 +187,8 @@ function useCaret(subject: unknown) {
   const ref = useRef<HTMLTextAreaElement>(null);
   const [at, setAt] = useState(0);
   const [wanted, setWanted] = useState<{ at: number }>();
-  useEffect(() => void (subject && setWanted({ at: ref.current?.value.length ?? 0 })), [subject]);
+  // Within the same task, or it would move a caret that the user has placed meanwhile.
+  useLayoutEffect(() => void (subject && setWanted({ at: ref.current?.value.length ?? 0 })), [subject]);
   useEffect(() => {
     if (!wanted) return;
     ref.current?.focus();
