@@ -12486,6 +12486,7 @@ const canBeOvertaken = ({ method, params }) => method === "send" && !params.forw
 const MAX_REMEMBERED = 500;
 const MAX_FAILED = 2e3;
 const MAX_READS = 8;
+const LONG_QUEUE = 32;
 const TAKE_OVER_MS = 2e3;
 const READ_MS = 1e3;
 const ID_AGE_MS = 3e5;
@@ -12512,6 +12513,7 @@ var DurableQueue = class extends StoredQueue {
 	#posted = /* @__PURE__ */ new Map();
 	#readAt = /* @__PURE__ */ new Map();
 	#reading = /* @__PURE__ */ new Set();
+	#deferredReads = /* @__PURE__ */ new Set();
 	constructor(host, shared) {
 		super(host, shared);
 		this.#host = host;
@@ -12528,6 +12530,7 @@ var DurableQueue = class extends StoredQueue {
 			if (signal?.aborted) throw reasonOf(signal);
 			this.#host.followSignOut();
 			if (method !== "send" || this.#signedOut) this.#host.session.assertStarted();
+			this.#takeDeferredReads();
 			this.pull();
 			const copy = this.findCopy(method, params);
 			const write = copy ?? this.#create(method, params, options);
@@ -12548,6 +12551,7 @@ var DurableQueue = class extends StoredQueue {
 	/** Enqueues a command that the client sends by itself. Its error becomes an event. */
 	addDetached(method, params) {
 		if (this.#host.followSignOut() || this.#signedOut) return;
+		this.#takeDeferredReads();
 		this.pull();
 		this.#commit(this.#create(method, params, { automatic: true }));
 	}
@@ -12623,6 +12627,20 @@ var DurableQueue = class extends StoredQueue {
 	}
 	/** Enqueues a `read` command, or raises the offset of one that is waiting. */
 	read(room, offset, epoch) {
+		const enqueue = () => this.#deferredReads.delete(enqueue) && this.#enqueueRead(room, offset, epoch);
+		this.#deferredReads.add(enqueue);
+		if (this.list.length < LONG_QUEUE) this.#takeDeferredReads();
+		else setTimeout(enqueue, 0);
+	}
+	/** Call it before enqueuing a later write, and before the page may end. */
+	#takeDeferredReads() {
+		for (const enqueue of this.#deferredReads) enqueue();
+	}
+	saveAll() {
+		this.#takeDeferredReads();
+		return super.saveAll();
+	}
+	#enqueueRead(room, offset, epoch) {
 		if (this.#host.followSignOut() || this.#signedOut) return;
 		this.pull();
 		const last = this.lastRead(room);
@@ -12672,6 +12690,7 @@ var DurableQueue = class extends StoredQueue {
 		return wait <= 0;
 	}
 	flush() {
+		this.#takeDeferredReads();
 		this.pull();
 		if (!this.awaitsStorage) super.flush(this.list.filter(({ data }) => precedesClose(data)));
 	}
@@ -12812,6 +12831,7 @@ var DurableQueue = class extends StoredQueue {
 		this.#host.error(fault("QUEUE_FULL", `discarded the oldest of more than ${MAX_FAILED} failed messages`));
 	}
 	clear(why, cause) {
+		this.#deferredReads.clear();
 		this.#replacedIds.clear();
 		this.#posted.clear();
 		super.clear(why, cause);

@@ -13,6 +13,7 @@ import type { Amendment, Departure, Fields, Write, WriteData, WriteOptions } fro
 const MAX_REMEMBERED = 500; // posted messages and replaced IDs
 const MAX_FAILED = 2_000;
 const MAX_READS = 8; // in flight, so that a burst of them delays nothing else
+const LONG_QUEUE = 32; // beyond it, each `read` is enqueued in its own task, so that a burst doesn't block the page
 const TAKE_OVER_MS = 2_000; // after which a tab sends another tab's write
 const READ_MS = 1_000; // between two `read` commands for a room
 const ID_AGE_MS = 300_000; // lobbies accept IDs for 10 minutes
@@ -42,6 +43,7 @@ export class DurableQueue extends StoredQueue {
   #posted = new Map<string, [WriteData, wire.SendReply]>(); // recent messages, by ID
   #readAt = new Map<string, number>();
   #reading = new Set<Write>(); // the `read` commands that have been sent; some may have ended since
+  #deferredReads = new Set<() => void>(); // each function enqueues a `read`, and removes itself
 
   constructor(host: DurableHost, shared: boolean) {
     super(host, shared);
@@ -61,6 +63,7 @@ export class DurableQueue extends StoredQueue {
       if (signal?.aborted) throw reasonOf(signal);
       this.#host.followSignOut();
       if (method !== "send" || this.#signedOut) this.#host.session.assertStarted();
+      this.#takeDeferredReads();
       this.pull();
       const copy = this.findCopy(method, params as Fields);
       const write = copy ?? this.#create(method, params, options);
@@ -78,6 +81,7 @@ export class DurableQueue extends StoredQueue {
   /** Enqueues a command that the client sends by itself. Its error becomes an event. */
   addDetached<M extends Method>(method: M, params: Partial<Params<M>>): void {
     if (this.#host.followSignOut() || this.#signedOut) return;
+    this.#takeDeferredReads();
     this.pull();
     this.#commit(this.#create(method, params, { automatic: true }));
   }
@@ -134,6 +138,20 @@ export class DurableQueue extends StoredQueue {
   }
   /** Enqueues a `read` command, or raises the offset of one that is waiting. */
   read(room: string, offset: number, epoch: string | undefined): void {
+    const enqueue = () => this.#deferredReads.delete(enqueue) && this.#enqueueRead(room, offset, epoch);
+    this.#deferredReads.add(enqueue);
+    if (this.list.length < LONG_QUEUE) this.#takeDeferredReads();
+    else setTimeout(enqueue, 0);
+  }
+  /** Call it before enqueuing a later write, and before the page may end. */
+  #takeDeferredReads(): void {
+    for (const enqueue of this.#deferredReads) enqueue();
+  }
+  override saveAll(): boolean {
+    this.#takeDeferredReads();
+    return super.saveAll();
+  }
+  #enqueueRead(room: string, offset: number, epoch: string | undefined): void {
     if (this.#host.followSignOut() || this.#signedOut) return;
     this.pull();
     const last = this.lastRead(room);
@@ -186,6 +204,7 @@ export class DurableQueue extends StoredQueue {
     return wait <= 0;
   }
   override flush(): void {
+    this.#takeDeferredReads();
     this.pull();
     if (!this.awaitsStorage) super.flush(this.list.filter(({ data }) => precedesClose(data)));
   }
@@ -298,6 +317,7 @@ export class DurableQueue extends StoredQueue {
     this.#host.error(fault("QUEUE_FULL", `discarded the oldest of more than ${MAX_FAILED} failed messages`));
   }
   override clear(why: Departure, cause?: MusterError): void {
+    this.#deferredReads.clear();
     this.#replacedIds.clear();
     this.#posted.clear();
     super.clear(why, cause);

@@ -1,7 +1,7 @@
 // What a user has entered is on the server, or on their screen with its state, until they discard it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { client, entered, Hall, pass, ROOM, Socket, Store, turn, up, welcome } from "./harness.js";
+import { client, entered, Hall, pass, ROOM, Socket, Store, storedWrites, turn, up, welcome } from "./harness.js";
 
 const DENIED = { code: 103, name: "PERMISSION_DENIED", reason: "room_closed" };
 const TOKEN = `e30.${Buffer.from('{"sub":"alice"}').toString("base64url")}.x`;
@@ -215,6 +215,30 @@ test("marking 500 conversations as read stores little, and delays no message", a
   assert.ok(counts.bytes < 210_000, `${counts.bytes} bytes`);
   assert.doesNotMatch([...storage.items.keys()].join(), /slot/);
 });
+
+for (const [when, next] of Object.entries({
+  "in later tasks": () => pass(1),
+  "before a later write": (m) => void outcome(m.change("room.quit", { room: ROOM })),
+  "when the application asks": (m) => m.saved(),
+  "when the client closes": (m) => m.close(),
+})) {
+  test(`a burst of reads shows at once, and is saved ${when}`, async () => {
+    const storage = new Store();
+    const rooms = Array.from({ length: 100 }, (_, n) => `team:${n}`);
+    const rows = rooms.map((room) => ({ room, epoch: "0000000000000001", head: 1, unread: 1 }));
+    const m = client({ storage, conversations: true });
+    await up(m, { conversations: { conversations: rows } });
+    assert.equal(m.unreadTotal, 100);
+    for (const room of rooms) m.read(room);
+    assert.deepEqual([m.unreadTotal, storedWrites(storage).length], [0, 32]);
+    await next(m);
+    const stored = storedWrites(storage).sort((a, b) => a.rank - b.rank);
+    assert.deepEqual(
+      stored.slice(0, 100).map(({ params }) => params.room),
+      rooms,
+    );
+  });
+}
 
 test("an offline client drops expired messages from its views and its cache, also at its next start", async () => {
   const options = { storage: new Store(), cache: { store: new Store(), user: "alice" } };
