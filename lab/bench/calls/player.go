@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -123,11 +124,25 @@ func (p *Player) playStep(ctx context.Context, via Transport, s *session, st ste
 	return p.transferFile(ctx, st.call, reply)
 }
 
+// rejection is a reply with an error, from a socket or the HTTP API.
+type rejection string
+
+func (r rejection) Error() string { return string(r) }
+
+func (r rejection) isRetryable() bool {
+	var reply struct {
+		Retryable bool                     // from the HTTP API
+		Error     struct{ Retryable bool } // from a socket
+	}
+	err := json.Unmarshal([]byte(r), &reply)
+	return err == nil && (reply.Retryable || reply.Error.Retryable)
+}
+
 // withRetries repeats a call while the server is too busy for it.
 func withRetries(call func() (string, error)) (reply string, err error) {
 	for range maxTries {
 		reply, err = call()
-		if err == nil || !strings.Contains(err.Error(), `"retryable":true`) {
+		if rejected, ok := errors.AsType[rejection](err); !ok || !rejected.isRetryable() {
 			break
 		}
 		time.Sleep(retryPause)
@@ -247,8 +262,8 @@ func open(ctx context.Context, r request, header http.Header) (io.ReadCloser, er
 	}
 	if response.StatusCode/100 != 2 {
 		defer response.Body.Close()
-		text, _ := io.ReadAll(io.LimitReader(response.Body, 500))
-		return nil, fmt.Errorf("%s: %s", response.Status, text)
+		text, _ := io.ReadAll(response.Body)
+		return nil, fmt.Errorf("%s: %w", response.Status, rejection(text))
 	}
 	return response.Body, nil
 }

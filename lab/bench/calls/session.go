@@ -3,7 +3,6 @@ package calls
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -39,7 +38,7 @@ func (s *session) call(command string, args []byte) (string, error) {
 	}
 	for line := range s.replies {
 		if strings.HasPrefix(line, start+`"error":`) {
-			return "", errors.New(line)
+			return "", rejection(line)
 		}
 		if reply, ok := strings.CutPrefix(line, start); ok {
 			return reply, nil
