@@ -95,7 +95,7 @@ type member struct {
 type cluster struct {
 	world
 	cores  []*member
-	term   uint64
+	terms  [link.Shards]uint64 // consecutive, because a handover counts only for the next
 	home   [link.Shards]*member
 	leader [link.Shards]atomic.Pointer[actors.Node] // the same, for the cores
 }
@@ -116,6 +116,7 @@ type faults struct {
 	bots  bots.Roster
 
 	roomDefaults map[string]*wire.RoomSettings
+	configure    func(*actors.Config) // is called for each core
 }
 
 func newCluster(t *testing.T, n int, far bool, f faults, change ...func(*edge.Config)) *cluster {
@@ -124,7 +125,7 @@ func newCluster(t *testing.T, n int, far bool, f faults, change ...func(*edge.Co
 	for _, f := range change {
 		f(&cfg)
 	}
-	c := &cluster{world: world{t: t}, term: 100}
+	c := &cluster{world: world{t: t}}
 	var err error
 	if c.edge, err = edge.New(cfg); err != nil {
 		t.Fatal(err)
@@ -136,6 +137,9 @@ func newCluster(t *testing.T, n int, far bool, f faults, change ...func(*edge.Co
 		cfg.Bots = f.bots
 		cfg.RoomDefaults = f.roomDefaults
 		cfg.OccupancyEvents = f.occupancyEvents
+		if f.configure != nil {
+			f.configure(&cfg)
+		}
 		if m.node, err = actors.New(cfg); err != nil {
 			t.Fatal(err)
 		}
@@ -160,6 +164,7 @@ func newCluster(t *testing.T, n int, far bool, f faults, change ...func(*edge.Co
 	}
 	synctest.Wait()
 	for shard := range uint32(link.Shards) {
+		c.terms[shard] = 100
 		c.open(shard, c.cores[int(shard)%n])
 	}
 	c.ln = &pipes{conns: make(chan net.Conn), done: make(chan struct{})}
@@ -185,11 +190,11 @@ func (c *cluster) close() {
 
 // open makes a core lead a shard under the next term; the one that led it goes on until it learns better.
 func (c *cluster) open(shard uint32, m *member) {
-	c.term++
-	m.lead(shard, c.term)
+	c.terms[shard]++
+	m.lead(shard, c.terms[shard])
 	c.home[shard] = m
 	c.leader[shard].Store(m.node)
-	m.node.Opened(shard, c.term, 1, time.Now().UnixMilli())
+	m.node.Opened(shard, c.terms[shard], 1, time.Now().UnixMilli())
 }
 
 func (m *member) lead(shard uint32, term uint64) (was uint64) {

@@ -88,7 +88,6 @@ func (tr *trip) follow(doc map[string]any, session bool, way string) {
 	}); err != nil {
 		tr.t.Fatal(err)
 	}
-	tr.term = from.terms[shard] // it counts only for the next one
 	tr.move(shard, to)
 	time.Sleep(4 * time.Second)
 	tr.join()
