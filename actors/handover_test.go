@@ -38,7 +38,8 @@ func (e *testEdge) occupants(room string) map[string]int64 {
 }
 
 // A room whose shard goes to another node in good order keeps the places of those who are in grace: who comes back in
-// time was never gone, who does not leaves when the grace ends that was running, not sooner and not later.
+// time was never gone, who does not leaves when the grace ends that was running, not sooner and not later. A new leader
+// leaves each grace at least 5 s.
 func TestRoomHandOver(t *testing.T) {
 	inParty(t, 2, 2, Config{}, func(p *party) {
 		const room = "desk"
@@ -63,6 +64,7 @@ func TestRoomHandOver(t *testing.T) {
 		for range 3 {
 			p.hand(shard, p.cores[(slices.Index(p.cores, p.leader(shard))+1)%2])
 		}
+		handed := time.Now()
 		for _, said := range w.since() { // nobody is told that anybody left
 			if said != "desk: +ann,bob,cid,dan,eve,fay ~ - of 6 all" {
 				t.Fatal(said)
@@ -71,7 +73,7 @@ func TestRoomHandOver(t *testing.T) {
 		if got := w.occupants(room)["bob"]; got != entered {
 			t.Errorf("bob entered at %d, not at %d", got, entered)
 		}
-		pass(time.Until(began.Add(4900 * time.Millisecond)))
+		pass(time.Until(handed.Add(4900 * time.Millisecond)))
 		w.heard()
 		pass(200 * time.Millisecond)
 		w.heard("desk: + ~ -cid of 5")

@@ -15,7 +15,7 @@ import (
 )
 
 // A planned transfer takes along who has no conn: with the grace that was left, not more and not less, also where the
-// clock of one core is behind because it stood still.
+// clock of one core is behind because it stood still. A new leader leaves each grace at least 5 s.
 func TestHandOver(t *testing.T) {
 	inParty(t, 2, 2, Config{}, func(p *party) {
 		p.cores[1].late = 26 * time.Second
@@ -40,11 +40,11 @@ func TestHandOver(t *testing.T) {
 				p.hand(shard, p.another(shard))
 			}
 		}
-		pass(3 * time.Second)
+		pass(4500 * time.Millisecond)
 		p.quiet()
-		pass(1500 * time.Millisecond)
+		pass(700 * time.Millisecond)
 		w.saw("e1>bob: offline")
-		pass(8 * time.Second)
+		pass(7300 * time.Millisecond)
 		w.saw()
 		pass(2 * time.Second)
 		w.saw("e1>cid: offline")

@@ -11,7 +11,8 @@ const (
 	// longOutage is the time without a leader after which edge nodes send their clients away. These then need the whole
 	// failure grace again.
 	longOutage = 10 * time.Second
-	// minRemainder is what a new leader leaves of any deadline, so that edge nodes can announce a recent return.
+	// minRemainder is what a new leader, or one that was paused, leaves of any grace period. A client may have returned
+	// in time without the shard knowing. It outlasts the wait for announcements, and a client's next attempt.
 	minRemainder = 5 * time.Second
 )
 
@@ -103,5 +104,12 @@ func (s *Shard) LoadDeadline(stored int64, now time.Time) time.Time {
 	c.advance(now)
 	c.latest = max(c.latest, stored) // the row may be newer than the clock's
 	left := time.Duration(max(stored, c.floor)-c.reading) * time.Millisecond
-	return now.Add(max(left, min(minRemainder, s.Config.FailureGrace)))
+	return s.InheritDeadline(now.Add(left), now)
 }
+
+// InheritDeadline returns when a grace period ends here that would have ended at until under an earlier leader.
+func (s *Shard) InheritDeadline(until, now time.Time) time.Time {
+	return now.Add(max(until.Sub(now), s.remainder()))
+}
+
+func (s *Shard) remainder() time.Duration { return min(minRemainder, s.Config.FailureGrace) }

@@ -221,7 +221,9 @@ func (h *Host) takeOver(m *link.Handover, waited time.Duration, now time.Time) {
 			continue
 		}
 		if r := h.activate(roomOf(c), now); r != nil {
-			r.send(decodePlace(p, now.Add(-waited)), nil)
+			place := decodePlace(p, now.Add(-waited))
+			place.Until = h.shard.InheritDeadline(place.Until, now)
+			r.send(place, nil)
 		}
 	}
 }

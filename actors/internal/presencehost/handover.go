@@ -48,7 +48,8 @@ func (h *Host) takeOver(m *link.Handover, waited time.Duration, now time.Time) {
 			in.Sessions = append(in.Sessions, presence.HandoverSession{
 				Attach: decodeAttach(domain.Edge{Name: s.GetEdge(), Incarnation: s.GetIncarnation()}, s.GetAttach()),
 				Cause:  Enum[presence.Cause](uint32(s.GetCause())),
-				Since:  now.Add(-waited - Duration(s.GetAgoMs())), Until: now.Add(Duration(s.GetLeftMs()) - waited),
+				Since:  now.Add(-waited - Duration(s.GetAgoMs())),
+				Until:  h.shard.InheritDeadline(now.Add(Duration(s.GetLeftMs())-waited), now),
 			})
 		}
 		if k := (domain.Key{App: u.GetApp(), ID: u.GetUser()}); h.shard.Holds(k, link.KindUser) {
