@@ -31,13 +31,36 @@ func (in Leave) ends(p *place) bool {
 	return p.conn == in.Conn && (!p.lost || p.presumed)
 }
 
+func (r *Room) graceAfter(in Leave) time.Duration {
+	if in.Grace != nil {
+		return *in.Grace
+	}
+	return r.graceFor(in.Cause)
+}
+
+func (r *Room) leave(in Leave) {
+	switch p := r.places[holder{in.User, in.Session}]; {
+	case p == nil:
+	case in.ends(p):
+		r.applyLeave(p, in)
+	case p.lost && in.Attempt > p.attempt:
+		r.applyMissedLeave(p, in)
+	}
+}
+
+// applyMissedLeave handles the end of a connection that a session in its grace period made without the room knowing,
+// as after the previous leader had sent its handover. It can only extend the grace period.
+func (r *Room) applyMissedLeave(p *place, in Leave) {
+	if grace := r.graceAfter(in); grace > max(p.until.Sub(r.now), 0) {
+		p.attempt = in.Attempt // an announcement may repeat the leave
+		r.loseConn(p, in.Cause, grace)
+	}
+}
+
 // applyLeave ends a place's connection. A leave that only confirms a failure does not restart the failure grace.
 func (r *Room) applyLeave(p *place, in Leave) {
 	defer r.endIfSucceeded(p)
-	grace := r.graceFor(in.Cause)
-	if in.Grace != nil {
-		grace = *in.Grace
-	}
+	grace := r.graceAfter(in)
 	if p.presumed && in.Cause == domain.NodeLost {
 		grace -= r.cfg.GraceNodeLost - p.until.Sub(r.now)
 	}

@@ -155,9 +155,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case SetBackground:
 		r.applyBackground(in)
 	case Leave:
-		if p := r.places[holder{in.User, in.Session}]; p != nil && in.ends(p) {
-			r.applyLeave(p, in)
-		}
+		r.leave(in)
 		out.Reply = &Reply{Version: r.version, Count: r.visible}
 	case List:
 		out.Reply = &Reply{}

@@ -78,7 +78,8 @@ type SetInfo struct {
 }
 
 // Leave ends a place, immediately or after its grace period. Conn must be the place's current connection. The exception
-// is a goodbye from a session that has already lost that connection, which has no connection ID.
+// is a goodbye from a session that has already lost that connection, which has no connection ID. The leave of a newer
+// attempt can extend the grace period of such a session.
 type Leave struct {
 	User, Session string
 	Conn          domain.Conn

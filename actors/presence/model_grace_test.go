@@ -21,6 +21,19 @@ func (m *model) detach(now time.Time, s *modelSession, c Cause) {
 	}
 }
 
+func (m *model) detachMissed(now time.Time, in Detach) {
+	for _, s := range m.sessions {
+		end := now.Add(m.grace(s, in.Cause))
+		missed := s.a.Session == in.Session && s.phase == "grace" && in.Attempt > s.a.Attempt
+		if missed && end.After(s.end) && end.After(now) {
+			s.a.Attempt = in.Attempt
+			s.cause = in.Cause
+			s.off = now
+			s.end = end
+		}
+	}
+}
+
 func (m *model) grace(s *modelSession, c Cause) time.Duration {
 	if c == Bye || c == Kicked || c == Revoked {
 		return 0

@@ -105,7 +105,9 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 			s.a.Away, s.a.Inactive = in.Away, in.Inactive
 			m.touch(s, in.ActiveAt, now)
 			m.detach(now, s, in.Cause)
-		} else if p := m.sessions[""]; p != nil && p.phase == "grace" && !m.knows(in.Session) && in.Cause != NodeLost {
+		} else if m.knows(in.Session) {
+			m.detachMissed(now, in)
+		} else if p := m.sessions[""]; p != nil && p.phase == "grace" && in.Cause != NodeLost {
 			m.presume(now, now.Add(m.grace(&modelSession{a: Attach{Grace: -1}}, in.Cause)))
 		}
 	case Active:

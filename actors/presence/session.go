@@ -140,15 +140,19 @@ func (u *User) endSession(now int64, i int, why Cause, order CloseConn, out *Out
 }
 
 func (u *User) detachConn(now int64, d *Detach) Reply {
-	if u.sessionByID(d.Session) < 0 {
+	i := u.sessionByID(d.Session)
+	if i < 0 {
 		u.detachUnannounced(now, d)
 		return notAttached
 	}
-	i := u.findAttached(d.Session, d.Conn)
-	if i < 0 || u.sessions[i].attempt != d.Attempt {
+	s := &u.sessions[i]
+	if s.phase() == inGrace && d.Attempt > s.attempt {
+		u.detachMissed(now, s, d)
 		return notAttached
 	}
-	s := &u.sessions[i]
+	if s.phase() != live || s.conn != d.Conn || s.attempt != d.Attempt {
+		return notAttached
+	}
 	s.setFlag(flagAway, d.Away)
 	s.setFlag(flagInactive, d.Inactive)
 	u.noteInput(s, d.ActiveAt.UnixMilli(), now)
@@ -164,6 +168,19 @@ func (u *User) detachUnannounced(now int64, d *Detach) {
 	}
 	if slices.ContainsFunc(u.sessions, func(s session) bool { return s.id == "" && s.phase() == inGrace }) {
 		u.presume(now, now+(&session{grace: -1}).graceOf(u.cfg, d.Cause))
+	}
+}
+
+// detachMissed handles the end of a connection that a session in its grace period made without this activation knowing,
+// as after the previous leader had sent its handover. It can only extend the grace period.
+func (u *User) detachMissed(now int64, s *session, d *Detach) {
+	if end := now + s.graceOf(u.cfg, d.Cause); end > max(s.graceEnd, now) {
+		s.attempt = d.Attempt // an announcement may repeat the detach
+		s.cause = d.Cause
+		s.detachedAt = now
+		s.graceEnd = end
+		u.dirty = max(u.dirty, dirtyCounts)
+		u.logTransition(now, didDetach, d.Cause)
 	}
 }
 
