@@ -137,3 +137,37 @@ func TestReturnDuringHandover(t *testing.T) {
 		})
 	}
 }
+
+// A session can return after the handover was sent, and its row is then newer. The edge node that it has left must not
+// end its place by announcing first.
+func TestHandoverYieldsToNewerRow(t *testing.T) {
+	inParty(t, 2, 2, Config{}, func(p *party) {
+		const room = "desk"
+		shard := link.ShardOf(app, link.KindRoom, room)
+		w, e := p.edges[0], p.edges[1]
+		enter := func(e *process, attempt uint64) {
+			e.alter = func(m *link.Up) {
+				if c := m.GetRoom(); c != nil {
+					c.Attempt = attempt
+				}
+			}
+			e.enter("bob", room, attempt)
+			e.alter = nil
+		}
+		w.enter("ann", room, 1)
+		enter(w, 2)
+		w.leaveRoom("bob", room, 2, link.Cause_DRAIN)
+		pass(30 * time.Second)
+		p.announceMove(shard, p.another(shard))
+		enter(e, 3)
+		pass(time.Second)
+		w.since()
+		e.testEdge.mu.Lock()
+		e.slow = 4 * time.Second
+		e.testEdge.mu.Unlock()
+		p.leader(shard).node.Load().Closed(shard, p.term[shard])
+		p.another(shard).open(shard)
+		pass(2 * time.Minute)
+		w.heard("desk: +ann,bob ~ - of 2 all")
+	})
+}

@@ -30,6 +30,7 @@ func (r *Room) takeHandover(in Handover) {
 	case in.Enter.User == "" || in.Enter.Session == "":
 	case p == nil && in.Until.After(r.now):
 		r.endIfSucceeded(r.adopt(in))
+	case p != nil && p.attempt > in.Enter.Attempt: // the session returned after the handover was sent
 	case p != nil && p.restored: // the previous leader knew how much of the grace period was left
 		presumed, hasDeadline := p.presumed, p.hasDeadline
 		r.adopt(in)

@@ -136,7 +136,7 @@ type AwaitClients struct{ Until time.Time }
 type Storm struct{}
 
 // Handover is a place in grace from the shard's previous leader. A place that the room already has takes precedence,
-// unless it was only restored.
+// unless it was only restored, and not from a newer attempt.
 type Handover struct {
 	Enter       Enter         // as an edge would announce it
 	Reason      domain.Reason // why it leaves when its grace is over
