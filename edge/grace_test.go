@@ -87,3 +87,38 @@ func TestConnectThatTimesOutGetsTheFailureGrace(t *testing.T) {
 		observer.heard(2*time.Second, `"offline"`)
 	})
 }
+
+// noRoomReplies keeps enters waiting, although the room has applied them.
+type noRoomReplies struct {
+	link.Edge
+	on *atomic.Bool
+}
+
+func (e noRoomReplies) Down(m *link.Down) {
+	if !e.on.Load() || m.GetRoom() == nil {
+		e.Edge.Down(m)
+	}
+}
+
+func TestEnterThatTimesOutGetsTheFailureGrace(t *testing.T) {
+	var slow atomic.Bool
+	f := faults{edge: func(e link.Edge) link.Edge { return noRoomReplies{e, &slow} }}
+	inClusterOnce(t, f, func(t *testing.T, c *cluster) {
+		observer := c.occupant("olga", "desk")
+		enter := func(name string) *client {
+			u := user(&c.world, name)
+			slow.Store(true)
+			defer slow.Store(false)
+			u.asks(`"room.enter":{"room":"desk"}`, `"MOVING"`)
+			observer.heard(time.Second, `"enter"`, `!"leave"`)
+			return u
+		}
+		enter("ann").asks(`"room.leave":{"room":"desk"}`)
+		observer.heard(time.Second, `"leave":[{"user":"ann"`)
+		enter("bob").asks(`"status":{"state":"invisible"}`)
+		observer.heard(time.Second, `"leave":[{"user":"bob"`)
+		enter("cid")
+		observer.heard(58*time.Second, `!"leave"`)
+		observer.heard(2*time.Second, `"leave":[{"user":"cid","reason":"node_lost"`)
+	})
+}

@@ -75,3 +75,14 @@ func (d *disconnected) update(h *hub.Hub, user conn.UserKey, change func(*Appear
 		h.Pass(shard, func() { h.Group.Hubs.Of(shard).Notify(shard, toRoom(c)) })
 	}
 }
+
+// keepUpdating lets a connected socket's rooms learn that its user hides, even after the socket has lost its
+// subscription to one of them. It may be called in any hub.
+func (sv *Service) keepUpdating(s *conn.Socket) {
+	home := sv.peers.Of(s.User.Shard)
+	sv.hub.Pass(s.User.Shard, func() {
+		if !s.Closing() { // or LeaveAll does it
+			home.disconnected.add(home.hub, s)
+		}
+	})
+}

@@ -90,8 +90,8 @@ func (sv *Service) subscribe(s *conn.Socket, shard uint32, key Key, sub *Subscri
 	r.put(sub)
 	sub.unadmitted = r.persistent && (sub.previous == nil || sub.previous.unadmitted)
 	sv.hub.CallNow(shard, toRoom(sub.enterCommand(key, false)), nil, func(d *link.Down) {
-		if errorOf(d) != nil {
-			sv.undoEnter(s, shard, key, sub)
+		if err := errorOf(d); err != nil {
+			sv.undoEnter(s, shard, key, sub, err)
 		} else {
 			sv.observer.Admitting(key)
 			sub.unadmitted = false
@@ -150,7 +150,10 @@ func errorOf(d *link.Down) *wire.Error {
 
 // undoEnter reverts a failed enter. The leader may have accepted it and only answered too late, so it is sent the
 // resulting state.
-func (sv *Service) undoEnter(s *conn.Socket, shard uint32, key Key, failed *Subscription) {
+//
+// A client repeats an enter that has failed through Muster's fault. It may be returning to a place in its grace period,
+// so that place gets the failure grace. A goodbye would end it.
+func (sv *Service) undoEnter(s *conn.Socket, shard uint32, key Key, failed *Subscription, err *wire.Error) {
 	r := sv.rooms[shard][key]
 	switch current := sv.Subscription(r, s); {
 	case current != failed: // the socket has left or entered again; later enters must not fall back to this one
@@ -159,6 +162,10 @@ func (sv *Service) undoEnter(s *conn.Socket, shard uint32, key Key, failed *Subs
 				later.previous = failed.previous
 			}
 		}
+	case failed.previous == nil && err.Retryable:
+		sv.keepUpdating(s)
+		sv.dropSubscription(s, shard, key, failed)
+		sv.hub.NotifyDeparture(shard, toRoom(failed.leaveCommand(key, link.Cause_NODE_LOST)))
 	case failed.previous == nil:
 		sv.evict(s, shard, key, failed)
 	default:
@@ -171,12 +178,17 @@ func (sv *Service) undoEnter(s *conn.Socket, shard uint32, key Key, failed *Subs
 
 // evict ends a subscription without the session having asked for it.
 func (sv *Service) evict(s *conn.Socket, shard uint32, key Key, sub *Subscription) {
+	sv.dropSubscription(s, shard, key, sub)
+	sv.hub.Notify(shard, toRoom(sub.leaveCommand(key, link.Cause_BYE)))
+}
+
+// dropSubscription removes a subscription and its visit, without notifying the leader.
+func (sv *Service) dropSubscription(s *conn.Socket, shard uint32, key Key, sub *Subscription) {
 	sv.unsubscribe(s, shard, key)
 	sv.hub.Pass(s.User.Shard, func() { // unless the session is entering again
 		all := visitsOf(s)
 		all.list = slices.DeleteFunc(all.list, func(v visit) bool { return v.enterID == sub.enterID })
 	})
-	sv.hub.Notify(shard, toRoom(sub.leaveCommand(key, link.Cause_BYE)))
 }
 
 // unsubscribe removes a socket's subscription and returns it, or nil. It removes the room with the last one.
