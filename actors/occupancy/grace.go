@@ -191,10 +191,10 @@ func (r *Room) interruptDropped() {
 	}
 }
 
-func (r *Room) awaitClients(until time.Time) {
+func (r *Room) awaitClients(in AwaitClients) {
 	for _, p := range r.lost {
-		if p.isInterrupted() && p.until.Before(until) {
-			p.until = until
+		if (in.All || p.isInterrupted()) && p.until.Before(in.Until) {
+			p.until = in.Until
 		}
 	}
 	heap.Init(&r.lost)

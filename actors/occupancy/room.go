@@ -185,7 +185,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case Storm:
 		r.interruptDropped()
 	case AwaitClients:
-		r.awaitClients(in.Until)
+		r.awaitClients(in)
 	case Settled:
 		if r.settling {
 			r.settling = false

@@ -83,7 +83,7 @@ func parse(t *testing.T, d *datadriven.TestData, now time.Time) Input {
 	case "edge-lost":
 		return EdgeLost{domain.Edge{Name: arg(d, "edge", "e1"), Incarnation: 1}}
 	case "extend":
-		return AwaitClients{now.Add(duration(t, d, "by"))}
+		return AwaitClients{Until: now.Add(duration(t, d, "by"))}
 	case "settled":
 		return Settled{}
 	case "announce":

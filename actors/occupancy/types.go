@@ -130,7 +130,10 @@ type EdgeLate struct {
 }
 
 // AwaitClients extends the grace periods of the places whose connection Muster itself has interrupted to Until.
-type AwaitClients struct{ Until time.Time }
+type AwaitClients struct {
+	Until time.Time
+	All   bool // extends the other grace periods too
+}
 
 // Storm gives the failure grace to the places in an ordinary grace period, counted from the loss of their connection.
 type Storm struct{}

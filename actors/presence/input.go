@@ -148,7 +148,10 @@ type Storm struct{}
 
 // AwaitClients extends to Until the grace periods of the sessions that Muster itself has interrupted, whose clients
 // have no node to return to. A Shard passes it on to its users.
-type AwaitClients struct{ Until time.Time }
+type AwaitClients struct {
+	Until time.Time
+	All   bool // extends the other grace periods too
+}
 
 // Presume reports that the user was online before this activation, and that no edge node has announced them yet. The
 // user gets a presumed session that keeps them online until the given time, or goes offline now if that time has

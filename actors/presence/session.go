@@ -267,11 +267,11 @@ func (u *User) interruptDropped() {
 	}
 }
 
-// awaitClients extends the grace periods of interrupted and presumed sessions to until.
-func (u *User) awaitClients(until int64) {
+// awaitClients extends the grace periods of interrupted and presumed sessions, or of all.
+func (u *User) awaitClients(in AwaitClients) {
 	for i := range u.sessions {
-		if s := &u.sessions[i]; s.phase() == inGrace && s.cause.Interrupts() {
-			s.graceEnd = max(s.graceEnd, until)
+		if s := &u.sessions[i]; s.phase() == inGrace && (in.All || s.cause.Interrupts()) {
+			s.graceEnd = max(s.graceEnd, in.Until.UnixMilli())
 		}
 	}
 }

@@ -299,7 +299,7 @@ func (s *sim) fault() {
 	case n < 52:
 		s.toShard(Deliver{Key: Key{App: testApp, ID: s.someone()}, In: Storm{}})
 	case n < 54:
-		s.toShard(AwaitClients{s.now.Add(s.cfg.GraceNodeLost)})
+		s.toShard(AwaitClients{Until: s.now.Add(s.cfg.GraceNodeLost)})
 	case n < 58 && e.linked && e.holdBack:
 		e.holdBack = false
 		e.announce(s.world)

@@ -151,7 +151,7 @@ func (u *User) apply(now int64, in Input, out *Output) {
 	case Storm:
 		u.interruptDropped()
 	case AwaitClients:
-		u.awaitClients(in.Until.UnixMilli())
+		u.awaitClients(in)
 	case Presume:
 		u.presume(now, domain.Earlier(in.Until.UnixMilli(), u.storedDeadline()))
 	case EdgeSessions:

@@ -23,6 +23,9 @@ type clock struct {
 	turned atomic.Int64 // monotonic ns of the loop's last turn
 	offset atomic.Int64 // ns, added to base + monotonic
 
+	skipped  atomic.Int64 // ns, the sum of the pauses
+	pausedAt atomic.Int64 // the runTime of the last pause, in ns; 0 if there was none
+
 	mu sync.Mutex
 }
 
@@ -46,12 +49,19 @@ func (c *clock) Now() time.Time {
 	return c.base.Round(0).Add(mono + time.Duration(c.offset.Load()))
 }
 
+// runTime returns how long the process has run without its pauses. Unlike Now, it never jumps.
+func (c *clock) runTime() time.Duration {
+	c.Now() // notices a pause
+	return time.Since(c.base) - time.Duration(c.skipped.Load())
+}
+
 // skipPause leaves out the time that has passed since the loop was due.
 func (c *clock) skipPause(mono time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if d := mono - time.Duration(c.turned.Load()) - turn - lateness; d > 0 {
 		c.offset.Add(int64(-d))
+		c.pausedAt.Store(int64(mono) - c.skipped.Add(int64(d)))
 		c.turned.Store(int64(mono) - int64(turn+lateness))
 	}
 }

@@ -69,3 +69,18 @@ func (s *Shard) awaitClients(now time.Time) {
 		f(until, now)
 	}
 }
+
+// extendGracesAfterPause precedes each message. The clock notices a pause of the process only after it has run for a
+// part of it, and timers fire before the network is read. Without this, a client that returned in time would be late.
+func (s *Shard) extendGracesAfterPause(now time.Time) {
+	pausedAt := time.Duration(s.node.clock.pausedAt.Load())
+	if pausedAt == s.pausedAt {
+		return
+	}
+	s.pausedAt = pausedAt
+	if left := pausedAt + s.remainder() - s.node.clock.runTime(); left > 0 {
+		for _, f := range s.On.ExtendGraces {
+			f(now.Add(left), now)
+		}
+	}
+}

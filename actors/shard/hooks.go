@@ -39,6 +39,8 @@ type Hooks struct {
 	// AwaitClients runs every few seconds while no node accepts clients. Whatever waits for an interrupted client must
 	// wait until the given time.
 	AwaitClients Hook[func(until, now time.Time)]
+	// ExtendGraces runs after a pause of the process. No grace period may end before the given time.
+	ExtendGraces Hook[func(until, now time.Time)]
 	// Storm runs when a storm begins, and after a TakeOver during one. The connections that were lost just before get
 	// the failure grace too.
 	Storm Hook[func(now time.Time)]

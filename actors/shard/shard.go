@@ -40,7 +40,8 @@ type Shard struct {
 	outage     time.Duration // from the last write of earlier terms until opened
 	skew       time.Duration // how far the shard's time was ahead of the clock at skewedAt
 	skewedAt   time.Time
-	trace      *link.Trace // of the current work; the outlet adds it to everything that leaves
+	pausedAt   time.Duration // the last clock.pausedAt that the shard has handled
+	trace      *link.Trace   // of the current work; the outlet adds it to everything that leaves
 
 	kinds      []*kind
 	durables   []*DurableKind
@@ -195,6 +196,7 @@ func (s *Shard) handle(msg any, now time.Time) {
 		s.handleClosed(msg, now)
 		return
 	}
+	s.extendGracesAfterPause(now)
 	switch m := msg.(type) {
 	case *link.Up:
 		if m.GetAsk().GetLinearizable() || m.GetQuery().GetLinearizable() {

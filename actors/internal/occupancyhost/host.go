@@ -84,6 +84,7 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host) *Host {
 	s.On.Announced.Add(h.applyAnnouncement)
 	s.On.Edge.Add(h.applyEdgeChange)
 	s.On.AwaitClients.Add(h.awaitClients)
+	s.On.ExtendGraces.Add(func(until, _ time.Time) { h.sendToAll(occupancy.AwaitClients{Until: until, All: true}) })
 	s.On.Timers.Add(&h.places)
 	s.On.Flush.Add(h.places.flush)
 	s.On.HandOver.Add(h.handOver)

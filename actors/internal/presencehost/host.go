@@ -119,6 +119,7 @@ func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
 	s.On.Announce.Add(h.applyAnnouncement)
 	s.On.Edge.Add(h.applyEdgeChange)
 	s.On.AwaitClients.Add(h.awaitClients)
+	s.On.ExtendGraces.Add(h.extendGraces)
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
 	s.On.AppClosed.Add(h.endAppSessions)
@@ -240,6 +241,20 @@ func (h *Host) applyEdgeChange(e domain.Edge, change shard.EdgeChange, now time.
 
 func (h *Host) awaitClients(until, now time.Time) {
 	h.step(presence.AwaitClients{Until: until}, nil, now)
+}
+
+func (h *Host) extendGraces(until, now time.Time) {
+	h.sendToDetached(presence.AwaitClients{Until: until, All: true}, now)
+}
+
+// sendToDetached gives an input to the users who have a session in its grace period. It asks the users themselves,
+// because state learns of a disconnect only once it is published.
+func (h *Host) sendToDetached(in presence.Input, now time.Time) {
+	for k, u := range h.users.All() {
+		if _, inGrace := u.state.Connection(); inGrace {
+			h.send(k, in, now)
+		}
+	}
 }
 
 // recoverUser asks the edge nodes to announce a user whose activation was discarded.

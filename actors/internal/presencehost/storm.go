@@ -30,14 +30,7 @@ func (u *user) guardStorm(in presence.Input, cause *link.Up) presence.Input {
 	return in
 }
 
-// interruptDropped asks the users themselves, because state learns of a disconnect only once it is published.
-func (h *Host) interruptDropped(now time.Time) {
-	for k, u := range h.users.All() {
-		if _, inGrace := u.state.Connection(); inGrace {
-			h.send(k, presence.Storm{}, now)
-		}
-	}
-}
+func (h *Host) interruptDropped(now time.Time) { h.sendToDetached(presence.Storm{}, now) }
 
 func (h *Host) reportSessions(time.Time) (busy bool) {
 	h.shard.ReportSessions(h.state.Sessions())
