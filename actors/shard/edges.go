@@ -93,6 +93,9 @@ func (t *edgeTable) announce(e domain.Edge, part *link.Announce, now time.Time) 
 			s.dispatch(&link.Up{Shard: s.ID, Edge: e.Name, Incarnation: e.Incarnation, Body: m.Body}, now)
 		}
 	}
+	if len(part.GetDepartures()) > 0 {
+		s.applyRecentStorm(now)
+	}
 	for _, f := range s.On.Announce {
 		f(e, part, now)
 	}

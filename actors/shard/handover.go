@@ -96,9 +96,7 @@ func (s *Shard) applyHandover(now time.Time) {
 		for _, f := range s.On.TakeOver {
 			f(h.items, waited, now)
 		}
-		if s.InStorm() { // it may have begun after the previous leader collected the handover
-			s.applyStorm(now)
-		}
+		s.applyRecentStorm(now)
 	}
 	s.handover.items = &link.Handover{}
 }

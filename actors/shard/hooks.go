@@ -41,8 +41,8 @@ type Hooks struct {
 	AwaitClients Hook[func(until, now time.Time)]
 	// ExtendGraces runs after a pause of the process. No grace period may end before the given time.
 	ExtendGraces Hook[func(until, now time.Time)]
-	// Storm runs when a storm begins, and after a TakeOver during one. The connections that were lost just before get
-	// the failure grace too.
+	// Storm runs when a storm begins, and when a handover or an announcement reports losses soon after one. The
+	// connections that were lost just before get the failure grace too.
 	Storm Hook[func(now time.Time)]
 
 	// AppClosed releases what a feature holds of an app that has just been closed; see Shard.CloseApp.

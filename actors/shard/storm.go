@@ -30,7 +30,9 @@ type stormBegan struct{}
 // stormGuard decides from the cluster's counts whether there is a storm. Only the node's loop updates it.
 type stormGuard struct {
 	on          atomic.Bool
-	since, seen time.Time // when the losses were first and last large enough
+	recent      atomic.Bool // there is a storm, or was one within stormPause
+	since, seen time.Time   // when the losses were first and last large enough
+	lastOn      time.Time
 }
 
 func isMassLoss(sessions, lost uint64) bool {
@@ -47,9 +49,17 @@ func (g *stormGuard) update(sessions, lost uint64, now time.Time) (began bool) {
 		g.seen = now
 	}
 	on := now.Sub(g.seen) < stormHold && now.Sub(g.since) < longestStorm
+	if on {
+		g.lastOn = now
+	}
+	g.recent.Store(now.Sub(g.lastOn) < stormPause)
 	wasOn := g.on.Swap(on)
 	return on && !wasOn
 }
+
+// stormTime returns the time by which losses count. It stands still in a pause of the process, as their grace periods
+// do. Otherwise a storm could pass unnoticed in the pause.
+func (n *Node) stormTime() time.Time { return n.clock.base.Add(n.clock.runTime()) }
 
 // watchForStorm sets the flag before it posts to the shards, so each loss either sees the flag or precedes the message.
 func (n *Node) watchForStorm() {
@@ -57,7 +67,7 @@ func (n *Node) watchForStorm() {
 		return
 	}
 	sessions, lost := n.clusterCounts()
-	if n.storm.update(sessions, lost, time.Now()) {
+	if n.storm.update(sessions, lost, n.stormTime()) {
 		n.cfg.Logger.Warn("many connections broke at once; they get the failure grace", "users", lost)
 		n.expectClients()
 		n.postToAll(stormBegan{})
@@ -69,7 +79,7 @@ func (n *Node) watchForStorm() {
 // A proxy that closes its connections in good order looks like users who close their tabs. Such losses count only if
 // they amount to a crowd, which the node estimates from its own shards, because a hash assigns the users to them.
 func (n *Node) Counts() (sessions, lost uint64) {
-	now := time.Now()
+	now := n.stormTime()
 	var led, allOrderly uint64
 	for _, s := range n.shards {
 		if n.terms[s.ID].Load() != 0 {
@@ -145,13 +155,21 @@ func (s *Shard) applyStorm(now time.Time) {
 	}
 }
 
+// applyRecentStorm follows losses that the shard has learned of late, from a handover or an announcement. Their storm
+// may have begun after the handover was sent, and may be over by now.
+func (s *Shard) applyRecentStorm(now time.Time) {
+	if s.node.storm.recent.Load() {
+		s.applyStorm(now)
+	}
+}
+
 // ReportSessions sets the number of the shard's live sessions.
 func (s *Shard) ReportSessions(n uint64) { s.losses.sessions.Store(n) }
 
 // NoteLoss counts a user whose connection has ended as lost, for the length of its ordinary grace period. Losses
 // that take long to notice have a longer one, so connections that fall silent together also count together.
 func (s *Shard) NoteLoss(user domain.Key, grace time.Duration, orderly bool) {
-	l, now := &s.losses, time.Now()
+	l, now := &s.losses, s.node.stormTime()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.users == nil {

@@ -14,6 +14,10 @@ func (u *user) guardStorm(in presence.Input, cause *link.Up) presence.Input {
 	switch d := in.(type) {
 	case presence.Attach:
 		s.NoteConnect(u.Key)
+	case presence.EdgeSessions:
+		if len(d.Sessions) > 0 {
+			s.NoteConnect(u.Key)
+		}
 	case presence.Detach:
 		if !d.Cause.Drops() {
 			break
