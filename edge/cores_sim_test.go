@@ -3,6 +3,7 @@ package edge_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -318,7 +319,7 @@ func defect(name string, f func() faults) simtest.Bug {
 	})}
 }
 
-var defects = append([]simtest.Bug{
+var defects = slices.Concat([]simtest.Bug{
 	defect("edge ignores terms", func() faults {
 		all := &terms{}
 		return faults{edge: func(e link.Edge) link.Edge { return &termless{e, all} }}
@@ -326,7 +327,7 @@ var defects = append([]simtest.Bug{
 	defect("no re-announcement after a lost link", func() faults {
 		return faults{core: func(k link.Core) link.Core { return &forgetful{Core: k} }}
 	}),
-}, talkDefects...)
+}, talkDefects, starvedDefects)
 
 // TestInjectedBugs shows that each turns a checker red.
 //
