@@ -22,7 +22,7 @@ func findOutages(faults []faultSpan, t topology) []faultSpan {
 		cores := len(t.cores()) - len(without(t.cores(), f.Nodes))
 		frontends := len(t.frontends()) - len(without(t.frontends(), f.Nodes))
 		switch f.Fault {
-		case overload, overloadKill:
+		case overload, overloadKill, starvedCPU:
 			return false
 		case rolling, replaceDisks, bridge: // these cost one node at a time
 			cores = min(cores, 1)

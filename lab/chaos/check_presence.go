@@ -135,7 +135,7 @@ func canPredate(s observedView, arrival time.Duration, faults []nodeSpan) bool {
 func isolationSpans(faults []faultSpan) (list []nodeSpan) {
 	for _, f := range faults {
 		switch f.Fault {
-		case pauseCore, pauseEdge, partition, oneWay, bridge, gossipOnly, raftOnly, slowLine, thinLine:
+		case pauseCore, pauseEdge, partition, oneWay, bridge, gossipOnly, raftOnly, slowLine, thinLine, starvedCPU:
 			for _, n := range f.Nodes {
 				list = append(list, nodeSpan{node: n, from: f.From, to: f.To})
 			}

@@ -43,6 +43,7 @@
 //	formation.go, kill_edge.go                  faults during cluster formation; killed edge nodes
 //	copied_disks.go, slow_disks.go, replace.go  outdated, cloned, slow and replaced disks
 //	announce.go, overload.go, flood.go          large announcements; overloads and their clients
+//	starve.go                                   handovers between servers that get too little CPU time
 //	idle_conns.go, unread_log.go                exhausted file descriptors; blocked log output
 //
 // Workload:

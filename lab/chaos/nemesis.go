@@ -71,6 +71,8 @@ func (c *campaign) runFault(ctx context.Context, i injection, nodes []*node) (er
 		err = c.overload(ctx, nodes, i.hold)
 	case slowDisks, slowDisk:
 		err = c.slowDownDisks(ctx, i)
+	case starvedCPU:
+		err = c.starve(ctx, nodes, i.hold)
 	case doubleStart:
 		err = nodes[0].startDuplicate(ctx, "is in use by another process")
 	case logUnread, logClosed:

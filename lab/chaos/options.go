@@ -88,6 +88,8 @@ var Scenarios = []Scenario{
 		faults: []fault{overload}, flood: true},
 	{Name: "overload-kill", Help: "kill a core node during such an overload",
 		faults: []fault{overloadKill}, flood: true},
+	{Name: "starve", Help: "let all servers run only in short bursts, while a core and an edge node restart",
+		faults: []fault{starvedCPU}},
 	{Name: "double-start", Help: "start a second process on the same data directory", faults: []fault{doubleStart}},
 	{Name: "unread-log", Help: "stop reading a server's log output, or close the pipe",
 		faults: []fault{logUnread, logClosed}},

@@ -37,6 +37,7 @@ const (
 	announcement fault = "announcement"
 	overload     fault = "overload"
 	overloadKill fault = "overload and kill core"
+	starvedCPU   fault = "starved CPU"
 	doubleStart  fault = "double start"
 	wrongClock   fault = "wrong clock"
 	skewedClock  fault = "skewed clock"
@@ -175,6 +176,10 @@ var faultRules = map[fault]faultRule{
 	}},
 	slowDisk: {cores: 3, pick: func(p *planner) injection {
 		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(20*time.Second, 30*time.Second)}
+	}},
+	starvedCPU: {cores: 3, edges: 1, pick: func(p *planner) injection {
+		nodes := append(p.pickNames(p.cores, 1), p.pickNames(p.edges, 1)...)
+		return injection{nodes: nodes, hold: p.between(20*time.Second, 30*time.Second)}
 	}},
 	doubleStart: {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.pickNames(p.cores, 1)} }},
 	logUnread:   {cores: 1, pick: (*planner).planAnyNode},
