@@ -46,7 +46,7 @@
 //	events.go, eventtail.go             the event log
 //	parkedevents.go                     the webhook's events that wait behind its cursor
 //	node.go, links.go, edges.go         the node, its links and leases, and announcements
-//	grace.go                            when the failure grace starts, and when it does not count
+//	grace.go                            when the failure grace starts, and when grace periods do not count
 //	graceclock.go                       the clock of stored failure graces, which outlasts a leader
 //	storm.go                            recognizing that many connections break at once
 //	mailbox.go, inbox.go, outlet.go     the way in and the way out
@@ -70,6 +70,8 @@
 // The store opens a shard on the node that leads it. Closing cuts its outlet in one step. Commands that were waiting
 // are answered UNKNOWN_OUTCOME, and later ones MOVING. A shard opens from its rows, and edge nodes announce its soft
 // state again. A leader that gives a shard away first hands over what they cannot announce, for the next term only.
+// It still serves after that, so a handover can be out of date. Newer rows and announcements take precedence, and no
+// handed-over grace period ends before the edge nodes have had time to announce.
 //
 // An edge process counts as dead if its connection was reset and the redial refused, or if its lease has expired and
 // gossip considers it dead. An edge node whose lease has expired is unreachable, and counts as lost after
