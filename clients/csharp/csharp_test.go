@@ -51,7 +51,7 @@ func TestClient(t *testing.T) {
 	suite := func(name string) []string { return append(slices.Clone(program), name) }
 
 	const simulated = "Vectors Sessions Stalls Endings Apps Commands Limits Writes Rooms Views Timelines Chat Turns " +
-		"Syncs SavedRooms Lifecycles"
+		"Syncs SavedRooms Lifecycles SignOuts"
 	for name := range strings.FieldsSeq(simulated) {
 		t.Run(name, func(t *testing.T) { run(t, program[0], suite(name)[1:]...) })
 	}

@@ -28,6 +28,7 @@ namespace Muster {
 		readonly ConversationList conversations;
 		readonly Receipting receipts;
 		readonly Outbox outbox;
+		readonly SignOuts pendingSignOuts;
 		readonly HashSet<string> pendingStale = new HashSet<string>(); // Stale events that have yet to be raised
 		Identity identity = Identity.Unknown; // of the last connection
 		Identity hint = Identity.Unknown; // the same, unless a later token names someone else
@@ -61,6 +62,7 @@ namespace Muster {
 			typists = new Typists(Session, Loop, typing => Loop.Post(() => TypingChanged?.Invoke(typing)));
 			receipts = new Receipting(this);
 			outbox = options.Outbox != null ? new Outbox(this) : null;
+			pendingSignOuts = new SignOuts(this);
 		}
 
 		/// <summary>
@@ -101,6 +103,7 @@ namespace Muster {
 			identity = hint = connected;
 			hasUserData = true;
 			Sending.Connected(identity);
+			pendingSignOuts.Connected(identity, reply.SignOutKey);
 			if (!reply.Resumed) Claims.Lose();
 			Take(reply.Self, reconnected: true);
 			Claims.Restore(link);
@@ -169,6 +172,8 @@ namespace Muster {
 
 		void SignOut(MusterException error) {
 			var leaving = hint.User == "" && !identity.Contradicts(hint) ? identity : hint;
+			if (error.Code == Codes.Revoked) pendingSignOuts.Revoked(leaving);
+			else pendingSignOuts.Begin(leaving);
 			Session.End(error, Queued.Discard, resumable: false);
 			if (leaving.User != "") Writes.Discard(leaving);
 			outbox?.SignOut();

@@ -117,6 +117,7 @@ namespace Muster {
 				foreach (var list in ThreadLists) list.Poll();
 				foreach (var window in OnlineWindows) window.Poll();
 				Loop.Run();
+				pendingSignOuts.Poll();
 				Lifecycle.Poll();
 				Loop.Run();
 			} finally {
@@ -150,7 +151,8 @@ namespace Muster {
 
 		/// <summary>
 		/// Signs out. The device goes offline immediately and loses its push token, and the client discards the user's
-		/// data and stored queue.
+		/// data and stored queue. Without a connection, later calls of Update notify the server when the network
+		/// returns. With a QueueStore, so does the next client.
 		/// </summary>
 		public void Bye() {
 			GoOffline(signOut: true);
@@ -181,6 +183,7 @@ namespace Muster {
 			GoOffline(signOut: false);
 			Session.End(Closed(), Queued.Keep, resumable: false);
 			outbox?.SignOut();
+			pendingSignOuts.Stop();
 			Update();
 		}
 

@@ -9,6 +9,7 @@ namespace Muster {
 	/// use a user's queue. The client calls the methods on its own thread, and reports an exception as STORAGE_FAILED.
 	/// It then retries, and never replaces a queue that it could not load.
 	/// Treat the argument user as an opaque name of up to 262 bytes: it can also contain the app, to keep apps apart.
+	/// All clients share one more name, under which they keep what they need to complete a sign-out later.
 	/// </summary>
 	public interface IQueueStore {
 		/// <summary>Returns the text that was last saved for the user, or null or "" if there is none.</summary>

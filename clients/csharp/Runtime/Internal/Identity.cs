@@ -14,7 +14,7 @@ namespace Muster.Internal {
 		// The claims that had the user's ID in the accepted token. The server takes the user from one of them.
 		List<string> userClaims = new List<string>();
 
-		Identity(string app, string user) {
+		public Identity(string app, string user) {
 			App = app;
 			User = user;
 		}

@@ -194,8 +194,10 @@ namespace Muster.Internal {
 		void Open() {
 			dial = null;
 			client.ExpectIdentity(token.Current);
-			next = new Link(client.Options.Socket?.Invoke(url) ?? OpenDefaultSocket(), this, loop, Pace);
+			next = new Link(OpenSocket(), this, loop, Pace);
 		}
+
+		public ISocket OpenSocket() => client.Options.Socket?.Invoke(url) ?? OpenDefaultSocket();
 
 #if UNITY_WEBGL && !UNITY_EDITOR
 		ISocket OpenDefaultSocket() => new WebGLSocket(url);

@@ -4,7 +4,7 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// One identity's lines in the queue store, and the only code that calls the store. It may throw what that throws.
+	/// One identity's lines in the queue store. It may throw what that throws.
 	///
 	/// Each line is a JSON object, which is stored with the app as its first member. An identity has an entry of its
 	/// own, whose name is no user's ID. The entry under the plain user ID belongs to the app that its lines name, and

@@ -27,7 +27,6 @@ namespace Muster.Internal {
 		const long MinAgeMs = 1000; // a younger write is sent without its age
 
 		readonly MusterClient client;
-		readonly StoreBacklog backlog;
 		readonly List<Write> writes = new List<Write>();
 		List<Write> dormant = new List<Write>(); // what the store holds for a user who has not connected; never sent
 		long saves; // the number of the last successful save or load
@@ -39,9 +38,10 @@ namespace Muster.Internal {
 
 		public WriteQueue(MusterClient client) {
 			this.client = client;
-			backlog = new StoreBacklog(client, RetryStore);
+			Backlog = new StoreBacklog(client, RetryStore);
 		}
 
+		public StoreBacklog Backlog { get; }
 		Session Session => client.Session;
 		Loop Loop => client.Loop;
 		bool HasReadBurst => writes.Count(write => write.Mergeable) >= MinReadBurst;
@@ -344,7 +344,7 @@ namespace Muster.Internal {
 		/// <summary>Removes from the store the writes that have ended since its last successful save.</summary>
 		void SaveEventually(StoredQueue queue, List<Write> kept) {
 			var lines = kept.Select(write => write.Serialize()).ToList();
-			backlog.Ensure(queue.User, () => queue.Save(lines));
+			Backlog.Ensure(queue.User, () => queue.Save(lines));
 		}
 
 		bool IsStored(Write write) => write.SavedIn != 0 && write.SavedIn == saves;
@@ -391,7 +391,7 @@ namespace Muster.Internal {
 		/// <summary>Returns null if the store has failed.</summary>
 		List<Write> Load(StoredQueue from, out bool found) {
 			var lines = new string[0];
-			var isRead = backlog.Try(from.User, () => lines = from.Load());
+			var isRead = Backlog.Try(from.User, () => lines = from.Load());
 			found = lines.Length > 0;
 			if (!isRead) return null;
 			var loaded = new List<Write>();
@@ -399,18 +399,18 @@ namespace Muster.Internal {
 				try {
 					loaded.Add(Write.Parse(line));
 				} catch (Exception damage) {
-					backlog.Report(damage);
+					Backlog.Report(damage);
 				}
 			}
 			return loaded;
 		}
 
 		/// <summary>Deletes an identity's stored writes.</summary>
-		public void Discard(Identity identity) => backlog.Ensure(identity.User, StoredQueueOf(identity).Clear);
+		public void Discard(Identity identity) => Backlog.Ensure(identity.User, StoredQueueOf(identity).Clear);
 
 		void Save() {
 			if (!unsaved || unread || stored == null) return;
-			unsaved = !backlog.Try(stored.User, () => {
+			unsaved = !Backlog.Try(stored.User, () => {
 				stored.Save(writes.Select(write => write.Serialize()));
 				saves++;
 				foreach (var write in writes) write.SavedIn = saves;

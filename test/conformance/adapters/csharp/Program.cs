@@ -55,6 +55,7 @@ static class Program {
 		switch (request["op"].AsString) {
 		case "hello":
 			reply["break"] = true;
+			reply["stored_sign_out"] = true;
 			break;
 		case "break":
 			StorageOf(request).Failing = request["fail"].Items.Select(operation => operation.AsString).ToArray();
