@@ -25,6 +25,7 @@ type Client struct {
 	stale     staleFeeds
 	profiles  Profiles
 	lifecycle lifecycle
+	login     login
 	logTurn   chan struct{} // see fetchPageInTurn
 
 	outbox *Outbox           // nil without Options.Outbox
@@ -100,6 +101,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	}
 	c.ctx, c.stop = context.WithCancel(passive(context.Background()))
 	c.lifecycle.start(c.ctx, o.Timeout)
+	c.login.c, c.login.stored = c, storedSignOuts{o.Queue}
 	c.device = o.DeviceID
 	c.lobbies, c.listeners = map[string]*Lobby{}, map[*func(*wire.Push)]struct{}{}
 	c.threadLists = map[*UnreadThreadList]struct{}{}
@@ -176,6 +178,9 @@ func (c *Client) Err() error {
 // server until ctx ends, and closes the client either way. It returns ErrNotConnected if it could not notify the
 // server. Queued read positions and changes to the user are sent first. All other queued commands are discarded, and
 // so is everything that the client has loaded, even if it had stopped already.
+//
+// Options.Queue keeps a sign-out that the server has not confirmed, for CompleteSignOuts or the next Dial. After
+// ErrStorageFailed, call Bye again.
 func (c *Client) Bye(ctx context.Context) error {
 	ctx, end := c.lifecycle.beginCall(ctx)
 	defer end()
@@ -190,6 +195,7 @@ func (c *Client) Bye(ctx context.Context) error {
 		c.queue.flush(limited)
 		cancel()
 	}
+	_ = c.login.beginSignOut() // endSignOut repeats it if necessary
 	c.mu.Lock()
 	s := c.socket
 	c.leaving = true
@@ -200,12 +206,16 @@ func (c *Client) Bye(ctx context.Context) error {
 			c.outbox.ack()
 		}
 		err = s.start(ctx, &wire.Command{Method: &wire.Command_Bye{Bye: &wire.Bye{}}}, ignoreReply).wait(ctx)
-		if errors.Is(err, errLost) {
-			err = nil // the server may close the socket instead of replying
-		}
+	}
+	isConfirmed := err == nil
+	if errors.Is(err, errLost) {
+		err = nil // the server may close the socket instead of replying
 	}
 	stopped := c.Err() != nil
 	c.Close()
+	if storeErr := c.login.endSignOut(isConfirmed); storeErr != nil {
+		err = errors.Join(err, storeErr)
+	}
 	if stopped {
 		c.endViews()
 		if storeErr := c.queue.discardStored(c.identity()); storeErr != nil {

@@ -48,6 +48,7 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 	adopted := false
 	var unusable error  // why the client must end the session that the server has started
 	var revision uint32 // of that server
+	var signOutKey string
 	err = s.start(ctx, cmd, func(r *wire.Reply) bool {
 		answer := r.GetConnect()
 		if !adopted {
@@ -56,6 +57,7 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 				return true
 			}
 			adopted = true
+			signOutKey = answer.GetSignOutKey()
 			c.adoptSocket(s, d, answer)
 		}
 		d.snapshot.applyPart(answer.GetPresences(), answer.GetPending(), answer.GetDone())
@@ -88,7 +90,8 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 			err = s.err
 		}
 		if closedWith(err, wire.CloseRevoked) && c.Session().User == "" { // otherwise the client is about to stop
-			if storeErr := c.queue.discardStored(d.token); storeErr != nil {
+			storeErr := errors.Join(c.queue.discardStored(d.token), c.login.stored.deleteLogin(d.token))
+			if storeErr != nil {
 				c.report(storeErr)
 			}
 		}
@@ -97,7 +100,9 @@ func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 	c.dialed = true
 	c.lifecycle.forgetResume()
 	c.background.Go(func() { c.checkAfterSleep(s) })
+	c.background.Go(func() { _ = completeSignOuts(s.ctx, c.url, c.o) }) // the next connect continues
 	c.catchUp(s, d)
+	c.login.setKey(signOutKey)
 	c.reportConnection(Connection{Up: true, Session: c.Session()})
 	c.mu.Lock()
 	if c.renewable() && !c.expires.IsZero() {

@@ -52,6 +52,8 @@
 //	stall.go                           leaving a silent connection
 //	push.go                            passing each push to the parts that it concerns
 //	ending.go, status.go               what remains when a client stops; the status of views
+//	login.go, signouts.go              keeping the sign-out key; completing a sign-out later
+//	storedsignouts.go                  the sign-out keys in the store
 //	lifecycle.go                       disconnecting in the background
 //	commands.go                        the generated method of each command, and how it is retried
 //	queue.go, writes.go, queuestore.go the queue of writes; their order and inverses; storing them

@@ -48,7 +48,8 @@ type Options struct {
 	// DeviceID. Use new(MemoryPosition) if the position need not survive a restart.
 	Outbox PositionStore
 	// Queue, if not nil, keeps the commands that have no result yet across restarts, for example in a QueueDir. Dial
-	// sends those of its app and user again. Without it, they are lost when the program ends.
+	// sends those of its app and user again. Without it, they are lost when the program ends. It also keeps a
+	// sign-out until the server has confirmed it.
 	Queue QueueStore
 	// Grace, if not nil, overrides how long the user stays online after losing the connection.
 	Grace *time.Duration
@@ -127,7 +128,7 @@ func (b Backoff) random(n int, atLeast time.Duration) time.Duration {
 	return b.wait(n, atLeast, mathrand.Float64())
 }
 
-func (o Options) withDefaults() (Options, error) {
+func (o Options) fillDefaults() Options {
 	o.DeviceID = cmp.Or(o.DeviceID, rand.Text())
 	o.Class = cmp.Or(o.Class, wire.DeviceClass_DEVICE_CLASS_DESKTOP.Name())
 	o.Name = cmp.Or(o.Name, "muster-go")
@@ -136,6 +137,12 @@ func (o Options) withDefaults() (Options, error) {
 	o.Backoff.Max = cmp.Or(o.Backoff.Max, 20*time.Second)
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	o.HTTPClient = cmp.Or(o.HTTPClient, http.DefaultClient)
+	return o
+}
+
+// withDefaults is fillDefaults, and also checks the options for Dial.
+func (o Options) withDefaults() (Options, error) {
+	o = o.fillDefaults()
 	switch {
 	case o.Token == "" && o.TokenFunc == nil:
 		return o, errors.New("muster: Options.Token or Options.TokenFunc is required")

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"muster/clients/wire"
 )
@@ -19,6 +20,9 @@ import (
 // each user. For each app, only one running Client may use a user's part of it. The client keeps the apps apart.
 // Its methods are called concurrently. The client reports a failed Save or Delete, and retries it until it succeeds,
 // also after Close.
+//
+// All clients also share two names that are no user's ID, because they start with a space. Those hold the keys that
+// complete a sign-out later.
 type QueueStore interface {
 	// Load returns all of a user's values by key. Dial calls it, and so does a sign-out.
 	Load(user string) (map[string][]byte, error)
@@ -45,13 +49,25 @@ func (d QueueDir) Load(user string) (map[string][]byte, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
 	values := map[string][]byte{}
 	for _, f := range files {
-		if name := f.Name(); err == nil && filepath.Ext(name) == queueFileSuffix {
-			values[name[:len(name)-len(queueFileSuffix)]], err = os.ReadFile(filepath.Join(d.userDir(user), name))
+		key, isValue := strings.CutSuffix(f.Name(), queueFileSuffix)
+		if !isValue {
+			continue
 		}
+		value, err := os.ReadFile(filepath.Join(d.userDir(user), f.Name()))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue // another client has deleted it
+		}
+		if err != nil {
+			return nil, err
+		}
+		values[key] = value
 	}
-	return values, err
+	return values, nil
 }
 
 // Save implements QueueStore. It replaces the file atomically.

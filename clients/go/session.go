@@ -63,6 +63,9 @@ func (c *Client) run(awake context.Context, s *socket) {
 		storeErr = c.queue.discardStored(c.identity())
 	}
 	c.background.Wait()
+	if closedWith(c.Err(), wire.CloseRevoked) {
+		storeErr = errors.Join(storeErr, c.login.endSignOut(true))
+	}
 	c.callbacks.stop()
 	if f := c.o.OnError; f != nil && storeErr != nil {
 		f(storeErr)

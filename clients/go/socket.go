@@ -77,8 +77,8 @@ type call struct {
 	scope string // "" if the command is exempt from overload backoff
 }
 
-func (c *Client) dial(ctx context.Context) (*socket, error) {
-	header := c.o.Header.Clone()
+func dialWebSocket(ctx context.Context, url string, o Options) (*websocket.Conn, error) {
+	header := o.Header.Clone()
 	// A server of 0.6 allows less JSON nesting for Go's default user agent.
 	if header.Get("User-Agent") == "" {
 		if header == nil {
@@ -86,23 +86,31 @@ func (c *Client) dial(ctx context.Context) (*socket, error) {
 		}
 		header.Set("User-Agent", "muster-go")
 	}
-	var local netip.Addr
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GotConn: func(i httptrace.GotConnInfo) { local = addressOf(i.Conn) },
-	})
-	conn, resp, err := websocket.Dial(ctx, c.url, &websocket.DialOptions{
-		HTTPClient: c.o.HTTPClient, HTTPHeader: header, Subprotocols: []string{wire.Subprotocol},
+	conn, resp, err := websocket.Dial(ctx, url, &websocket.DialOptions{
+		HTTPClient: o.HTTPClient, HTTPHeader: header, Subprotocols: []string{wire.Subprotocol},
 	})
 	if err != nil {
 		if resp != nil && resp.StatusCode != http.StatusSwitchingProtocols {
 			seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
 			return nil, &HandshakeError{
-				Status: resp.StatusCode, RetryAfter: time.Duration(max(seconds, 0)) * time.Second, URL: publicURL(c.url),
+				Status: resp.StatusCode, RetryAfter: time.Duration(max(seconds, 0)) * time.Second, URL: publicURL(url),
 			}
 		}
 		return nil, fmt.Errorf("muster: %w", err)
 	}
 	conn.SetReadLimit(wire.MaxReply)
+	return conn, nil
+}
+
+func (c *Client) dial(ctx context.Context) (*socket, error) {
+	var local netip.Addr
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GotConn: func(i httptrace.GotConnInfo) { local = addressOf(i.Conn) },
+	})
+	conn, err := dialWebSocket(ctx, c.url, c.o)
+	if err != nil {
+		return nil, err
+	}
 	s := &socket{
 		conn: conn, out: make(chan []byte, 64), done: make(chan struct{}), openedAt: time.Now(), local: local,
 		push: c.handlePush, pong: c.pongFrame, stalled: make(chan struct{}, 1),

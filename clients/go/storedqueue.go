@@ -12,7 +12,7 @@ import (
 	"sync"
 )
 
-// storedQueue is one identity's part of a QueueStore, and the only code that calls the store.
+// storedQueue is one identity's part of a QueueStore.
 //
 // All apps of a user share that user's values. A key ends in a hash of its app, so that two apps never write the same
 // one. Releases before 0.6 used keys without an app. Those all belong to the app that the first of their values names,

@@ -2,11 +2,13 @@ package main
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"log"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -189,11 +191,37 @@ func (a *app) end() *muster.Client {
 	return a.client
 }
 
+// startSignOut waits only if there is no client, because the view shows an aborted Dial as closed at once.
+func (a *app) startSignOut() {
+	if a.end() == nil {
+		a.signOut()
+	} else {
+		go a.signOut()
+	}
+}
+
 func (a *app) signOut() {
-	if client := a.end(); client != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
-		defer cancel()
-		_ = client.Bye(ctx) // it closes the client even if it is offline
+	client := a.end()
+	if client == nil {
+		a.signOutWithoutClient()
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	defer cancel()
+	_ = client.Bye(ctx) // it closes the client even if it is offline
+}
+
+func (a *app) signOutWithoutClient() {
+	token, _ := a.getToken(context.Background())
+	var claims struct{ App, Sub string }
+	_, rest, _ := strings.Cut(token, ".")
+	encoded, _, _ := strings.Cut(rest, ".")
+	payload, _ := base64.RawURLEncoding.DecodeString(encoded)
+	if json.Unmarshal(payload, &claims) != nil {
+		return // the token names nobody
+	}
+	if err := muster.SignOut(a.queue, claims.App, claims.Sub); err != nil {
+		a.addError(err)
 	}
 }
 

@@ -79,6 +79,7 @@ func (a *adapter) handle(r request, reply object) error {
 	switch {
 	case r.Op == "hello":
 		reply["break"] = true
+		reply["stored_sign_out"] = true
 	case r.Op == "break":
 		a.storeNamed(r.Storage).setFailing(r.Fail)
 	case r.Op == "start":
@@ -106,7 +107,7 @@ func (a *adapter) handle(r request, reply object) error {
 	case r.Op == "token":
 		current.setToken(r.Token, r.Error)
 	case r.Op == "bye":
-		go current.signOut()
+		current.startSignOut()
 	case r.Op == "close":
 		go current.close()
 	case r.Op == "connect":
