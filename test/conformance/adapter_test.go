@@ -22,6 +22,7 @@ type adapter struct {
 	unsent        bool // the SDK has the part unsentWork
 	breakable     bool // the adapter has the operations break and saved
 
+	latestRevision    bool // the SDK must declare the server's revision
 	connectsAfterRead bool // see sdkSpec
 
 	plainSocket []string // see sdkSpec

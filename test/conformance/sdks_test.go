@@ -139,6 +139,8 @@ func newSDK(t *testing.T, root string, spec sdkSpec) *sdk {
 			a.cache = (a.cache || spec.cache) && offlineCache.isSelected()
 			a.sharedStorage = a.sharedStorage && sharedTabs.isSelected()
 			a.breakable = a.breakable || isListed
+			a.storedSignOut = a.storedSignOut || isListed
+			a.latestRevision = isListed
 			a.unsent = a.unsent || (isListed && !slices.Contains(spec.without, unsentWork))
 			a.connectsAfterRead = spec.connectsAfterRead
 			a.plainSocket = spec.plainSocket

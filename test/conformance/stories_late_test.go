@@ -44,6 +44,7 @@ func closeCodesSurviveALossySocket(r *run) {
 func nextConnectReportsTheEnding(r *run) {
 	ann := r.open("ann", team)
 	if ann.lastSent("connect").num("connect.revision") < wire.ServerRevision {
+		forbid(r.adapter.latestRevision, "the client does not declare revision 5")
 		r.t.Skip("the client does not declare revision 5")
 	}
 	missEnding := func(end func()) {
