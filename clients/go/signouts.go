@@ -44,7 +44,7 @@ func clearQueue(stored storedQueue) error {
 }
 
 // CompleteSignOuts sends the sign-outs in options.Queue that the server has not confirmed, so that their devices stop
-// getting push notifications. It needs no token. It retries until none is left, or returns the last error when ctx ends.
+// getting push notifications. It needs no token. It retries until none is left or ctx ends.
 //
 // A connected Client does this by itself, so call it only while no user is signed in.
 func CompleteSignOuts(ctx context.Context, url string, options Options) error {

@@ -34,7 +34,8 @@ static class SignOuts {
 			sim.Until(() => sim.Last.Closed); // no reply
 			sim.Refuse("bye", 128, ",'retryable':true,'retry_after_ms':5000");
 			Want.Between(sim.Until(() => !sim.Last.Closed), 5000, 6000);
-			Want.Equal(sim.Last.Sent.Single(), $"{{'id':1,'age_ms':{sim.Wall - signedOutAt},'bye':{{'key':'key-ann'}}}}");
+			var age = sim.Wall - signedOutAt;
+			Want.Equal(sim.Last.Sent.Single(), $"{{'id':1,'age_ms':{age},'bye':{{'key':'key-ann'}}}}");
 			sim.Refuse("bye", 107);
 			Want.True(sim.Last.Closed && (store == null || !HasKey(store)), "no socket and no key");
 			WantNoSocket(sim);
