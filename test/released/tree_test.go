@@ -97,10 +97,19 @@ func (tr *tree) install(t *testing.T, clients clients) {
 	if clients == oldClients {
 		script := fmt.Sprintf(oldCLI, testkit.Binary(t), testkit.ReleaseBinary(t, tr.release.Name))
 		check(t, os.WriteFile(tr.muster(), []byte(script), 0o755))
+		tr.acceptLibraries(t)
 		return
 	}
 	check(t, os.Symlink(testkit.Binary(t), tr.muster()))
 	tr.upgradeSDKs(t)
+}
+
+// acceptLibraries lets npm install the released JavaScript SDK with the versions of the libraries that it borrows.
+func (tr *tree) acceptLibraries(t *testing.T) {
+	versions := command(t, testkit.Path("."), "node", "-p", `JSON.stringify(require("./package.json").dependencies)`)
+	for _, dir := range []string{".", "clients/js"} {
+		command(t, tr.path(dir), "npm", "pkg", "set", "--json", "dependencies="+versions)
+	}
 }
 
 func (tr *tree) path(name string) string { return filepath.Join(tr.dir, name) }
