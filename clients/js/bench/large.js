@@ -57,7 +57,7 @@ async function cpuOf(/** @type {() => unknown} */ work) {
 }
 
 /**
- * Prints the mean CPU time of some work, and of the save of the cache that follows it.
+ * Prints the mean CPU time of some work, and of the saves that follow it.
  * @param {string} name
  * @param {number} rounds
  * @param {(round: number) => unknown} work
@@ -84,7 +84,7 @@ const muster = new Muster({
 });
 muster.addEventListener("conversations", () => muster.unreadTotal);
 muster.addEventListener("error", ({ detail }) => console.error(detail));
-console.log("| Case | CPU | The next save |\n|---|---|---|");
+console.log("| Case | CPU | Saving, in later tasks |\n|---|---|---|");
 await measure("The first start", 1, () => muster.connect());
 await measure("One message", ROUNDS, (round) => {
   const { room, last } = /** @type {(typeof rows)[0]} */ (rows[(round % 20) * 7]);
