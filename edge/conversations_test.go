@@ -53,6 +53,38 @@ func TestMarkedMessagesAreCounted(t *testing.T) {
 	})
 }
 
+// A second tab can repeat a read late, and another device can deliver one that has waited in its queue.
+func TestEarlierReadKeepsTheMark(t *testing.T) {
+	talking(t, func(t *testing.T, w *world) {
+		ann, bob := user(w, "ann"), user(w, "bob")
+		room := ann.createRoom(`"kind":"team","members":["bob"]`)
+		for range 3 {
+			ann.asks(`"send":{` + room + `,$id,"body":1}`)
+		}
+		early := fmt.Sprintf(`"read":{%s,"offset":4,"client_id":%q}`, room, uuidAt(time.Now()))
+		bob.asks(early, `!"unread_visible"`)
+		time.Sleep(time.Second)
+		bob.asks(`"conversation":{` + room + `,$id,"marked_from":2}`)
+		time.Sleep(time.Second)
+		bob.asks(early, `"unread_visible":3`)
+		bob.asks(`"room.clear":{`+room+`,$id,"offset":2}`, `"unread_visible":2`)
+		bob.asks(early, `"unread_visible":2`)
+		bob.asks(`"read":{`+room+`,$id,"offset":4}`, `!"unread_visible"`)
+
+		for _, c := range []struct{ markID, readID string }{
+			{markID: `,$id`},
+			{readID: fmt.Sprintf(`,"client_id":%q`, uuidAt(time.Now()))},
+			{markID: fmt.Sprintf(`,"client_id":%q`, uuidAt(time.Now().Add(time.Minute))), readID: `,$id`},
+		} {
+			time.Sleep(time.Second)
+			bob.asks(`"conversation":{` + room + c.markID + `,"marked_from":3}`)
+			time.Sleep(time.Second)
+			bob.asks(`"conversations":{}`, `"unread_visible":2`)
+			bob.asks(`"read":{`+room+c.readID+`,"offset":4}`, `!"unread_visible"`)
+		}
+	})
+}
+
 func TestPinArchiveAndMarkConversations(t *testing.T) {
 	talking(t, func(t *testing.T, w *world) {
 		ann, phone := user(w, "ann"), w.dial()

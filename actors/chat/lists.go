@@ -48,7 +48,7 @@ func (s *Step) handleMessage() kernel.Reply {
 	case *schema.Message_Removed:
 		s.removeContent(s.In.From)
 	case *schema.Message_MarkedFrom:
-		s.recordMark(s.In.From, what.MarkedFrom)
+		s.recordMark(s.In.From, what.MarkedFrom, m.MarkedAt)
 	default:
 		return kernel.Reject(domain.BadRequest, "unknown actor message for a room")
 	}

@@ -31,7 +31,7 @@ func (s *Step) handleRead(me *schema.Member, m *wire.Read) kernel.Reply {
 		s.Out.Urgency = kernel.Soon
 	}
 	s.threads.Inbox(s.In.User, me).ReadWithRoom(m.Offset)
-	unmarked := me.Mark != nil && m.Offset > me.Mark.Read
+	unmarked := s.endsMark(me.Mark, m.Offset)
 	if unmarked {
 		me.Mark = nil
 	}
@@ -48,6 +48,14 @@ func (s *Step) handleRead(me *schema.Member, m *wire.Read) kernel.Reply {
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Read{Read: s.room.summarize(s.In.User, me, s.Rows)}}}
 }
 
+// endsMark reports whether the current read includes a marked message. A read that the user made before the mark does
+// not count, however late a second tab or another device delivers it.
+func (s *Step) endsMark(mark *schema.Mark, offset uint64) bool {
+	id := s.In.IdempotentID
+	isEarlier := !id.IsZero() && id.Time() < mark.GetMadeAt()
+	return mark != nil && offset > mark.Read && !isEarlier
+}
+
 // handleClear raises the first offset that the caller can read, and their read position with it.
 func (s *Step) handleClear(me *schema.Member, m *wire.RoomClear) kernel.Reply {
 	if to := min(cmp.Or(m.Offset, s.head.Offset), s.head.Offset); to > me.Cleared {
@@ -55,7 +63,7 @@ func (s *Step) handleClear(me *schema.Member, m *wire.RoomClear) kernel.Reply {
 		s.threads.Inbox(s.In.User, me).Recount()
 		unread.MarkRead(s.head, me, s.Rows, to)
 		if me.Mark != nil && me.Mark.Read < to {
-			me.Mark = unread.NewMark(s.head, me, s.Rows, to+1)
+			me.Mark = unread.NewMark(s.head, me, s.Rows, to+1, me.Mark.MadeAt)
 		}
 		s.Write(schema.MemberRow(s.In.User), me)
 		s.publishFirst(max(s.head.First, s.room.firstReadable(me)), s.In.User)
@@ -70,14 +78,14 @@ func (s *Step) replyToClear(me *schema.Member) kernel.Reply {
 }
 
 // recordMark stores from which offset a user has marked the room as unread, or that they have not if it is 0.
-func (s *Step) recordMark(user string, from uint64) {
+func (s *Step) recordMark(user string, from uint64, madeAt int64) {
 	m := s.Member(user)
 	if m.Mark == nil && (from == 0 || !m.IsMember()) {
 		return
 	}
 	m.Mark = nil
 	if from != 0 {
-		m.Mark = unread.NewMark(s.head, m, s.Rows, max(from, s.room.firstReadable(m)))
+		m.Mark = unread.NewMark(s.head, m, s.Rows, max(from, s.room.firstReadable(m)), madeAt)
 	}
 	s.correctNotifier(user, m, nil)
 	s.Write(schema.MemberRow(user), m)

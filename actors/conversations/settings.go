@@ -63,7 +63,9 @@ func confirmSettings() kernel.Reply {
 
 // sendMark reports the setting marked_from to its room, which counts the messages from there on.
 func (l *list) sendMark(room string, from uint64) {
-	l.Out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_MarkedFrom{MarkedFrom: from}})
+	madeAt := min(l.In.ClientID.Time(), l.Now) // a fast clock must not make the mark outlast later reads
+	m := &schema.Message{What: &schema.Message_MarkedFrom{MarkedFrom: from}, MarkedAt: madeAt}
+	l.Out.Send(chat.RoomKind, room, m)
 }
 
 func countPinned(rows domain.Rows) (n int) {

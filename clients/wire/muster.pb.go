@@ -21579,6 +21579,7 @@ type Read struct {
 	// Use the direct room with this user, instead of naming a `room`.
 	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
 	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+	// If its time is before that of the ID that set `marked_from`, the marked messages stay unread.
 	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -2346,12 +2346,13 @@ func (x *Member) GetUnlisted() bool {
 	return false
 }
 
-// Mark is a second read position, just before a message that is marked as unread. The fields are as in Member.
+// Mark is a second read position, just before a message that is marked as unread. The counts are as in Member.
 type Mark struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Read          uint64                 `protobuf:"varint,1,opt,name=read,proto3" json:"read,omitempty"`
 	ReadCount     uint64                 `protobuf:"varint,2,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`
 	ReadSent      uint64                 `protobuf:"varint,3,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`
+	MadeAt        int64                  `protobuf:"varint,4,opt,name=made_at,json=madeAt,proto3" json:"made_at,omitempty"` // when the user set the mark, in Unix ms; 0 if that is unknown
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2403,6 +2404,13 @@ func (x *Mark) GetReadCount() uint64 {
 func (x *Mark) GetReadSent() uint64 {
 	if x != nil {
 		return x.ReadSent
+	}
+	return 0
+}
+
+func (x *Mark) GetMadeAt() int64 {
+	if x != nil {
+		return x.MadeAt
 	}
 	return 0
 }
@@ -4638,6 +4646,7 @@ type Message struct {
 	BlockedBy     []string       `protobuf:"bytes,232,rep,name=blocked_by,json=blockedBy,proto3" json:"blocked_by,omitempty"`             // with scheduled or erased: users who have blocked the author, sorted
 	UnlessBlocked bool           `protobuf:"varint,70,opt,name=unless_blocked,json=unlessBlocked,proto3" json:"unless_blocked,omitempty"` // with member: do not add the room if the user has blocked the peer
 	Closed        bool           `protobuf:"varint,513,opt,name=closed,proto3" json:"closed,omitempty"`                                   // with member false: the user is still a member, but the room is closed
+	MarkedAt      int64          `protobuf:"varint,201,opt,name=marked_at,json=markedAt,proto3" json:"marked_at,omitempty"`               // with marked_from: Mark.made_at
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4853,6 +4862,13 @@ func (x *Message) GetClosed() bool {
 		return x.Closed
 	}
 	return false
+}
+
+func (x *Message) GetMarkedAt() int64 {
+	if x != nil {
+		return x.MarkedAt
+	}
+	return 0
 }
 
 type isMessage_What interface {
@@ -5308,12 +5324,13 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x04peer\x18\f \x01(\tR\x04peer\x12\x1c\n" +
 	"\x06blocks\x18\r \x01(\bB\x04\xa0\xbb\x18\x00R\x06blocks\x12'\n" +
 	"\fblocks_known\x18\x0e \x01(\bB\x04\xa0\xbb\x18\x00R\vblocksKnown\x12\x1a\n" +
-	"\bunlisted\x18F \x01(\bR\bunlisted\"V\n" +
+	"\bunlisted\x18F \x01(\bR\bunlisted\"o\n" +
 	"\x04Mark\x12\x12\n" +
 	"\x04read\x18\x01 \x01(\x04R\x04read\x12\x1d\n" +
 	"\n" +
 	"read_count\x18\x02 \x01(\x04R\treadCount\x12\x1b\n" +
-	"\tread_sent\x18\x03 \x01(\x04R\breadSent\"\x8d\x01\n" +
+	"\tread_sent\x18\x03 \x01(\x04R\breadSent\x12\x17\n" +
+	"\amade_at\x18\x04 \x01(\x03R\x06madeAt\"\x8d\x01\n" +
 	"\tAddressed\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\x04R\amessage\x12\x1c\n" +
@@ -5509,7 +5526,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\athrough\x18\x05 \x01(\x04R\athrough\x12\x18\n" +
 	"\areplies\x18\x06 \x03(\x04R\areplies\x12\x1d\n" +
 	"\n" +
-	"holds_back\x18\a \x01(\bR\tholdsBack\"\xd9\x05\n" +
+	"holds_back\x18\a \x01(\bR\tholdsBack\"\xf7\x05\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -5535,7 +5552,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"blocked_by\x18\xe8\x01 \x03(\tR\tblockedBy\x12%\n" +
 	"\x0eunless_blocked\x18F \x01(\bR\runlessBlocked\x12\x17\n" +
-	"\x06closed\x18\x81\x04 \x01(\bR\x06closedB\x06\n" +
+	"\x06closed\x18\x81\x04 \x01(\bR\x06closed\x12\x1c\n" +
+	"\tmarked_at\x18\xc9\x01 \x01(\x03R\bmarkedAtB\x06\n" +
 	"\x04what\"t\n" +
 	"\tScheduled\x125\n" +
 	"\amessage\x18\x01 \x01(\v2\x1b.muster.v1.ScheduledMessageR\amessage\x12\x18\n" +

@@ -61,8 +61,8 @@ func sentUpTo(rows domain.Rows, at, sent, to uint64) uint64 {
 }
 
 // NewMark returns the read position that a member would have if the entry at an offset were their first unread one.
-func NewMark(head *schema.Head, m *schema.Member, rows domain.Rows, from uint64) *schema.Mark {
+func NewMark(head *schema.Head, m *schema.Member, rows domain.Rows, from uint64, madeAt int64) *schema.Mark {
 	reader := &schema.Member{Sent: m.Sent, LastEntry: m.LastEntry}
 	MarkRead(head, reader, rows, from-1)
-	return &schema.Mark{Read: reader.Read, ReadCount: reader.ReadCount, ReadSent: reader.ReadSent}
+	return &schema.Mark{Read: reader.Read, ReadCount: reader.ReadCount, ReadSent: reader.ReadSent, MadeAt: madeAt}
 }

@@ -7230,7 +7230,7 @@ namespace Muster {
 		public ulong Offset;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
-		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay unread.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "read";

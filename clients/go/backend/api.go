@@ -4227,7 +4227,7 @@ type Reactor struct {
 // ReadRequest holds the parameters of Read.
 type ReadRequest struct {
 	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
-	// rejection.
+	// rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay unread.
 	ClientID string `json:"client_id,omitzero"`
 	// The offset of the last entry that the user has seen.
 	Offset int64 `json:"offset"`

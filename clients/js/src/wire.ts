@@ -3098,7 +3098,7 @@ export interface Read {
   offset: number;
   /** Use the direct room with this user, instead of naming a `room`. */
   user?: string;
-  /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+  /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay unread. */
   client_id?: string;
 }
 

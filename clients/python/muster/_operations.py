@@ -1612,7 +1612,8 @@ class Operations(ABC):
         """
         Mark a room as read for a user.
         :param client_id: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID
-        only for a rejection.
+        only for a rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay
+        unread.
         :param offset: The offset of the last entry that the user has seen.
         """
         return typing.cast("t.Conversation", self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="Conversation")))
@@ -4183,7 +4184,8 @@ class AsyncOperations(ABC):
         """
         Mark a room as read for a user.
         :param client_id: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID
-        only for a rejection.
+        only for a rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay
+        unread.
         :param offset: The offset of the last entry that the user has seen.
         """
         return typing.cast("t.Conversation", await self._run(Call("POST", "/v1/rooms/{room}/read", [room], {}, {"client_id": client_id, "offset": offset}, as_user=True, reply="Conversation")))

@@ -12281,7 +12281,7 @@ final class Read extends Request<Conversation> {
   /// Use the direct room with this user, instead of naming a `room`.
   final String user;
 
-  /// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+  /// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay unread.
   final String clientId;
 
   @override

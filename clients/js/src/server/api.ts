@@ -4235,7 +4235,7 @@ export interface Reactor {
 export interface ReadRequest {
   /**
    * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
-   * rejection.
+   * rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay unread.
    */
   client_id?: string;
   /** The offset of the last entry that the user has seen. */

@@ -5844,7 +5844,7 @@ public struct ReadRequest: Request {
   public var offset: Int { get { json.read("offset") } set { json.write("offset", newValue) } }
   /// Use the direct room with this user, instead of naming a `room`.
   public var user: String { get { json.read("user") } set { json.write("user", newValue) } }
-  /// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+  /// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay unread.
   public var clientID: String { get { json.read("client_id") } set { json.write("client_id", newValue) } }
 }
 

@@ -6325,7 +6325,7 @@ public data class Read(
     public val offset: Long = 0,
     /** Use the direct room with this user, instead of naming a `room`. */
     public val user: String = "",
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. If its time is before that of the ID that set `marked_from`, the marked messages stay unread. */
     public val clientId: String = "",
 ) : Request<Conversation>() {
     override val spec: Spec<Conversation> get() = SPEC
