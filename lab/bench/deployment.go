@@ -239,6 +239,8 @@ func (d *deployment) restartNode(node *target) error {
 	if err != nil {
 		return err
 	}
+	restarted.apiKey = node.apiKey
+	restarted.tls = node.tls
 	err = d.beside("a node restarts", func() error { return restarted.await(time.Minute) })
 	*node = *restarted
 	return err

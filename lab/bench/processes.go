@@ -100,10 +100,15 @@ func (p *processes) startNode(role string, gossip int, more ...string) error {
 		flags = append(flags, "--data", filepath.Join(p.r.data, name))
 	}
 	t, err := startProgram(p.r.place, p.r.place.program, p.r.serveArgs(name, flags...)...)
-	if err == nil {
-		*list = append(*list, t)
+	if err != nil {
+		return err
 	}
-	return err
+	if installed := p.r.installation; installed != nil {
+		t.apiKey = installed.apiKey
+		t.tls = installed.clientTLS
+	}
+	*list = append(*list, t)
+	return nil
 }
 
 func (p *processes) all() []*target { return append(append([]*target{}, p.cores...), p.edges...) }

@@ -27,8 +27,9 @@ type runner struct {
 	load    string // processes that wanted to run in the minute before the call
 	data    string // in which the cores of a cluster keep theirs; "": where it goes with them
 
-	defaultLimits bool         // new servers keep their default rate limits
-	certificate   *certificate // if not nil, new single servers use TLS
+	defaultLimits bool          // new servers keep their default rate limits
+	certificate   *certificate  // if not nil, new single servers use TLS
+	installation  *installation // if not nil, new nodes of a cluster use it instead of --dev
 }
 
 // onOneServer is a scenario that is given a server, and a fleet without members.
@@ -183,8 +184,12 @@ func (r *runner) server(flags ...string) (*target, error) {
 
 // serveArgs are the arguments of a child server with the name given and more flags.
 func (r *runner) serveArgs(name string, flags ...string) []string {
+	mode := "--dev"
+	if r.installation != nil {
+		mode = "--config=" + r.installation.config
+	}
 	args := append([]string{
-		"serve", "--dev", "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--node-name", name, "--pprof",
+		"serve", mode, "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--node-name", name, "--pprof",
 		"--log-level", "warn",
 	}, r.limits()...)
 	return append(append(args, flags...), r.opt.Serve...)

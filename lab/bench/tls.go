@@ -63,10 +63,16 @@ func createCertificate(dir string) (*certificate, error) {
 	keyPEM := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER})
 	c := &certificate{
 		certFile: filepath.Join(dir, "cert.pem"), keyFile: filepath.Join(dir, "key.pem"),
-		client: &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "127.0.0.1", NextProtos: []string{"http/1.1"}},
+		client: trustCertificate(certPEM),
 	}
-	c.client.RootCAs.AppendCertsFromPEM(certPEM)
 	return c, errors.Join(os.WriteFile(c.certFile, certPEM, 0o600), os.WriteFile(c.keyFile, keyPEM, 0o600))
+}
+
+// trustCertificate returns the configuration of clients that trust a self-signed certificate for 127.0.0.1.
+func trustCertificate(certPEM []byte) *tls.Config {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(certPEM)
+	return &tls.Config{RootCAs: roots, ServerName: "127.0.0.1", NextProtos: []string{"http/1.1"}}
 }
 
 // tlsSession runs crypto/tls over two buffers, which the engine moves to and from a non-blocking socket. It is the

@@ -21,7 +21,8 @@ const (
 	upgradePause = 20 * time.Second // before each node
 )
 
-// upgrade runs the users of app on an earlier release, and replaces one node after another with this build.
+// upgrade runs the users of app on an earlier release, and replaces one node after another with this build. All nodes
+// keep the configuration file that the earlier release's `muster init` wrote.
 func (r *runner) upgrade() (err error) {
 	if r.opt.URL != "" {
 		return errors.New("upgrade starts its own servers and does not accept --url")
@@ -36,7 +37,11 @@ func (r *runner) upgrade() (err error) {
 		return err
 	}
 	defer os.RemoveAll(r.data)
-	r.opt.Serve = append([]string{"--drain-window=20s"}, r.opt.Serve...) // the default without --dev
+	if r.installation, err = runInit(r.place.program, r.data); err != nil {
+		return err
+	}
+	r.opt.Key = r.installation.jwtKey
+	r.opt.APIKey = r.installation.apiKey
 	online := r.conns(upgradeUsers)
 	res := newResult("upgrade", fmt.Sprintf("%d users", online))
 	if err := r.withCrowd(online, func(c *crowdRun) error { return c.upgrade(res, online) }); err != nil {
