@@ -4,6 +4,7 @@ SEEDS       ?= 20000
 SHELLS      ?= 1000
 RAFT        ?= 100000
 KILLS       ?= 200
+CHAOS_JOBS  ?= 2
 FUZZ        ?= 30s
 HISTORY_MB  ?= 5000
 MODEL       ?= 1h
@@ -37,13 +38,14 @@ dotnet: build
 kill:
 	$(GO) test ./test/e2e/storage -timeout 2h -count=1 -v -run 'TestKill|TestTorn' -kills $(KILLS)
 
-## chaos: break a cluster of processes, every scenario; as root also its network and disks
+## chaos: break a cluster of processes, every scenario, CHAOS_JOBS at once; as root also its network and disks
 chaos: build packages
-	$(BIN) chaos
-	$(BIN) chaos two-machines zone-loss --cores 0 --edges 0 --both 6 --report muster-chaos/six-nodes
+	$(BIN) chaos --jobs $(CHAOS_JOBS)
+	$(BIN) chaos two-machines zone-loss --cores 0 --edges 0 --both 6 --jobs $(CHAOS_JOBS) \
+	  --report muster-chaos/six-nodes
 	PATH="$(CURDIR)/bin/proxies/usr/sbin:$$PATH" $(BIN) chaos proxy-away proxy-freeze --proxy deploy/nginx.conf \
-	  --report muster-chaos/nginx
-	@$(MAKE) bin/releases/$(RELEASE) && $(BIN) chaos rolling --from bin/releases/$(RELEASE)
+	  --jobs $(CHAOS_JOBS) --report muster-chaos/nginx
+	@$(MAKE) bin/releases/$(RELEASE) && $(BIN) chaos rolling --from bin/releases/$(RELEASE) --report muster-chaos/upgrade
 
 ## history: replace a node, back up, restore and reclaim space with HISTORY_MB megabytes of chat history on three nodes
 history: build

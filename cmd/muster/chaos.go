@@ -51,6 +51,7 @@ The exit code is 1 if a check fails. See docs/internals/chaos.md for the report.
 	f := cmd.Flags()
 	f.Uint64Var(&opt.Seed, "seed", 0, "seed for the faults and the workload (default: random, printed at the start)")
 	f.Float64Var(&minutes, "minutes", 2, "how long each scenario injects faults")
+	f.IntVar(&opt.Jobs, "jobs", 1, "number of scenarios that run at once, each on its own cluster")
 	f.IntVar(&opt.Faults, "faults", 0, "end each scenario after this many faults instead of after --minutes")
 	f.DurationVar(&opt.Hold, "hold", 0, "how long each fault lasts (default: chosen by the seed)")
 	f.IntVar(&opt.Cores, "cores", 3, "number of core nodes; --cores 1 --edges 0 runs a single server")

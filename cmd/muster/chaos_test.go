@@ -11,7 +11,7 @@ func TestChaosSaysWhatItCannot(t *testing.T) {
 	if exitCode(err) != 1 || !strings.Contains(out, "partition: not on this machine") {
 		t.Errorf("%v: %s", err, out)
 	}
-	for _, line := range []string{"chaos nonsense", "chaos --cores 0", "chaos --minutes -1"} {
+	for _, line := range []string{"chaos nonsense", "chaos --cores 0", "chaos --minutes -1", "chaos --jobs -1"} {
 		if code := quietly(strings.Fields(line)); code != 2 {
 			t.Errorf("muster %s: exit code %d", line, code)
 		}

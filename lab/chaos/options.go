@@ -15,6 +15,7 @@ type Options struct {
 	Scenarios []string      // empty means all that this machine supports
 	Seed      uint64        // seeds the plan and the workload; 0 means random
 	Length    time.Duration // how long each scenario injects faults; 0 means 2 min
+	Jobs      int           // scenarios that run at once; 0 means 1
 	Faults    int           // if not 0, end after this many faults instead of after Length
 	Hold      time.Duration // how long each fault lasts; 0 lets the seed choose
 	Cores     int           // core nodes; 1 without edge nodes means a single server
@@ -54,6 +55,7 @@ type Scenario struct {
 	flood      bool    // run clients that overload the cluster
 	drill      bool    // inject one fault, and judge it as users and operators do
 	retries    bool    // every write must succeed when it is retried
+	alone      bool    // it keeps the processors busy, so no other scenario runs beside it
 
 	holds map[fault]time.Duration // fixed durations for some faults, instead of random ones
 }
@@ -83,11 +85,12 @@ var Scenarios = []Scenario{
 		faults: []fault{diskLow, diskFull}},
 	{Name: "slow-disks", Help: "make each disk sync take 0.4 s, on one or all core nodes",
 		faults: []fault{slowDisks, slowDisk}},
-	{Name: "announcement", Help: "send a 4 KB message to 70,000 users at once", faults: []fault{announcement}},
+	{Name: "announcement", Help: "send a 4 KB message to 70,000 users at once",
+		faults: []fault{announcement}, alone: true},
 	{Name: "overload", Help: "offer several times as many messages as the cluster can store",
-		faults: []fault{overload}, flood: true},
+		faults: []fault{overload}, flood: true, alone: true},
 	{Name: "overload-kill", Help: "kill a core node during such an overload",
-		faults: []fault{overloadKill}, flood: true},
+		faults: []fault{overloadKill}, flood: true, alone: true},
 	{Name: "starve", Help: "let all servers run only in short bursts, while a core and an edge node restart",
 		faults: []fault{starvedCPU}},
 	{Name: "double-start", Help: "start a second process on the same data directory", faults: []fault{doubleStart}},
@@ -103,7 +106,7 @@ var Scenarios = []Scenario{
 	{Name: "birth", Help: "form a new cluster while one server is late, killed or isolated",
 		faults: []fault{lateStart, killStarting, cutStarting}, formation: true},
 	{Name: "talk", Help: "kill, freeze and isolate nodes while 1,000 users chat in 200 rooms",
-		faults: []fault{killCore, killEdge, pauseCore, pauseEdge, partition}, rooms: 200, push: true},
+		faults: []fault{killCore, killEdge, pauseCore, pauseEdge, partition}, rooms: 200, push: true, alone: true},
 	{Name: "lobby", Help: "kill, freeze, isolate and restart nodes and skew clocks under lobbies and games with turns",
 		lobbies: true, holds: map[fault]time.Duration{partition: time.Minute}, faults: []fault{
 			killCore, killEdge, pauseCore, pauseEdge, partition, rolling, drainCore, blackout, skewedClock,
@@ -166,6 +169,13 @@ func Names() []string {
 	return names
 }
 
+// selectedScenarios returns the scenarios that o names, or else all of them.
+func (o Options) selectedScenarios() []Scenario {
+	return slices.DeleteFunc(slices.Clone(Scenarios), func(s Scenario) bool {
+		return len(o.Scenarios) > 0 && !slices.Contains(o.Scenarios, s.Name)
+	})
+}
+
 const (
 	defaultLength = 2 * time.Minute
 	defaultSettle = 45 * time.Second
@@ -192,6 +202,9 @@ func (o *Options) Check() error {
 	if o.Length == 0 {
 		o.Length = defaultLength
 	}
+	if o.Jobs == 0 {
+		o.Jobs = 1
+	}
 	if o.Settle == 0 {
 		o.Settle = defaultSettle
 	}
@@ -210,8 +223,8 @@ func (o *Options) Check() error {
 		return fmt.Errorf("--watches is %d, but must be between 1 and 1000", o.Watches)
 	case o.Changes < 1 || o.Changes > 10000:
 		return fmt.Errorf("--changes is %d, but must be between 1 and 10000", o.Changes)
-	case o.Faults < 0 || o.Hold < 0:
-		return fmt.Errorf("--faults and --hold must not be negative")
+	case o.Faults < 0 || o.Hold < 0 || o.Jobs < 0:
+		return fmt.Errorf("--faults, --hold and --jobs must not be negative")
 	case o.Length < time.Second:
 		return fmt.Errorf("--minutes must amount to at least one second")
 	}

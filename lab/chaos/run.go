@@ -7,11 +7,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"time"
 
@@ -32,54 +32,56 @@ func Run(ctx context.Context, opt Options) error {
 	if opt.Seed == 0 {
 		opt.Seed = rand.Uint64() >> 1
 	}
-	net, err := openNetwork(opt.Loopback)
-	if err != nil {
-		return err
-	}
-	defer net.close()
 	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC)) // collect less often, to leave CPU for the servers
-	r := runner{opt: opt, net: net, bar: progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON}}
-	r.report = Report{Seed: opt.Seed, Replay: opt.replayCommand(), At: time.Now().UTC()}
-	fmt.Fprintf(opt.Progress, "seed %d; to repeat this plan: %s\n", opt.Seed, r.report.Replay)
-	asked := len(opt.Scenarios) > 0
-	for _, s := range Scenarios {
-		if ctx.Err() != nil {
-			break
+	report := Report{Seed: opt.Seed, Replay: opt.replayCommand(), At: time.Now().UTC()}
+	report.Nodes = newTopology(opt).where(func(nodeSpec) bool { return true })
+	lines := log.New(opt.Progress, "", 0)
+	showsBar := opt.Terminal && !opt.JSON && opt.Jobs == 1
+	bar := &progress.Bar{W: opt.Progress, On: showsBar}
+	scenarios := opt.selectedScenarios()
+	var networks []*network
+	var jobs []func(Scenario) Result
+	for range min(opt.Jobs, len(scenarios)) {
+		net, err := openNetwork(opt.Loopback)
+		if err != nil {
+			return err
 		}
-		if !asked || slices.Contains(opt.Scenarios, s.Name) {
-			r.report.Results = append(r.report.Results, r.runScenario(ctx, s, asked))
-		}
+		defer net.close()
+		r := &runner{opt: opt, net: net, bar: bar, lines: lines}
+		jobs = append(jobs, func(s Scenario) Result { return r.runScenario(ctx, s) })
+		networks = append(networks, net)
 	}
-	r.bar.Clear()
-	r.report.LeftOut = net.unsupported
-	if err := r.writeReport(); err != nil {
+	lines.Printf("seed %d; to repeat this plan: %s", opt.Seed, report.Replay)
+	report.Results = runJobs(ctx, scenarios, jobs)
+	bar.Clear()
+	report.LeftOut = networks[0].unsupported
+	if err := report.write(opt); err != nil {
 		return err
 	}
 	if ctx.Err() != nil {
 		return errors.New("interrupted; all servers were stopped")
 	}
-	if r.report.failed() {
+	if report.failed() {
 		return errViolated
 	}
 	return nil
 }
 
-// runner holds the state of one call to Run.
+// runner runs one scenario at a time, on its own network.
 type runner struct {
 	opt          Options
 	net          *network
-	bar          progress.Bar
-	report       Report
+	bar          *progress.Bar // shared, and therefore off if there are several runners
+	lines        *log.Logger
 	routerTested bool // whether testRouter has run
 }
 
 // runScenario runs one scenario. If none of its faults is possible, it is skipped, or fails if it was requested by
 // name.
-func (r *runner) runScenario(ctx context.Context, s Scenario, requested bool) Result {
+func (r *runner) runScenario(ctx context.Context, s Scenario) Result {
 	res := Result{Scenario: s.Name}
 	top := newTopology(r.opt)
 	top.grow = s.grow
-	r.report.Nodes = top.where(func(nodeSpec) bool { return true })
 	if err := r.testRouter(top); err != nil {
 		res.Error = err.Error()
 		return res
@@ -95,7 +97,7 @@ func (r *runner) runScenario(ctx context.Context, s Scenario, requested bool) Re
 	res.LeftOut = skipped
 	if len(can) == 0 {
 		res.Skipped = strings.Join(skipped, "; ")
-		if requested {
+		if len(r.opt.Scenarios) > 0 {
 			res.Error, res.Skipped = res.Skipped, ""
 		}
 		return res
@@ -113,9 +115,12 @@ func (r *runner) runScenario(ctx context.Context, s Scenario, requested bool) Re
 	err := c.run(ctx)
 	r.net.detachNodes(c.top.specs)
 	c.fillResult(&res, err)
-	if !res.failed() {
-		_ = os.RemoveAll(filepath.Join(dir, "data"))
+	if res.failed() {
+		c.log("FAILED")
+		return res
 	}
+	c.log("passed")
+	_ = os.RemoveAll(filepath.Join(dir, "data"))
 	return res
 }
 
@@ -139,7 +144,7 @@ func (r *runner) newLogger(scenario string) func(string) {
 	start := time.Now()
 	return func(line string) {
 		r.bar.Clear()
-		fmt.Fprintf(r.opt.Progress, "%7.1f s  %s: %s\n", time.Since(start).Seconds(), scenario, line)
+		r.lines.Printf("%7.1f s  %s: %s", time.Since(start).Seconds(), scenario, line)
 	}
 }
 
@@ -191,30 +196,30 @@ func (c *campaign) fillResult(res *Result, err error) {
 	}
 }
 
-// writeReport saves report.json and report.html in the report directory, and prints the result to Options.Out.
-func (r *runner) writeReport() error {
-	if err := os.MkdirAll(r.opt.Report, 0o755); err != nil {
+// write saves report.json and report.html in the report directory, and prints the result to Options.Out.
+func (r Report) write(opt Options) error {
+	if err := os.MkdirAll(opt.Report, 0o755); err != nil {
 		return err
 	}
-	data, err := json.MarshalIndent(r.report, "", " ")
+	data, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(r.opt.Report, "report.json"), append(data, '\n'), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(opt.Report, "report.json"), append(data, '\n'), 0o644); err != nil {
 		return err
 	}
-	page, err := r.report.renderPage()
+	page, err := r.renderPage()
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(r.opt.Report, "report.html"), page, 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(opt.Report, "report.html"), page, 0o644); err != nil {
 		return err
 	}
-	if r.opt.JSON {
-		return json.NewEncoder(r.opt.Out).Encode(r.report)
+	if opt.JSON {
+		return json.NewEncoder(opt.Out).Encode(r)
 	}
-	r.report.writeTable(r.opt.Out)
-	fmt.Fprintf(r.opt.Out, "report: %s\n", filepath.Join(r.opt.Report, "report.html"))
+	r.writeTable(opt.Out)
+	fmt.Fprintf(opt.Out, "report: %s\n", filepath.Join(opt.Report, "report.html"))
 	return nil
 }
 
