@@ -33,6 +33,9 @@ type Options struct {
 
 	// HealthChecks makes servers Silent until CheckHealth has reached them. Otherwise they are Ready.
 	HealthChecks bool
+	// ProbeFirst asks for /readyz before each request, as deploy/nginx.conf does. A frozen server accepts connections,
+	// so only this or HealthChecks keeps requests away from it.
+	ProbeFirst bool
 	// Unreachable, if set, reports whether connects to a server should time out, as if its machine had no power.
 	Unreachable func(server int) bool
 }

@@ -139,6 +139,22 @@ func TestFailedServerIsTheLastChoice(t *testing.T) {
 	}
 }
 
+func TestProbeKeepsRequestsFromAFrozenServer(t *testing.T) {
+	var requests atomic.Int32
+	frozen := func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/readyz" {
+			requests.Add(1)
+			return
+		}
+		<-r.Context().Done()
+	}
+	b := start(t, Options{ProbeFirst: true, AvoidFor: time.Hour}, frozen, echo)
+	b.acquire(Clients, b.servers[:1]) // the frozen server now has fewer connections
+	if got := result(request(t, b, "x")); got != "echo:x" || requests.Load() != 0 {
+		t.Errorf("got %q, and the frozen server got %d requests", got, requests.Load())
+	}
+}
+
 func TestUnreachableServerGetsNoRequest(t *testing.T) {
 	b := start(t, Options{Unreachable: func(server int) bool { return server == 0 }}, refuse, echo)
 	b.setHealth(1, NotReady)

@@ -62,6 +62,21 @@ func (b *Balancer) CheckHealth(ctx context.Context, changed func(server int, h H
 	checks.Wait()
 }
 
+// probeUntilReady probes the servers in the order in which a request would try them, and marks those before the first
+// ready one as failed.
+func (b *Balancer) probeUntilReady(ctx context.Context) {
+	var tried []*server
+	for s := b.acquire(Clients, tried); s != nil; s = b.acquire(Clients, tried) {
+		health := Probe(ctx, s.addresses[Clients])
+		b.release(s, Clients)
+		if health == Ready || ctx.Err() != nil {
+			return
+		}
+		b.markFailed(s)
+		tried = append(tried, s)
+	}
+}
+
 // Health returns the result of a server's latest health check.
 func (b *Balancer) Health(server int) Health {
 	b.mu.Lock()

@@ -24,6 +24,9 @@ type transport struct {
 }
 
 func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.options.ProbeFirst {
+		t.probeUntilReady(r.Context())
+	}
 	repeatable := r.Method == http.MethodGet && r.Body == nil
 	var refusal *http.Response // a 503, whose Retry-After is of more use to the client than an error
 	var tried []*server

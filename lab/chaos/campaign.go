@@ -140,6 +140,7 @@ func (c *campaign) run(ctx context.Context) error {
 	c.load = newWorkload(ctx, c.history, frontends, c.opt)
 	defer c.load.http.CloseIdleConnections()
 	if c.scenario.drill {
+		c.load.transport = newBalancer(frontends, true) // its limits assume one of the shipped proxies
 		return c.runDrill(ctx)
 	}
 	first := c.top.specs

@@ -92,7 +92,7 @@ func newWorkload(ctx context.Context, r *history, frontends []nodeSpec, o Option
 	arrival := max(3*time.Second, time.Duration(o.Sessions)*time.Second/arrivalRate)
 	return &workload{
 		history: r, receivers: max(minReceivers, o.Sends/sendsPerReceiver),
-		frontends: frontends, url: clientURL, transport: newBalancer(frontends), seed: o.Seed, ctx: ctx,
+		frontends: frontends, url: clientURL, transport: newBalancer(frontends, false), seed: o.Seed, ctx: ctx,
 		delays: newDelayTracker(r.now), chat: newChatHistory(r.now), arrival: arrival,
 		http: &http.Client{Transport: &http.Transport{
 			DialContext: (&net.Dialer{Timeout: dialTimeout}).DialContext, MaxIdleConnsPerHost: 100,
@@ -102,12 +102,12 @@ func newWorkload(ctx context.Context, r *history, frontends []nodeSpec, o Option
 }
 
 // newBalancer returns a balancer that, like nginx, has no health checks, and avoids a server after a failed request.
-func newBalancer(frontends []nodeSpec) http.RoundTripper {
+func newBalancer(frontends []nodeSpec, probeFirst bool) http.RoundTripper {
 	var servers []balancer.Addresses
 	for _, p := range frontends {
 		servers = append(servers, balancer.Addresses{balancer.Clients: p.listen()})
 	}
-	options := balancer.Options{ConnectTimeout: proxyTimeout, AvoidFor: 10 * time.Second}
+	options := balancer.Options{ConnectTimeout: proxyTimeout, AvoidFor: 10 * time.Second, ProbeFirst: probeFirst}
 	return balancer.New(servers, options).Transport(balancer.Clients)
 }
 
