@@ -41,7 +41,7 @@ kill:
 ## chaos: break a cluster of processes, every scenario, CHAOS_JOBS at once; as root also its network and disks
 chaos: build packages
 	$(BIN) chaos --jobs $(CHAOS_JOBS)
-	$(BIN) chaos two-machines zone-loss --cores 0 --edges 0 --both 6 --jobs $(CHAOS_JOBS) \
+	$(BIN) chaos growth two-machines zone-loss --cores 0 --edges 0 --both 6 --jobs $(CHAOS_JOBS) \
 	  --report muster-chaos/six-nodes
 	PATH="$(CURDIR)/bin/proxies/usr/sbin:$$PATH" $(BIN) chaos proxy-away proxy-freeze --proxy deploy/nginx.conf \
 	  --jobs $(CHAOS_JOBS) --report muster-chaos/nginx

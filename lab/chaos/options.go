@@ -108,11 +108,11 @@ var Scenarios = []Scenario{
 	{Name: "talk", Help: "kill, freeze and isolate nodes while 1,000 users chat in 200 rooms",
 		faults: []fault{killCore, killEdge, pauseCore, pauseEdge, partition}, rooms: 200, push: true, alone: true},
 	{Name: "lobby", Help: "kill, freeze, isolate and restart nodes and skew clocks under lobbies and games with turns",
-		lobbies: true, holds: map[fault]time.Duration{partition: time.Minute}, faults: []fault{
+		lobbies: true, alone: true, holds: map[fault]time.Duration{partition: time.Minute}, faults: []fault{
 			killCore, killEdge, pauseCore, pauseEdge, partition, rolling, drainCore, blackout, skewedClock,
 		}},
 	{Name: "bots", Help: "kill and freeze workers and nodes while a bot is asked 1,000 questions",
-		bots: true, holds: map[fault]time.Duration{pauseCore: 8 * time.Second, pauseEdge: 8 * time.Second},
+		bots: true, alone: true, holds: map[fault]time.Duration{pauseCore: 8 * time.Second, pauseEdge: 8 * time.Second},
 		faults: []fault{killWorker, killWorker, pauseWorker, pauseWorker, killCore, killEdge, pauseCore, pauseEdge}},
 	{Name: "bot-threads", Help: "kill workers while 20 users ask a bot, and stop it, in 10 threads of one room",
 		bots: true, botThreads: true, faults: []fault{killWorker, killWorker, killWorker, pauseWorker, killCore}},

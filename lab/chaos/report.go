@@ -76,6 +76,16 @@ func (r Result) failed() bool {
 	return r.Error != "" || slices.ContainsFunc(r.Verdicts, func(v verdict) bool { return len(v.Violations) > 0 })
 }
 
+// firstProblem returns why a scenario has failed.
+func (r Result) firstProblem() string {
+	for _, v := range r.Verdicts {
+		if len(v.Violations) > 0 {
+			return v.Checker + ": " + v.Violations[0]
+		}
+	}
+	return r.Error
+}
+
 func (r Report) failed() bool { return slices.ContainsFunc(r.Results, Result.failed) }
 
 // leaderChange is a shard's first acknowledgement in a new term.

@@ -116,7 +116,7 @@ func (r *runner) runScenario(ctx context.Context, s Scenario) Result {
 	r.net.detachNodes(c.top.specs)
 	c.fillResult(&res, err)
 	if res.failed() {
-		c.log("FAILED")
+		c.log("FAILED: " + res.firstProblem())
 		return res
 	}
 	c.log("passed")
