@@ -16,6 +16,7 @@ type lobbyHistory struct {
 	mu             sync.Mutex
 	ops            []seatOp
 	dropouts       []dropout
+	connections    []connectionEvent  // in order of time
 	states         map[lobbyAt]uint64 // checksum of the state that players saw at each offset
 	owners         map[lobbyAt]string // the owner in each term
 	absenceEntries map[lobbyAt]absenceEntry

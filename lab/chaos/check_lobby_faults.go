@@ -1,9 +1,11 @@
 package chaos
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -37,11 +39,34 @@ func (b *lobbyHistory) checkQuietLobbies(faults []faultSpan) []verdict {
 				return k.user == user && (inLog || inTime)
 			}
 			if !slices.ContainsFunc(b.dropouts, own) {
-				v.fail("%v: entry %d of %s shows %s as away, who did not leave", e.at, where.n, where.lobby, user)
+				v.fail("%v: entry %d of %s shows %s as away, who did not leave: %s",
+					e.at, where.n, where.lobby, user, b.describeConnection(user, e.at))
 			}
 		}
 	}
 	return ifExamined(v)
+}
+
+// connectionEvent is a change of a player's connection, as their client sees it.
+type connectionEvent struct {
+	user, what string
+	at         time.Duration
+}
+
+func (b *lobbyHistory) recordConnection(user string, at time.Duration, what string) {
+	b.withLock(func() { b.connections = append(b.connections, connectionEvent{user: user, what: what, at: at}) })
+}
+
+// describeConnection returns what happened to a player's connection around a time.
+func (b *lobbyHistory) describeConnection(user string, at time.Duration) string {
+	const window = 20 * time.Second
+	var events []string
+	for _, e := range b.connections {
+		if e.user == user && (e.at-at).Abs() <= window {
+			events = append(events, fmt.Sprintf("%v %s", e.at.Round(time.Millisecond), e.what))
+		}
+	}
+	return cmp.Or(strings.Join(events, "; "), "their connection did not change")
 }
 
 // ifExamined returns the verdict only if its checker examined something. It is for checkers that need specific faults.

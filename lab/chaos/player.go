@@ -49,11 +49,19 @@ func (p *player) run(work, ctx context.Context) {
 func (p *player) connect(ctx context.Context) {
 	p.beginOp("connect")
 	for p.client = nil; p.client == nil && ctx.Err() == nil; {
-		p.client, _ = p.l.dial(ctx, p.name, sdk.Options{}, nil)
+		p.client, _ = p.l.dial(ctx, p.name, sdk.Options{OnConnection: p.recordConnection}, nil)
 	}
 	if p.client != nil {
 		context.AfterFunc(ctx, p.client.Close)
 	}
+}
+
+func (p *player) recordConnection(c sdk.Connection) {
+	what := "connected to " + c.Session.Node
+	if !c.Up {
+		what = fmt.Sprint("not connected: ", c.Err)
+	}
+	p.b.recordConnection(p.name, p.l.now(), what)
 }
 
 func (p *player) beginOp(what string) time.Duration {
@@ -199,6 +207,7 @@ func (p *player) write(ctx context.Context) {
 // dropOut simulates a crash and restart of the player's client, which then returns to its seat.
 func (p *player) dropOut(ctx context.Context) {
 	k := dropout{user: p.name, lobby: p.lobby.ID(), after: p.lobby.State().Head, from: p.l.now()}
+	p.b.recordConnection(p.name, k.from, "dropped out")
 	p.client.Close()
 	sleep(ctx, time.Duration(p.rnd.Int64N(int64(maxDropout)>>p.rnd.IntN(4))))
 	p.connect(ctx)
@@ -211,6 +220,7 @@ func (p *player) dropOut(ctx context.Context) {
 	if p.succeeded(err) {
 		p.subscribe(ctx, l, max(0, call-staleReads)) // a rejoin changes nothing, so it may be stale like a read
 		k.upTo, k.to = l.State().Head, p.l.now()
+		p.b.recordConnection(p.name, k.to, "rejoined")
 		p.b.withLock(func() { p.b.dropouts = append(p.b.dropouts, k) })
 	}
 }
