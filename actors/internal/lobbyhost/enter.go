@@ -79,6 +79,6 @@ func (j *enteringJoin) enterAndSend(reply *link.Down) {
 }
 
 func (j *enteringJoin) sendWithoutEntering(reply *link.Down) {
-	j.host.Occupancy.DropOffer(j.cause)
+	j.host.Occupancy.DropOffer(j.cause, j.host.shard.Now())
 	j.host.shard.Send(shard.Sender(j.cause), reply)
 }

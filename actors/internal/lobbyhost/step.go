@@ -100,7 +100,9 @@ func (h *host) prepare(step *roomhost.Step, now time.Time) {
 	env.World = seating.World{
 		Name: step.Key.App + " " + step.Key.ID, Hook: h.cfg.Launcher() != nil, AdHoc: env.Defaults.GetLobby() == nil,
 		Term: s.Term(), Opened: opened.UnixMilli(), Outage: outage.Milliseconds(),
-		Here:  func(user string) bool { return occupied != nil && occupied.IsConnected(user) },
+		Here: func(user string) bool {
+			return (occupied != nil && occupied.IsConnected(user)) || h.Occupancy.AwaitsEnter(step.Key, user)
+		},
 		Grace: s.Config.FailureGrace.Milliseconds(), ReturnBy: domain.Millis(s.ClientsReturnBy()),
 	}
 	if occupied != nil {

@@ -90,7 +90,7 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host) *Host {
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
 	s.On.Storm.Add(func(time.Time) { h.sendToAll(occupancy.Storm{}) })
-	s.On.Minute.Add(h.dropOldOffers)
+	s.On.Minute.Add(h.endOldOffers)
 	s.On.EndTurn.Add(h.endSettling)
 	users.Erasures().On.Flush.Add(func(now time.Time) { h.places.flush(now) })
 	users.On.Counts.Add(func(counts map[string]uint64) { counts["rooms"] = uint64(h.rooms.Len()) })
@@ -176,7 +176,7 @@ func (h *Host) recoverRoom(k domain.Key, now time.Time) {
 func (h *Host) applyEdgeChange(e domain.Edge, change shard.EdgeChange, now time.Time) {
 	switch change {
 	case shard.EdgeLost:
-		h.dropOffersOf(e)
+		h.cancelOffersOf(e)
 		h.sendToAll(occupancy.EdgeLost{Edge: e})
 	case shard.EdgeLate:
 		h.sendToAll(occupancy.EdgeLate{Edge: e, Since: now.Add(-shard.LateAfter)})

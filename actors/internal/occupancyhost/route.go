@@ -61,7 +61,7 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 	in := h.decodeCommand(e, c)
 	enter, enters := in.(occupancy.Enter)
 	_, lists := in.(occupancy.List)
-	delete(h.offers, offerKey{k, c.GetUser()})
+	h.settleOffer(offerKey{k, c.GetUser()}, in, now)
 	r := h.rooms.Get(k)
 	switch {
 	case in == nil || !h.shard.Holds(k, link.KindRoom):
@@ -167,7 +167,7 @@ func versionOf(o *link.Occupant) domain.Version {
 
 // applyAnnouncement replaces an edge node's places in all rooms.
 func (h *Host) applyAnnouncement(e domain.Edge, all *link.Announce, now time.Time) {
-	h.dropOffersOf(e)
+	h.cancelOffersOf(e)
 	places := map[domain.Key][]occupancy.Enter{}
 	for _, c := range all.Rooms {
 		if k := roomOf(c); c.GetEnter() != nil && h.shard.Holds(k, link.KindRoom) {

@@ -29,11 +29,12 @@ type disconnectedUser struct {
 	rooms []string // the latest wire.MaxRooms
 }
 
-// add records the rooms that a socket occupies.
-func (d *disconnected) add(h *hub.Hub, s *conn.Socket) {
+// add records the rooms that a socket occupies, and those that it may occupy through an offer.
+func (d *disconnected) add(h *hub.Hub, s *conn.Socket, offered ...string) {
 	u := cmp.Or(d.current[s.User.Key], d.previous[s.User.Key], &disconnectedUser{})
 	for _, v := range visitsOf(s).list {
-		if v.occupy && !slices.Contains(u.rooms, v.room) {
+		occupies := v.occupy || slices.Contains(offered, v.room)
+		if occupies && !slices.Contains(u.rooms, v.room) {
 			u.rooms = append(u.rooms, v.room)
 		}
 	}
@@ -78,11 +79,11 @@ func (d *disconnected) update(h *hub.Hub, user conn.UserKey, change func(*Appear
 
 // keepUpdating lets a connected socket's rooms learn that its user hides, even after the socket has lost its
 // subscription to one of them. It may be called in any hub.
-func (sv *Service) keepUpdating(s *conn.Socket) {
+func (sv *Service) keepUpdating(s *conn.Socket, offered ...string) {
 	home := sv.peers.Of(s.User.Shard)
 	sv.hub.Pass(s.User.Shard, func() {
 		if !s.Closing() { // or LeaveAll does it
-			home.disconnected.add(home.hub, s)
+			home.disconnected.add(home.hub, s, offered...)
 		}
 	})
 }

@@ -60,8 +60,10 @@ func (o *Offer) AddTo(act *link.Act) {
 func (o *Offer) Settle(response *link.Down) bool {
 	sv, s, reply := o.owner, o.socket, response.GetResult().GetEntered()
 	entered := o.isOpen() && reply != nil
-	if o.isOpen() && sv.closeOffer(s, o.key) != nil && response == nil { // the leader may still apply it
-		sv.hub.Notify(o.shard, toRoom(o.sub.leaveCommand(o.key, link.Cause_BYE)))
+	if o.isOpen() && sv.closeOffer(s, o.key) != nil && response == nil {
+		// The leader may have applied it, and the client will repeat the join. See undoEnter.
+		sv.keepUpdating(s, o.key.ID)
+		sv.hub.NotifyDeparture(o.shard, toRoom(o.sub.leaveCommand(o.key, link.Cause_NODE_LOST)))
 	}
 	if entered {
 		sv.observer.Admitting(o.key)
