@@ -161,16 +161,25 @@ func (b Board) warn(e *evidence) {
 	for _, s := range serving {
 		r := b.Records[s.name]
 		for _, other := range serving {
-			cut := slices.Contains(s.unreachedBy, other.name) && slices.Contains(other.unreachedBy, s.name)
 			// After an outage, a node's links come back one by one. Only the silence since then shows a cut.
 			reconnecting := min(r.WellFor, b.Records[other.name].WellFor) < cutLinkAfter
-			if cut && !reconnecting && other.name < s.name {
+			if e.showsCut(s, other) && !reconnecting {
 				r.Warning = CutLink
 				r.CutFrom = other.name
 			}
 		}
 		b.Records[s.name] = r
 	}
+}
+
+// showsCut reports whether the link between two nodes is cut, and s is the end that shows it. An edge node is no
+// witness, so only the core node can report such a link.
+func (e *evidence) showsCut(s, other *subject) bool {
+	if !slices.Contains(s.unreachedBy, other.name) {
+		return false
+	}
+	isEdge := !slices.Contains(e.cores, s.name)
+	return isEdge || (slices.Contains(other.unreachedBy, s.name) && other.name < s.name)
 }
 
 // quarantine marks the sick nodes that the cluster can spare.

@@ -100,7 +100,11 @@ type subject struct {
 
 // add adds a witness's observation, unless it is about an earlier process.
 func (s *subject) add(witness string, o Observation) {
-	if max(o.Delays[Actor].Silent, o.Delays[Raft].Silent) > cutLinkAfter {
+	direct := Raft // a third node may relay Actor
+	if !o.Core {
+		direct = ActorDial
+	}
+	if max(o.Delays[Actor].Silent, o.Delays[direct].Silent) > cutLinkAfter {
 		s.unreachedBy = append(s.unreachedBy, witness)
 	}
 	switch incarnation := o.Status.Incarnation; {

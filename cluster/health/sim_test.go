@@ -93,6 +93,7 @@ var scenarios = []struct {
 	{"most witnesses are overloaded", underLoad((*world).overloadWitnesses)},
 	{"a zone loses power", (*world).loseZone},
 	{"one link is late after a repair", (*world).reconnectLate},
+	{"an edge node's link is cut", (*world).cutEdgeLink},
 }
 
 // The seeds run all scenarios on one layout after another. Separate roles come first, because on a node with both, the
@@ -182,9 +183,14 @@ func (w *world) hotRoom() {
 	w.runInnocent(30 * second)
 }
 
-func (w *world) cutLink() {
-	n := w.pick(isCore)
+func (w *world) cutLink() { w.cutLinkOf(w.pick(isCore), 0) }
+
+// cutEdgeLink allows for a core node that is not one of the edge node's sentinels.
+func (w *world) cutEdgeLink() { w.cutLinkOf(w.pick(takesClients), rareDialEvery) }
+
+func (w *world) cutLinkOf(n *node, unnoticed time.Duration) {
 	n.cutFrom = w.pick(func(other *node) bool { return other != n && other.Core })
+	w.runInnocent(unnoticed)
 	w.checkWarning(CutLink, n, n.cutFrom)
 }
 

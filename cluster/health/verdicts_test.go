@@ -255,7 +255,7 @@ func TestReopenedPortIsNoCutLink(t *testing.T) {
 			s := &subject{name: name}
 			for _, witness := range e.cores {
 				if witness != name {
-					s.add(witness, Observation{Delays: seen[[2]string{witness, name}]})
+					s.add(witness, Observation{Core: true, Delays: seen[[2]string{witness, name}]})
 				}
 			}
 			s.agree(e.majority())

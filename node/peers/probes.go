@@ -156,9 +156,9 @@ func (n *Node) updateTargets() {
 
 func (n *Node) startProbes(to gossip.Member) *target {
 	ctx, stop := context.WithCancel(n.ctx)
-	paths := []health.Path{health.Actor, health.Gossip, health.Client, health.API}
+	paths := []health.Path{health.Actor, health.Gossip, health.Client, health.API, health.ActorDial}
 	if peerOf(to).Core {
-		paths = append(paths, health.Raft, health.Commit, health.ActorDial, health.RaftDial)
+		paths = append(paths, health.Raft, health.Commit, health.RaftDial)
 	}
 	for _, path := range paths {
 		n.running.Go(func() { n.keepProbing(ctx, to, path) })
