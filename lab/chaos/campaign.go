@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,13 +17,11 @@ import (
 )
 
 const (
-	startTimeout   = 2 * time.Minute // until all servers of a new cluster are ready
-	rebuildTimeout = 3 * time.Minute // until lost replicas have been rebuilt
-	stopTimeout    = time.Minute
-	joinInterval   = 5 * time.Second
-	pollInterval   = 200 * time.Millisecond
-	defaultRooms   = 4   // persistent rooms, in scenarios that are not about chat
-	drainRate      = 200 // sessions per second that a draining edge node closes, if it holds all sessions
+	startTimeout = 2 * time.Minute // until all servers of a new cluster are ready
+	stopTimeout  = time.Minute
+	pollInterval = 200 * time.Millisecond
+	defaultRooms = 4   // persistent rooms, in scenarios that are not about chat
+	drainRate    = 200 // sessions per second that a draining edge node closes, if it holds all sessions
 )
 
 // campaign is one run of a scenario, on its own cluster.
@@ -258,205 +255,7 @@ func (c *campaign) startWorkload(work, clientCtx context.Context) (end func()) {
 	}
 }
 
-// startProgress updates the progress bar until stop is called. setStatus sets the text beside the bar.
-func (c *campaign) startProgress() (setStatus func(string), stop func()) {
-	begin, what := time.Now(), "warming up"
-	stopping := make(chan struct{})
-	var bar sync.WaitGroup
-	bar.Go(func() {
-		for {
-			select {
-			case <-stopping:
-				return
-			case <-time.After(pollInterval):
-				c.withLock(func() {
-					part := float64(time.Since(begin)) / float64(c.opt.Length)
-					if c.opt.Faults > 0 {
-						part = float64(c.injected) / float64(c.opt.Faults)
-					}
-					c.showProgress(part, fmt.Sprintf("%s  %d faults  %s", c.scenario.Name, c.injected, what))
-				})
-			}
-		}
-	})
-	return func(s string) { c.withLock(func() { what = s }) }, func() {
-		close(stopping)
-		bar.Wait()
-	}
-}
-
-// faultPhase returns a context that ends when no new fault should start.
-func (c *campaign) faultPhase(ctx context.Context) (context.Context, context.CancelFunc) {
-	if c.opt.Faults > 0 {
-		return context.WithCancel(ctx)
-	}
-	return context.WithTimeout(ctx, c.opt.Length)
-}
-
-// forEachFault calls inject for each fault of the plan, until over ends or Options.Faults is reached. It injects at
-// least one fault.
-func (c *campaign) forEachFault(ctx, over context.Context, setStatus func(string), inject func(*planner, injection)) {
-	plan := newPlanner(c.opt.Seed, c.enabledFaults, c.top, c.opt.Length/3)
-	for wait := ctx; wait.Err() == nil && (c.opt.Faults == 0 || c.injected < c.opt.Faults); wait = over {
-		after, i := plan.next()
-		if hold := cmp.Or(c.opt.Hold, min(c.scenario.holds[i.fault], plan.maxHold)); hold > 0 && i.hold > 0 {
-			i.hold = hold
-		}
-		setStatus("")
-		if !sleep(wait, after) {
-			break
-		}
-		if i.fault == killEdge {
-			i.nodes = []string{edgeWithUsers(i.nodes[0], plan.edges, c.people)}
-		}
-		setStatus(i.String())
-		c.log(i.String())
-		inject(plan, i)
-		c.withLock(func() { c.injected++ })
-	}
-}
-
-// runNemesis injects the plan's faults, one at a time, while the workload runs.
-func (c *campaign) runNemesis(ctx context.Context) {
-	setStatus, stop := c.startProgress()
-	defer stop()
-	over, cancel := c.faultPhase(ctx)
-	defer cancel()
-	c.growCluster(over)
-	c.forEachFault(ctx, over, setStatus, func(_ *planner, i injection) {
-		c.inject(ctx, i)
-		c.sampleProcesses(ctx)
-	})
-	if c.top.grow {
-		c.shrinkCluster(ctx)
-	}
-}
-
 func (c *campaign) persistentRooms() int { return cmp.Or(c.scenario.rooms, defaultRooms) }
-
-// growCluster starts the remaining core nodes of a growing cluster. It then gives the first node --join like the
-// others, because that node would otherwise form a new cluster if it restarted without its data.
-func (c *campaign) growCluster(ctx context.Context) {
-	for _, p := range c.top.specs {
-		if c.joined[p.name] || !sleep(ctx, joinInterval) {
-			continue
-		}
-		c.log("join " + p.name)
-		from := c.now()
-		if err := c.launch(ctx, []nodeSpec{p}); err != nil {
-			c.failf("%s failed to join: %v", p.name, err)
-		}
-		c.withLock(func() {
-			c.faults = append(c.faults, faultSpan{Fault: join, Nodes: []string{p.name}, From: from, To: c.now()})
-		})
-	}
-	if c.top.grow {
-		c.top.grown = true
-		first := c.nodes[c.top.cores()[0]]
-		first.args = c.arguments(first.nodeSpec)
-	}
-}
-
-// shrinkCluster permanently removes core nodes until their number equals the replication factor.
-func (c *campaign) shrinkCluster(ctx context.Context) {
-	cores := c.top.cores()
-	for len(cores) > replicas && ctx.Err() == nil {
-		name := cores[len(cores)-1]
-		cores = cores[:len(cores)-1]
-		c.log("leave " + name)
-		span := faultSpan{Fault: leave, Nodes: []string{name}, From: c.now()}
-		err := c.drainAndStop(ctx, c.nodes[name])
-		delete(c.joined, name)
-		span.To = c.now()
-		if err = cmp.Or(err, c.awaitHealthy(ctx, c.opt.Settle)); err != nil && ctx.Err() == nil {
-			c.failf("%s failed to leave: %v", name, err)
-		}
-		span.Whole = c.now()
-		c.withLock(func() { c.faults = append(c.faults, span) })
-	}
-}
-
-// awaitRecovery waits until the cluster is healthy again after a fault, and records a violation if it times out.
-func (c *campaign) awaitRecovery(ctx context.Context, i injection) {
-	limit := c.opt.Settle
-	if i.fault == wipe || i.fault == drainCore {
-		limit = rebuildTimeout
-	}
-	if err := c.awaitHealthy(ctx, limit); err != nil && ctx.Err() == nil {
-		c.failf("the cluster has not recovered %v after %v: %v", limit, i, err)
-	}
-}
-
-// settle runs after the workload has stopped. It waits until presence has converged and all acknowledged messages have
-// been delivered, and returns the verdict on presence.
-func (c *campaign) settle(ctx context.Context) verdict {
-	c.showProgress(1, c.scenario.Name+"  settling")
-	unseen := c.awaitStatuses(ctx)
-	allowed := max(c.opt.Settle, departureLimit)
-	limited, cancel := context.WithTimeout(ctx, allowed)
-	defer cancel()
-	begin := time.Now()
-	setFinalStates(limited, c.people)
-	want, have := finalViews(c.people)
-	v := checkConvergence(want, have)
-	for len(v.Violations) > 0 && sleep(limited, pollInterval) {
-		v = checkConvergence(want, have)
-	}
-	c.saveExplanations(ctx, want, have)
-	for _, text := range unseen {
-		v.fail("%s", text)
-	}
-	v.Note = fmt.Sprintf("after %v; allowed %v", time.Since(begin).Round(time.Millisecond), allowed)
-	c.settleMessages(ctx)
-	return v
-}
-
-// settleMessages waits until the readers have received all messages, and checks the final state of the rooms.
-func (c *campaign) settleMessages(ctx context.Context) {
-	deliveryCtx, cancel := context.WithTimeout(ctx, c.opt.Settle)
-	defer cancel()
-	for c.load.countUndelivered()+c.load.chat.countBehind() > 0 && sleep(deliveryCtx, pollInterval) {
-	}
-	c.load.checkFinalChat(ctx, c.persistentRooms(), c.opt.Settle)
-}
-
-// awaitStatuses waits until watchers have received every status that was set under load, because later changes would
-// hide a lost one. It returns a description of each status that is still missing.
-func (c *campaign) awaitStatuses(ctx context.Context) []string {
-	ctx, cancel := context.WithTimeout(ctx, c.opt.Settle)
-	defer cancel()
-	for len(c.load.delays.undelivered()) > 0 && sleep(ctx, pollInterval) {
-	}
-	return c.load.delays.undelivered()
-}
-
-// maxExplained limits how many wrong views saveExplanations looks up.
-const maxExplained = 5
-
-// saveExplanations saves the servers' /v1/explain output for the first wrong views next to the report.
-func (c *campaign) saveExplanations(ctx context.Context, want []expectedView, have func(expectedView) actualView) {
-	n := 0
-	for _, w := range want {
-		if n == maxExplained {
-			return
-		}
-		if w.diff(have(w)) == "" {
-			continue
-		}
-		n++
-		for _, front := range c.load.frontends {
-			var reply json.RawMessage
-			path := "/v1/explain/" + w.user + "?watcher=" + w.watcher
-			if err := c.load.call(ctx, front, callTimeout, http.MethodGet, path, "", &reply); err != nil {
-				reply = []byte(err.Error())
-			}
-			name := fmt.Sprintf("explain-%s-%s-%s.json", w.user, w.watcher, front.name)
-			if err := os.WriteFile(filepath.Join(c.dir, name), reply, 0o644); err != nil {
-				c.log(err.Error())
-			}
-		}
-	}
-}
 
 // shutdown stops all servers gracefully.
 func (c *campaign) shutdown() {

@@ -33,6 +33,7 @@
 // Setup:
 //
 //	run.go, options.go, campaign.go       Run, the scenarios, and one campaign from start to end
+//	settle.go, jobs.go                    waiting for the final state; running several scenarios at once
 //	unsupported.go                        what stands in for Run on other systems than Linux
 //	topology.go, process.go, failures.go  nodes, their processes, and unexpected exits
 //	network.go, slow_network.go           namespaces, partitions, tmpfs disks and degraded links
@@ -40,6 +41,7 @@
 // Nemesis:
 //
 //	plan.go, nemesis.go                         choosing faults; injecting and healing them
+//	fault_phase.go, growth.go                   running the plan; adding and removing core nodes
 //	formation.go, kill_edge.go                  faults during cluster formation; killed edge nodes
 //	copied_disks.go, slow_disks.go, replace.go  outdated, cloned, slow and replaced disks
 //	announce.go, overload.go, flood.go          large announcements; overloads and their clients
