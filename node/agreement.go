@@ -32,6 +32,10 @@ const (
 	maxShownValue  = 300                    // characters
 )
 
+// comparedWithinRelease lists the settings for which release 0.6 announces another default, or another text for the same
+// value. They must raise no alert during an upgrade.
+var comparedWithinRelease = []string{"typed-mentions", "max-user-message-bytes"}
+
 // DifferenceDoc describes a setting that must agree across nodes, but does not.
 type DifferenceDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
@@ -111,8 +115,8 @@ func (c *Config) announcement(keyFile string) (list []announced) {
 		if s.Agree == "role" {
 			a.Among = c.Role
 		}
-		if s.Name == "typed-mentions" { // release 0.6 has another default, which must raise no alert in an upgrade
-			a.Among = "on by default"
+		if slices.Contains(comparedWithinRelease, s.Name) {
+			a.Among = "since 0.7"
 		}
 		list = append(list, a)
 	}

@@ -47,3 +47,13 @@ func TestTypedMentionsAreComparedWithinARelease(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+func TestSizeThatThePreviousReleaseSpellsDifferentlyIsComparedWithinARelease(t *testing.T) {
+	usual, _ := json.Marshal((&Config{MaxUserMessageBytes: "512MiB"}).announcement(""))
+	odd, _ := json.Marshal((&Config{MaxUserMessageBytes: "off"}).announcement(""))
+	previous := []byte(`[{"setting":"max-user-message-bytes","shown":"512MiB","digest":"0"}]`)
+	got := fmt.Sprint(findDifferences(map[string][]byte{"n1": usual, "n2": odd, "n3": previous}))
+	if want := "[max-user-message-bytes is 536870912 bytes on n1; but off on n2]"; got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}

@@ -61,6 +61,9 @@ func (c *crowdRun) upgrade(res *Result, online int) error {
 		if err := c.upgradeNode(node); err != nil {
 			return err
 		}
+		if err := c.checkSettingsAgree(); err != nil {
+			return err
+		}
 	}
 	// A session that the cluster has lost goes offline only after its grace period.
 	if err := c.runFor("all nodes are upgraded", longestDown); err != nil {
@@ -99,6 +102,22 @@ func (c *crowdRun) upgradeNode(node *target) error {
 		return fmt.Errorf("a node did not stop cleanly: %w: %s", err, node.lastLines())
 	}
 	return c.restartNode(node)
+}
+
+// checkSettingsAgree fails if a node reports a difference, although all have the same file. That would raise an alert.
+func (c *crowdRun) checkSettingsAgree() error {
+	api, err := c.newAPIClient() // the node has new ports
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	return c.beside("comparing the settings", func() error {
+		doc, err := api.Cluster(c.r.ctx, backend.ClusterRequest{})
+		if err == nil && len(doc.Differences) > 0 {
+			return fmt.Errorf("the nodes report that their settings differ: %v", doc.Differences)
+		}
+		return err
+	})
 }
 
 func (c *crowdRun) checkClusterLevel(api *backend.Client) error {
