@@ -53,7 +53,8 @@ It raises the load until deliveries are slow, so your real users would notice. I
 messages stay in an app (tenant) of their own, which later runs reuse. It registers no push tokens.
 Costs and memory are sums over the nodes.
 
-The command fails if an update is lost or a client ends with the wrong state.
+The command fails if an update is lost or a client ends with the wrong state. The simulated users
+of "app", "costs" and "soak" only measure; in "upgrade", they also check every message.
 See docs/internals/performance.md for the method and published results.`
 
 func benchCommand() *cobra.Command {

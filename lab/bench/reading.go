@@ -20,6 +20,9 @@ type reading struct {
 	rss      float64            // the sum at the end, in bytes
 	pushes   int
 	shards   float64 // that the nodes lead at the end
+
+	starts    []float64 // when each node's process started
+	restarted bool      // a node restarted between the readings, which reset its counters
 }
 
 const (
@@ -45,6 +48,7 @@ func (d *deployment) readMetrics() (reading, error) {
 				now.counters[counter[1]] += m[counter[1]]
 			}
 			now.shards += m["muster_raft_shards_led"]
+			now.starts = append(now.starts, m["process_start_time_seconds"])
 			now.rss += m["process_resident_memory_bytes"]
 			now.nodeCPU = append(now.nodeCPU, time.Duration(m["process_cpu_seconds_total"]*float64(time.Second)))
 		}
@@ -78,6 +82,11 @@ func (r *reading) addMetrics(m reading) {
 	}
 }
 
+// restartedSince reports whether a node has a new process. The kernel's idea of a start time can move by a second.
+func (r reading) restartedSince(first reading) bool {
+	return !slices.EqualFunc(r.starts, first.starts, func(now, before float64) bool { return now-before <= 1 })
+}
+
 // measure returns what the nodes and the generator use while a function runs. The requests for metrics lie outside of
 // that time, because each costs as much as half a second of idling.
 func (d *deployment) measure(run func() error) (reading, error) {
@@ -96,6 +105,7 @@ func (d *deployment) measure(run func() error) (reading, error) {
 	}
 	before.addMetrics(first)
 	u.addMetrics(last)
+	u.restarted = last.restartedSince(first)
 	u.wall -= before.wall
 	u.generator -= before.generator
 	u.pushes -= before.pushes
@@ -134,7 +144,9 @@ func (d *deployment) report(res *Result, u reading, idle float64) {
 	res.set("p99_ms", quantileMillis(stats.Delivery, 99))
 	res.set("retries", float64(stats.Retries))
 	res.set("sockets_lost", float64(stats.Lost))
-	if len(d.nodes) > 0 {
+	if u.restarted {
+		res.Notes["no costs"] = "a node restarted, which reset its counters"
+	} else if len(d.nodes) > 0 {
 		if work := u.cpuBeyond(idle); work > 0 { // with very few messages, it is lost in the noise of idle CPU
 			res.set("cpu_per_message_ms", 1000*work/messages)
 		}

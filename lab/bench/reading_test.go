@@ -31,3 +31,19 @@ func TestReportWarnsOfMisleadingCosts(t *testing.T) {
 		t.Errorf("a short run on one of three nodes has the notes %v", res.Notes)
 	}
 }
+
+func TestReportOmitsCostsAfterARestart(t *testing.T) {
+	first := reading{starts: []float64{1000, 1000}}
+	for start, restarted := range map[float64]bool{1000: false, 1001: false, 1030: true} {
+		used := reading{cost: cost{wall: time.Second}, nodeCPU: []time.Duration{0, 0}, starts: []float64{1000, start}}
+		used.restarted = used.restartedSince(first)
+		d := &deployment{world: app.NewWorld(1, nil), nodes: []*target{{}, {}}}
+		res := newResult("app", "")
+		d.report(res, used, 0)
+		_, hasCosts := res.Values["proposals_per_message"]
+		_, hasNote := res.Notes["no costs"]
+		if hasCosts == restarted || hasNote != restarted {
+			t.Errorf("with a node that started at %v, the result has %v and %v", start, res.Values, res.Notes)
+		}
+	}
+}
