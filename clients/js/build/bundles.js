@@ -47,7 +47,7 @@ export function bundleElement(css) {
   const minifiedCss = css
     .replaceAll(/\/\*.*?\*\//gs, "")
     .replaceAll(/\s+/g, " ")
-    .replaceAll(/ ?([{};]) ?/g, "$1")
+    .replaceAll(/ ?([{};,]) ?/g, "$1")
     .replaceAll(": ", ":")
     .replaceAll(";}", "}");
   const files = {

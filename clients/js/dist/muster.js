@@ -1445,6 +1445,19 @@ var HostElection = class {
 		this.#timer = setTimeout(action, ms);
 	}
 };
+// src/reuse.ts
+const results = /* @__PURE__ */ new WeakMap();
+/** @internal Returns whether two lists have identical items, in the same order. */
+const sameItems = (a, b) => a.length === b.length && a.every((item, i) => item === b[i]);
+/** @internal Returns the last result for an owner if its inputs are identical, and otherwise computes a new one. */
+function reuse(owner, inputs, compute) {
+	let last = results.get(owner);
+	if (!last || !sameItems(last[0], inputs)) {
+		last = [inputs, compute()];
+		results.set(owner, last);
+	}
+	return last[1];
+}
 // src/lobby.ts
 /**
 * A lobby that stays up to date across reconnects and failovers. Get one from {@link Muster#lobbies}. Its commands are
@@ -1461,6 +1474,7 @@ var Lobby = class extends Target {
 	#handOutdated = false;
 	#address;
 	#election;
+	#reported = [];
 	id;
 	/** The lobby's complete state. Every change replaces the object. */
 	state;
@@ -1659,6 +1673,13 @@ var Lobby = class extends Target {
 		const hasHiddenChange = role !== this.state.role || role === "owner" && entry.changed?.document;
 		const gameIncomplete = entry.move?.deleted || entry.game && this.lacksSecrets;
 		if (gap || hasHiddenChange || gameIncomplete || entry.erased || entry.reload) this.refresh();
+	}
+	/** @internal Reports the chat if it has changed. The log also has entries about seats and the game. */
+	logChanged() {
+		const { messages } = this;
+		if (sameItems(messages, this.#reported)) return;
+		this.#reported = messages;
+		this.emit("messages", messages);
 	}
 	/** @internal Fetches a snapshot if the epoch has changed, because the log may have lost entries that were applied. */
 	checkEpoch(epoch) {
@@ -5798,17 +5819,6 @@ var CacheMerger = class {
 		return this.#storedDrafts;
 	}
 };
-// src/reuse.ts
-const results = /* @__PURE__ */ new WeakMap();
-/** @internal Returns the last result for an owner if its inputs are identical, and otherwise computes a new one. */
-function reuse(owner, inputs, compute) {
-	let last = results.get(owner);
-	if (last?.[0].length !== inputs.length || last[0].some((input, i) => input !== inputs[i])) {
-		last = [inputs, compute()];
-		results.set(owner, last);
-	}
-	return last[1];
-}
 // src/cacheformat.ts
 const FORMAT = 2;
 const DRAFTS = "drafts";
@@ -9625,7 +9635,7 @@ var UnsentList = class {
 		const { failed, list } = this.#writes;
 		const items = [...failed, ...list].filter(isListed).map((write) => this.#itemOf(write));
 		const all = mergeByTime(items, items.splice(items.filter(({ error }) => error).length));
-		if (!(all.length === this.#list.length && all.every((item, i) => item === this.#list[i]))) this.#list = Object.freeze(all);
+		if (!sameItems(all, this.#list)) this.#list = Object.freeze(all);
 		this.#isOutdated = false;
 		return this.#list;
 	}
@@ -13363,8 +13373,7 @@ var FullClient = class extends AccountClient {
 		this.lobbies.get(room)?.checkEpoch(epoch);
 	}
 	chatChanged(room) {
-		const lobby = this.lobbies.get(room);
-		lobby?.emit("messages", lobby.messages);
+		this.lobbies.get(room)?.logChanged();
 		this.reader.check();
 		this.checkStatus(room);
 		this.savedChanged();
@@ -13652,7 +13661,7 @@ var FileWatch = class {
 			players.forEach(resumeAfterLoad);
 			return next;
 		});
-		if (files.length === this.#shown.length && files.every((file, i) => file === this.#shown[i]) && files.length) return;
+		if (files.length && sameItems(files, this.#shown)) return;
 		this.#shown = Object.freeze(files);
 		this.#listener(this.#shown);
 	}

@@ -206,8 +206,7 @@ export class FullClient extends AccountClient implements DurableHost, ChatObserv
     this.lobbies.get(room)?.checkEpoch(epoch);
   }
   chatChanged(room?: string): void {
-    const lobby = this.lobbies.get(room);
-    lobby?.emit("messages", lobby.messages);
+    this.lobbies.get(room)?.logChanged();
     this.reader.check();
     this.checkStatus(room);
     this.savedChanged();

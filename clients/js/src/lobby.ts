@@ -7,6 +7,7 @@ import type { Host, LobbyChat } from "./host.js";
 import { ELECTION_KEY, HostElection } from "./hostelection.js";
 import type { CastOptions, SendOptions } from "./options.js";
 import { type Repeatable, request } from "./requests.js";
+import { sameItems } from "./reuse.js";
 import { applied, handChanged, lacksSecrets } from "./seats.js";
 import type { Message } from "./unsent.js";
 import type * as wire from "./wire.js";
@@ -52,6 +53,7 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   #handOutdated = false; // an entry has changed it since the snapshot
   #address: string | undefined;
   #election: HostElection | undefined; // while the user is the owner of a game that runs on their device
+  #reported: readonly Message<Body>[] = []; // in the last `messages` event
   readonly id: string;
   /** The lobby's complete state. Every change replaces the object. */
   state: wire.RoomState;
@@ -217,6 +219,13 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     // A deleted move lacks its patch of the game's state.
     const gameIncomplete = entry.move?.deleted || (entry.game && this.lacksSecrets);
     if (gap || hasHiddenChange || gameIncomplete || entry.erased || entry.reload) this.refresh();
+  }
+  /** @internal Reports the chat if it has changed. The log also has entries about seats and the game. */
+  logChanged(): void {
+    const { messages } = this;
+    if (sameItems(messages, this.#reported)) return;
+    this.#reported = messages;
+    this.emit("messages", messages);
   }
   /** @internal Fetches a snapshot if the epoch has changed, because the log may have lost entries that were applied. */
   checkEpoch(epoch: string): void {

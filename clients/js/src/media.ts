@@ -1,6 +1,7 @@
 import { asError, type MusterError } from "./error.js";
 import type { FileUrl } from "./files.js";
 import type { Intervals } from "./intervals.js";
+import { sameItems } from "./reuse.js";
 
 const CHECK_MS = 30_000; // the client caches URLs until a minute before they expire
 
@@ -76,8 +77,7 @@ export class FileWatch {
       players.forEach(resumeAfterLoad);
       return next;
     });
-    const same = files.length === this.#shown.length && files.every((file, i) => file === this.#shown[i]);
-    if (same && files.length) return;
+    if (files.length && sameItems(files, this.#shown)) return;
     this.#shown = Object.freeze(files);
     this.#listener(this.#shown);
   }

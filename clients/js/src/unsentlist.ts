@@ -1,6 +1,7 @@
 import type { DurableQueue } from "./durable.js";
 import type { MusterError } from "./error.js";
 import { UNDO, firstIdOf } from "./queuerules.js";
+import { sameItems } from "./reuse.js";
 import type { DurableWrite } from "./storedqueue.js";
 import type * as wire from "./wire.js";
 import type { MessageUpload, WriteData } from "./writes.js";
@@ -67,8 +68,7 @@ export class UnsentList {
     const items = [...failed, ...list].filter(isListed).map((write) => this.#itemOf(write));
     const waiting = items.splice(items.filter(({ error }) => error).length);
     const all = mergeByTime(items, waiting);
-    const isSame = all.length === this.#list.length && all.every((item, i) => item === this.#list[i]);
-    if (!isSame) this.#list = Object.freeze(all);
+    if (!sameItems(all, this.#list)) this.#list = Object.freeze(all);
     this.#isOutdated = false;
     return this.#list;
   }

@@ -298,3 +298,17 @@ test("a partial page keeps the lobbies that were shown, and is stale until a com
   socket.say({ push: { lobbies: { watch, lobbies: lobbies("d") } } });
   assert.deepEqual([partial, pages, statuses], [true, ["abc", "abc", "dab", "d"], ["ready", "stale", "ready"]]);
 });
+
+test("a lobby reports its messages only when they have changed", async () => {
+  const { table, socket, lobby } = await seated();
+  const reports = [];
+  lobby.addEventListener("messages", ({ detail }) => reports.push(detail.map((m) => m.body).join()));
+  socket.say(table.say("hello"));
+  await turn();
+  socket.say(table.comes("bob"));
+  await turn();
+  socket.say(table.say("again"));
+  await turn();
+  assert.equal(users(lobby), "alice,bob");
+  assert.deepEqual(reports, ["hello", "hello,again"]);
+});
