@@ -168,6 +168,22 @@ func TestRecorder(t *testing.T) {
 	})
 }
 
+// A command's reply can overtake the notification of its entry, and the node may stop right after that reply.
+func TestFlushFindsEntriesWhoseNotificationIsLate(t *testing.T) {
+	virtualtime.Test(t, func(t *testing.T) {
+		r := NewRecorder()
+		s := &fakeShards{rows: map[uint32][]*ledger.Entry{7: {{At: 1}}}}
+		go r.Run(t.Context(), s, s.record, slog.New(slog.DiscardHandler))
+		synctest.Wait()
+		r.Flush(t.Context())
+		s.Lock()
+		defer s.Unlock()
+		if s.stored != 1 {
+			t.Errorf("%d entries are stored, want 1", s.stored)
+		}
+	})
+}
+
 // damagedShards cannot read the entries of shard 0.
 type damagedShards struct{ *fakeShards }
 

@@ -81,8 +81,12 @@ func (r *Recorder) idle() bool {
 	return true
 }
 
-// Flush waits until Run has stored all entries, or ctx ends.
+// Flush waits until Run has stored all committed entries, or ctx ends. It has every shard read, because a command's
+// reply can overtake the notification of its entry.
 func (r *Recorder) Flush(ctx context.Context) {
+	for shard := range uint32(link.Shards) {
+		r.Notify(shard)
+	}
 	for !r.idle() && sleep.For(ctx, flushPoll) {
 	}
 }
