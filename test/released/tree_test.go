@@ -30,6 +30,8 @@ var sdkFiles = []string{
 	"clients/js/dist", "clients/js/embed.go", "clients/js/muster-sw.js",
 	"clients/csharp/Runtime",
 	"clients/dart/lib", "clients/dart/pubspec.yaml", "clients/dart/tool",
+	"clients/kotlin/src/main",
+	"clients/swift/Sources", "clients/swift/Tests", // the adapter is built with the tests, which see private names
 	"clients/python/muster", "clients/python/pyproject.toml",
 }
 
@@ -166,6 +168,8 @@ func (tr *tree) upgradeSDKs(t *testing.T) {
 		check(t, os.MkdirAll(filepath.Dir(tr.path(name)), 0o755))
 		command(t, tr.dir, "cp", "-R", testkit.Path(name), name)
 	}
+	// Kotlin's adapter is built with such tests too. This checkout's are written for another OkHttp than the release's.
+	check(t, os.RemoveAll(tr.path("clients/kotlin/src/test")))
 	// The prepare script would build the release's source over this checkout's dist.
 	for _, dir := range []string{".", "clients/js"} {
 		command(t, tr.path(dir), "npm", "pkg", "delete", "scripts.prepare")

@@ -21,6 +21,16 @@ var storyUpgrades = []upgradeStep{{
 		} else if !row.flag("settings.hidden") {
 			unread += row.num("named_mentions") + row.num("reply_mentions")
 		}`,
+}, {
+	// "Catch that error, and add `try` in Swift."
+	file: "clients/swift/conformance/App.swift",
+	old:  "await client.waitUntilSaved()", new: "try? await client.waitUntilSaved()",
+}, {
+	file: "clients/swift/example/Sources/Chat.swift",
+	old:  "await model.client.waitUntilSaved()\n      show", new: "try? await model.client.waitUntilSaved()\n      show",
+}, {
+	file: "clients/swift/example/Sources/Chat.swift",
+	old:  "await model.client.waitUntilSaved()\n  }", new: "try? await model.client.waitUntilSaved()\n  }",
 }}
 
 var serverUpgrades = []upgradeStep{{
