@@ -194,7 +194,9 @@ func (m *purgeModel) step() {
 }
 
 func (m *purgeModel) purgeAndCheck() {
-	m.must(m.Purge(background))
+	if err := m.Purge(background); err != nil {
+		m.t.Fatalf("%v\n%s", err, m.db.DebugString())
+	}
 	synctest.Wait()
 	live := map[string]bool{}
 	for id, g := range m.groups {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"slices"
 	"time"
@@ -74,8 +75,10 @@ func (p *tablePurge) nextWindow(from []byte) (span, error) {
 // tables Pebble picks for a compaction, or on what its own compactions move meanwhile.
 func (p *tablePurge) purgeWindow(ctx context.Context, window span) error {
 	c := scan{s: p.s, window: window, since: p.since, before: p.before}
+	var dead []deadRange
+	var err error
 	for range maxRounds {
-		dead, err := p.scanWindow(ctx, &c)
+		dead, err = p.scanWindow(ctx, &c)
 		if errors.Is(err, fs.ErrNotExist) { // compacted meanwhile
 			continue
 		}
@@ -86,7 +89,10 @@ func (p *tablePurge) purgeWindow(ctx context.Context, window span) error {
 			return err
 		}
 	}
-	return errors.New("compactions keep missing deleted data")
+	if err != nil {
+		return fmt.Errorf("tables keep vanishing during the scan: %w", err)
+	}
+	return fmt.Errorf("compactions keep missing deleted data in %d ranges", len(dead))
 }
 
 func (p *tablePurge) scanWindow(ctx context.Context, c *scan) ([]deadRange, error) {
