@@ -30,6 +30,7 @@ public final class Live<Value: Equatable & Sendable>: Observable {
   private let registrar = ObservationRegistrar()
   private let changes = Broadcast<Value>()
   private var published: State
+  private var wasReadEarly = false  // a reader has seen a state that was not published
   private var lease: Lease?
 
   /// Once the source `hasEnded`, the value from before stays, unless it `showsEnd` or has an error.
@@ -80,7 +81,10 @@ public final class Live<Value: Equatable & Sendable>: Observable {
   // Observers hear of a change at the end of its event, but a reader sees it at once.
   private var state: State {
     registrar.access(self, keyPath: \.published)
-    return engine.views.isOutdated ? compute() : published
+    guard engine.views.isOutdated else { return published }
+    let current = compute()
+    if current != published { wasReadEarly = true }
+    return current
   }
 
   private func compute() -> State {
@@ -91,7 +95,8 @@ public final class Live<Value: Equatable & Sendable>: Observable {
 
   private func publish() {
     let next = compute()
-    if next != published {
+    // Even if the state is back to the published one, an early reader must hear that theirs is gone.
+    if exchange(&wasReadEarly, with: false) || next != published {
       registrar.withMutation(of: self, keyPath: \.published) { published = next }
       changes.send(next.value)
     }
