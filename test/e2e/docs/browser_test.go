@@ -94,11 +94,11 @@ func testGameGuide(t *testing.T, b *chrome.Browser, m mode) {
 	ann.Activate("#quit")
 	ann.Activate("#quick")
 	bob.Activate("#list button")
-	bob.Eventually("two teams", chrome.HasText("#seats", "ann: left, takenbob: right, taken"))
+	bob.Eventually("two teams", chrome.HasText("#seats", "ann: left team, takenbob: right team, taken"))
 	bob.Activate("#swap")
-	ann.Eventually("bob has moved", chrome.HasText("#seats li:last-child", "bob: left, taken"))
+	ann.Eventually("bob has moved", chrome.HasText("#seats li:last-child", "bob: left team, taken"))
 	ann.Activate("#swap")
-	bob.Eventually("ann has moved", chrome.HasText("#seats li:first-child", "ann: right, taken"))
+	bob.Eventually("ann has moved", chrome.HasText("#seats li:first-child", "ann: right team, taken"))
 	ann.Activate("#ready")
 	bob.Activate("#ready")
 	bob.Eventually("the game", chrome.Visible("#pull"))
@@ -107,7 +107,17 @@ func testGameGuide(t *testing.T, b *chrome.Browser, m mode) {
 	bob.Activate("#pull")
 	ann.Eventually("the rope has moved", `rope.value === 9`)
 	bob.Run(`for (let n = 0; n < 9; n++) pull.click()`)
-	ann.Eventually("the game is over", chrome.HasText("#news", "Left wins")+` && phase.textContent.endsWith("open")`)
+	ann.Eventually("the game is over", chrome.HasText("#result", "Left wins")+` && phase.textContent.endsWith("open")`)
+	ann.Activate("#ready")
+	bob.Activate("#ready")
+	bob.Eventually("the next round", chrome.Visible("#pull")+" && rope.value === 10")
+	bob.Do(chromedp.Reload())
+	bob.Eventually("back in it, with a token", chrome.Visible("#pull")+" && !!pull.onclick")
+	bob.Activate("#pull")
+	for _, tab := range []*chrome.Tab{ann, bob} {
+		tab.Eventually("the rope has moved", `rope.value === 9`)
+		tab.Require("the last round's result is gone", `!document.body.innerText.includes("wins")`)
+	}
 }
 
 // The page of docs/guides/turn-based-games.md, with the backend of the presence tutorial.
