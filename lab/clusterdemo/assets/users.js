@@ -105,13 +105,21 @@ export class Users {
     const [visitor, ...samples] = this.clients.values();
     this.visitor = visitor;
     this.samples = samples;
-    for (const [user, client] of this.clients) {
-      client.watch(...users.filter((other) => other !== user));
+    for (const client of this.clients.values()) {
       for (const room of this.#rooms) client.enter(room);
-      client.connect().catch(() => {}); // the page shows who is not connected
     }
-    startObserver(users, this.tally);
+    this.#connectAndWatch(users).catch(() => {}); // the page shows who is not connected
     setInterval(() => this.#chat(), CHAT_INTERVAL_MS);
+  }
+
+  /**
+   * Nobody watches until all are connected, or the end of the previous page's sessions could count as an absence.
+   * @param {string[]} users
+   */
+  async #connectAndWatch(users) {
+    await Promise.all([...this.clients.values()].map((client) => client.connect()));
+    for (const [user, client] of this.clients) client.watch(...users.filter((other) => other !== user));
+    startObserver(users, this.tally);
   }
 
   /** Whether every client has loaded every room. A message from before then would be history, and cause no event. */

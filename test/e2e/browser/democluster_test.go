@@ -31,6 +31,7 @@ func TestDemoCluster(t *testing.T) {
 	checkOfflineCount(tb)
 	navigate(tb, "/cluster?grace_ms=120000")
 	awaitCluster(tb, "up", "up", "up")
+	requireNobodyOffline(tb, "the users of the previous page")
 	tb.Eventually("the sample users chat", chrome.Visible(".mu-message"))
 
 	pressNodeButton(tb, "proxy", "kill", "proxy was killed")
@@ -38,15 +39,17 @@ func TestDemoCluster(t *testing.T) {
 	saveScreenshot(tb, "cluster-proxy")
 	pressNodeButton(tb, "proxy", "restart", "proxy was restarted")
 	awaitCluster(tb, "up", "up", "up")
+	requireNobodyOffline(tb, "a killed proxy")
 
 	pressNodeButton(tb, "n3", "freeze", "n3 was frozen")
 	tb.Eventually("the shards move", `document.querySelectorAll('[data-status="up"] .led').length === 64`)
 	saveScreenshot(tb, "cluster-frozen")
 	pressNodeButton(tb, "n3", "thaw", "n3 was thawed")
 	awaitCluster(tb, "up", "up", "up")
+	requireNobodyOffline(tb, "a frozen node")
 	pressNodeButton(tb, "n1", "kill", "n1 was killed")
 	awaitCluster(tb, "down", "up", "up")
-	tb.Require("nobody went offline", chrome.HasText("#offline .value", "0"))
+	requireNobodyOffline(tb, "a killed node")
 	checkWithAxe(tb, "a node is down")
 
 	pressNodeButton(tb, "n2", "freeze", "n2 was frozen")
@@ -89,6 +92,11 @@ func checkOfflineCount(tb *chrome.Tab) {
 	pressNodeButton(tb, "proxy", "restart", "proxy was restarted")
 	awaitCluster(tb, "up", "up", "up")
 	tb.Require("their return counts nobody again", chrome.HasText("#offline .value", "6"))
+}
+
+func requireNobodyOffline(tb *chrome.Tab, cause string) {
+	tb.T.Helper()
+	tb.Require("nobody is counted as offline because of "+cause, chrome.HasText("#offline .value", "0"))
 }
 
 func pressNodeButton(tb *chrome.Tab, name, action, event string) {
