@@ -32,8 +32,8 @@ const (
 	maxShownValue  = 300                    // characters
 )
 
-// comparedWithinRelease lists the settings for which release 0.6 announces another default, or another text for the same
-// value. They must raise no alert during an upgrade.
+// comparedWithinRelease lists the settings for which release 0.6 announces another default, or another text for the
+// same value. They must raise no alert during an upgrade.
 var comparedWithinRelease = []string{"typed-mentions", "max-user-message-bytes"}
 
 // DifferenceDoc describes a setting that must agree across nodes, but does not.
