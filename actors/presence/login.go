@@ -99,11 +99,12 @@ func (u *User) signOut(in *Detach, out *Output) {
 	u.endTokensBy(&s, out)
 }
 
-// endTokensBy ends the push tokens that a sign-out covers, except those that were registered after it.
+// endTokensBy ends the push tokens that a sign-out covers, except those that were registered after it. That
+// includes a token from a time without push, which the API would otherwise still show.
 func (u *User) endTokensBy(s *SignOut, out *Output) {
 	u.endTokens(out, func(d *device) bool {
 		isOwn := d.logins.has(s.JTI) || sameDevice(d.id, s.Device)
-		return d.hasActiveToken() && isOwn && d.tokenSince <= s.At
+		return isOwn && d.tokenSince <= s.At
 	})
 }
 

@@ -60,6 +60,31 @@ func TestPushTokenEndsAfterAFailover(t *testing.T) {
 	}
 }
 
+func TestSignOutEndsATokenThatWasRegisteredWithoutPush(t *testing.T) {
+	a := phoneAttach("first", 0)
+	for name, in := range map[string]Input{
+		"a sign-out":      Detach{Session: a.Session, Conn: a.Conn, Cause: Bye, SignOut: &SignOut{Device: "phone"}},
+		"a late sign-out": SignOut{Device: "phone", At: noon.UnixMilli()},
+	} {
+		u := &phoneUser{User: NewUser(new(DefaultConfig()), time.Time{})}
+		hasToken := func() bool {
+			return slices.ContainsFunc(u.records, func(r Record) bool {
+				device, ok := r.(DeviceSet)
+				return ok && device.Token != ""
+			})
+		}
+		u.step(noon, a)
+		u.step(noon, SetDevice{Session: a.Session, Conn: a.Conn, Provider: "fcm", Token: "t"})
+		if !hasToken() {
+			t.Fatal("the token was not stored")
+		}
+		u.step(noon, in)
+		if hasToken() {
+			t.Errorf("the token is still stored after %s", name)
+		}
+	}
+}
+
 // The revocation can arrive between the edge node's check and the command.
 func TestRevokedBearerRegistersNoPushToken(t *testing.T) {
 	u := newPhoneUser()
