@@ -99,8 +99,8 @@ func (u *User) signOut(in *Detach, out *Output) {
 	u.endTokensBy(&s, out)
 }
 
-// endTokensBy ends the push tokens that a sign-out covers, except those that were registered after it. That
-// includes a token from a time without push, which the API would otherwise still show.
+// endTokensBy ends the push tokens that a sign-out covers, except those that were registered after it. It also
+// ends a token from a time without push, which the API would otherwise still show.
 func (u *User) endTokensBy(s *SignOut, out *Output) {
 	u.endTokens(out, func(d *device) bool {
 		isOwn := d.logins.has(s.JTI) || sameDevice(d.id, s.Device)
