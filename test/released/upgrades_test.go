@@ -27,7 +27,8 @@ var storyUpgrades = []upgradeStep{{
 	old:  "await client.waitUntilSaved()", new: "try? await client.waitUntilSaved()",
 }, {
 	file: "clients/swift/example/Sources/Chat.swift",
-	old:  "await model.client.waitUntilSaved()\n      show", new: "try? await model.client.waitUntilSaved()\n      show",
+	old:  "await model.client.waitUntilSaved()\n      show",
+	new:  "try? await model.client.waitUntilSaved()\n      show",
 }, {
 	file: "clients/swift/example/Sources/Chat.swift",
 	old:  "await model.client.waitUntilSaved()\n  }", new: "try? await model.client.waitUntilSaved()\n  }",
