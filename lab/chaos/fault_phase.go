@@ -14,7 +14,8 @@ const rebuildTimeout = 3 * time.Minute // until lost replicas have been rebuilt
 
 // startProgress updates the progress bar until stop is called. setStatus sets the text beside the bar.
 func (c *campaign) startProgress() (setStatus func(string), stop func()) {
-	begin, what := time.Now(), "warming up"
+	begin := time.Now()
+	what := "warming up"
 	stopping := make(chan struct{})
 	var bar sync.WaitGroup
 	bar.Go(func() {
