@@ -80,8 +80,11 @@ func TestBenchUserMatchesTheKit(t *testing.T) {
 	open("fay", directRoom(t, benchAPI))
 	send()
 	open("archive", "group:archive")
-	step("scroll up", func() { kit.Run(`kit.querySelectorAll(".mu-main *").forEach((e) => (e.scrollTop = 0))`) },
-		bench.ScrollUp)
+	step("scroll up", func() {
+		// The list may still be empty or moving to its end, so scroll until a page loads, as a user does.
+		kit.Eventually("the kit asks for a page",
+			`(kit.querySelector(".mu-scroller").scrollTop = 0, sent.some((frame) => frame.includes('"history"')))`)
+	}, bench.ScrollUp)
 	step("search", func() {
 		kit.Run(`kit.querySelector(".mu-search").focus()`)
 		kit.Press("x")
