@@ -155,3 +155,34 @@ func TestTicketPausedByAHandoverResumes(t *testing.T) {
 		want("waiting")
 	})
 }
+
+// A new leader knows nothing of a user until their edge has announced them.
+func TestTicketOfAConnectedUserIsNotPausedByANewLeader(t *testing.T) {
+	inQueue(t, false, func(e *testEdge, c *cluster, d *disk, want func(string)) {
+		pass(5 * time.Second)
+		e.slow = 900 * time.Millisecond
+		for range 4 { // the leader's periodic check falls into some of these waits
+			d.lose(shardOf("ann"), true)
+			pass(5250 * time.Millisecond)
+		}
+		d.lose(shardOf("ann"), true)
+		want("waiting") // reading the ticket also reviews it
+		pass(5 * time.Second)
+		if n := countTickets(c, "updated"); n > 0 {
+			t.Errorf("the ticket has changed %d times", n)
+		}
+	})
+}
+
+// The pause must reach a queue that has a new leader too, before it matches its inherited tickets.
+func TestTicketOfAnUnannouncedUserIsPausedSoon(t *testing.T) {
+	inQueue(t, false, func(e *testEdge, c *cluster, d *disk, _ func(string)) {
+		pass(5 * time.Second)
+		e.slow = time.Minute
+		d.lose(shardOf("ann"), true)
+		pass(2100 * time.Millisecond)
+		if countTickets(c, "updated") == 0 {
+			t.Error("the ticket was not paused")
+		}
+	})
+}

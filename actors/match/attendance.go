@@ -2,6 +2,7 @@ package match
 
 import (
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -17,9 +18,14 @@ type Connection uint8
 
 const (
 	Connected    Connection = iota
-	Disconnected            // in a grace period, or not known yet after a failover
+	Disconnected            // in a grace period, or still not announced after a failover
 	Offline                 // signed out, or the grace period is over
+	Unannounced             // the shard has just opened, and the user's edge node may be about to announce them
 )
+
+// AnnounceWait is how long a user can be Unannounced after their shard has opened. Together with the second in which
+// the shard notices its end, it must be shorter than holdAfterOpen.
+const AnnounceWait = time.Second
 
 // SeatsEnv is the Input.Env of a seats actor. While Effects.Attended is set, the shard must step the actor whenever
 // Connection changes.
@@ -65,6 +71,8 @@ func (s *seatsStep) pauseCause(ticket hold, connection Connection) string {
 	switch {
 	case fillsGroup(slices.DeleteFunc(s.seatsIn(ticket.Group), hold.idle)):
 		return playing
+	case connection == Unannounced && ticket.Stage == seating.Holding_TAKEN && ticket.Paused == "":
+		return "" // a new leader is no reason to interrupt a waiting ticket
 	case ticket.Attended && connection != Connected:
 		return disconnected
 	}

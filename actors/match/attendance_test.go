@@ -168,3 +168,18 @@ func TestRestartedQueueWaitsForReports(t *testing.T) {
 	w.pass(2 * time.Second)
 	w.wantTickets(t, matched, "ann", "bob")
 }
+
+func TestUnannouncedPlayerKeepsTheirPause(t *testing.T) {
+	w := pool("max=4")
+	w.open(t, "party:p", "ann", "bob")
+	w.queue(t, "x")
+	w.connect("x", Unannounced)
+	w.wantPaused(t, "", "x")
+	w.connect("x", Disconnected)
+	w.connect("x", Unannounced)
+	w.wantPaused(t, disconnected, "x")
+	w.connect("bob", Unannounced)
+	if first := w.want(t, domain.OK, "ann", "q", queueParty).GetQueueJoin(); first.Paused != disconnected {
+		t.Errorf("a new ticket with an unannounced player is %v", first)
+	}
+}

@@ -52,10 +52,14 @@ func (h *host) awaitAttendees(until, now time.Time) {
 
 func (h *host) connectionOf(k domain.Key, now time.Time) match.Connection {
 	connected, inGrace := h.users.Connection(k)
-	switch a, state := h.attendees[k], h.users.State(); {
+	awaited := h.users.State().Settling() || h.users.State().AwaitsAnnouncement(k)
+	opened, _ := h.shard.Opened()
+	switch a := h.attendees[k]; {
 	case connected:
 		return match.Connected
-	case inGrace, state.Settling(), state.AwaitsAnnouncement(k), a != nil && now.Before(a.presumed):
+	case awaited && !inGrace && now.Sub(opened) < match.AnnounceWait:
+		return match.Unannounced
+	case inGrace, awaited, a != nil && now.Before(a.presumed):
 		return match.Disconnected
 	}
 	return match.Offline
