@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -59,10 +60,10 @@ func openShaper(router, tunName string) (*shaper, error) {
 		err = unix.IoctlIfreq(fd, unix.TUNSETIFF, req)
 	}
 	l := &shaper{tun: os.NewFile(uintptr(fd), tunName)} // the descriptor is pollable only after TUNSETIFF
-	if err == nil {
+	if err == nil {                                     // with the default queue of 500 packets, the device loses bursts on a link that should lose nothing
 		err = ipSteps(
 			[]string{"link", "set", tunName, "netns", router},
-			[]string{"-n", router, "link", "set", tunName, "up"},
+			[]string{"-n", router, "link", "set", tunName, "up", "txqueuelen", strconv.Itoa(laneLength)},
 			[]string{"-n", router, "route", "add", "default", "dev", tunName, "table", shaperTable},
 		)
 	}
