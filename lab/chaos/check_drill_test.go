@@ -40,6 +40,12 @@ func (d *drillStory) hears(times ...float64) {
 	}
 }
 
+func (d *drillStory) moves(at float64, user, from, to string) {
+	d.clock = afterFault(at)
+	d.residents[user].node = from
+	d.recordConnection(user, true, to, "")
+}
+
 // slowNodeLeads makes b1 slow, and sets how many shards it leads after 15, 30 and 45 s.
 func (d *drillStory) slowNodeLeads(shards ...int) {
 	d.facts.fault.Fault = delayedNode
@@ -146,6 +152,21 @@ func TestDrillCheckers(t *testing.T) {
 		"a slow node keeps a user": {"slow node avoided", func(d *drillStory) {
 			d.slowNodeLeads(0, 0, 0)
 			d.residents["bob"].node = "b1"
+		}},
+		"a user leaves a slow node late": {"slow node avoided", func(d *drillStory) {
+			d.slowNodeLeads(0, 0, 0)
+			d.moves(31, "bob", "b1", "b2")
+		}},
+		"a user returns to a slow node": {"slow node avoided", func(d *drillStory) {
+			d.slowNodeLeads(0, 0, 0)
+			d.moves(9, "bob", "b1", "b2")
+			d.moves(20, "bob", "b2", "b1")
+			d.moves(31, "bob", "b1", "b2")
+		}},
+		"healthy nodes rebalance beside a slow one": {"", func(d *drillStory) {
+			d.slowNodeLeads(0, 0, 0)
+			d.moves(9, "ann", "b1", "b2")
+			d.moves(78, "bob", "b2", "b3")
 		}},
 		"a wait during a split": {"", func(d *drillStory) {
 			d.facts.fault.Fault = split

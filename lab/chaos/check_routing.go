@@ -29,7 +29,7 @@ func (h *drillHistory) checkAvoided(f faultSpan, limit time.Duration, o *Outcome
 			shed = r.at - f.From
 		}
 	}
-	o.Avoided = max(shed, o.Moved)
+	o.Avoided = max(shed, h.lastMoveFrom[slow]-f.From)
 	if shed == never {
 		o.Avoided = never
 		v.fail("%s still leads shards", slow)

@@ -89,10 +89,15 @@ type drillHistory struct {
 	requests  []request
 	readings  []clusterReading
 	notes     []note
+
+	lastMoveFrom map[string]time.Duration // by node: when the last of its residents has reconnected
 }
 
 func newDrillHistory(now func() time.Duration) *drillHistory {
-	return &drillHistory{now: now, residents: map[string]*residentState{}, shown: map[viewKey]sighting{}}
+	return &drillHistory{
+		now: now, residents: map[string]*residentState{}, shown: map[viewKey]sighting{},
+		lastMoveFrom: map[string]time.Duration{},
+	}
 }
 
 func (h *drillHistory) withLock(f func()) {
@@ -130,10 +135,11 @@ func (h *drillHistory) recordConnection(user string, up bool, node, reason strin
 		return
 	}
 	h.notef("%s is connected to %s", user, node)
-	r.node = node
 	if h.judging {
 		r.reconnects = append(r.reconnects, h.now())
+		h.lastMoveFrom[r.node] = h.now()
 	}
+	r.node = node
 }
 
 // awaitDisconnect waits until a resident is disconnected or ctx ends.
