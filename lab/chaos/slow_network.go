@@ -60,7 +60,8 @@ func openShaper(router, tunName string) (*shaper, error) {
 		err = unix.IoctlIfreq(fd, unix.TUNSETIFF, req)
 	}
 	l := &shaper{tun: os.NewFile(uintptr(fd), tunName)} // the descriptor is pollable only after TUNSETIFF
-	if err == nil {                                     // with the default queue of 500 packets, the device loses bursts on a link that should lose nothing
+	if err == nil {
+		// With the default queue of 500 packets, the device would drop bursts on a link that should lose nothing.
 		err = ipSteps(
 			[]string{"link", "set", tunName, "netns", router},
 			[]string{"-n", router, "link", "set", tunName, "up", "txqueuelen", strconv.Itoa(laneLength)},
