@@ -20,11 +20,11 @@ const (
 	Connected    Connection = iota
 	Disconnected            // in a grace period, or still not announced after a failover
 	Offline                 // signed out, or the grace period is over
-	Unannounced             // the shard has just opened, and the user's edge node may be about to announce them
+	Unannounced             // the shard has just opened, and no edge node has reported the user's sessions yet
 )
 
-// AnnounceWait is how long a user can be Unannounced after their shard has opened. Together with the second in which
-// the shard notices its end, it must be shorter than holdAfterOpen.
+// AnnounceWait is how long a user can be Unannounced after their shard has opened. The shard checks once a second, so
+// the pause can come a second later still. It must reach the queue within holdAfterOpen.
 const AnnounceWait = time.Second
 
 // SeatsEnv is the Input.Env of a seats actor. While Effects.Attended is set, the shard must step the actor whenever

@@ -90,7 +90,7 @@ type drillHistory struct {
 	readings  []clusterReading
 	notes     []note
 
-	lastMoveFrom map[string]time.Duration // by node: when the last of its residents has reconnected
+	lastMoveFrom map[string]time.Duration // by node: the last time that a resident who was on it reconnected
 }
 
 func newDrillHistory(now func() time.Duration) *drillHistory {
